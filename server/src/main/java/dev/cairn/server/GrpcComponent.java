@@ -41,6 +41,7 @@ import dev.cairn.server.trace.CompletedRequest;
 import dev.cairn.server.trace.OtlpTraceExporter;
 import dev.cairn.server.trace.RequestTracer;
 import dev.cairn.server.trace.SlowLog;
+import dev.cairn.server.txn.CoprocessorHandler;
 import dev.cairn.server.txn.TxnHandlers;
 import dev.cairn.server.txn.TxnImportFormat;
 import java.io.IOException;
@@ -175,6 +176,8 @@ final class GrpcComponent implements AutoCloseable {
     var responses =
         new MemoryQuota("responses that clients have not read", memory.answers(), clock);
     var feedback = new HealthFeedbackSource(() -> storeIdOrZero(gate), () -> slowScore(gate));
+    var txn = dependencies.txn().handlerDependencies();
+    var txnRules = ComponentConfigs.txnRules(config, memory);
     return new TikvService(
         dependencies.clusterId(),
         new TikvService.Handlers(
@@ -182,10 +185,9 @@ final class GrpcComponent implements AutoCloseable {
                 reads,
                 ComponentConfigs.rawRules(config, memory, clock),
                 dependencies.txn().maxTsLimit()::estimate),
-            TxnHandlers.create(
-                reads,
-                dependencies.txn().handlerDependencies(),
-                ComponentConfigs.txnRules(config, memory)),
+            TxnHandlers.create(reads, txn, txnRules),
+            CoprocessorHandler.create(
+                reads, txn, txnRules, context.env().dice(), memory.coprocessorRequest()),
             RegionHandlers.create(
                 gate, gate, config.storage().rawFormat(), dependencies.safeTimestamp(), feedback)),
         gate,

@@ -9,7 +9,7 @@ import java.util.List;
 /// What a task works on.
 ///
 /// @param plan the encoded tipb request
-/// @param ranges as TiDB sent them: ascending, or descending for a descending scan
+/// @param ranges ascending, also for a descending scan
 /// @param paging the limits after which a scan may stop early
 public record TaskInput(
     ByteString plan, List<KeyRange> ranges, Paging paging, KvSource source, Resources env) {

@@ -20,12 +20,19 @@ record BatchCommandBinding<Q, R>(
   static Map<CmdCase, BatchCommandBinding<?, ?>> table(
       TimedRawHandlers raw,
       TimedTxnHandlers txn,
+      TimedHandler<kvproto.coprocessor.Request, kvproto.coprocessor.Response> coprocessor,
       TimedHandler<GetHealthFeedbackRequest, GetHealthFeedbackResponse> health) {
     var table = new EnumMap<CmdCase, BatchCommandBinding<?, ?>>(CmdCase.class);
     putRaw(table, raw);
     putTxn(table, txn);
     putLocks(table, txn);
     putPipelinedAndFlashback(table, txn);
+    put(
+        table,
+        CmdCase.COPROCESSOR,
+        coprocessor,
+        Request::getCoprocessor,
+        Response.Builder::setCoprocessor);
     put(
         table,
         CmdCase.GETHEALTHFEEDBACK,

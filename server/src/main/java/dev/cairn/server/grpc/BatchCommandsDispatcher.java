@@ -82,8 +82,10 @@ record BatchCommandsDispatcher(
           }
           handler.timer().onResponse(context, stages, result);
         };
+    var callback =
+        ResponseCallback.cancellable(() -> stream.hasEnded() || inFlight.isFinished(), out);
     try {
-      stages.during(() -> handler.operation().handle(request, out));
+      stages.during(() -> handler.operation().handle(request, callback));
       inFlight.track();
     } catch (RuntimeException bug) {
       stream.respond(id, Response.getDefaultInstance());

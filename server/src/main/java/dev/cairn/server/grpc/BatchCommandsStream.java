@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// [#QUEUED_RESPONSE_BYTES_MAX] bytes of responses queued, the stream stops reading, and HTTP/2
 /// flow control holds the client back.
 ///
-/// Runs on its event loop, except [#respond] and [#fail].
+/// Runs on its event loop, except [#respond], [#fail] and [#hasEnded].
 final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> {
   static final int COMMANDS_IN_FLIGHT_MAX = 8192;
   static final long QUEUED_RESPONSE_BYTES_MAX = 64L << 20;
@@ -44,7 +44,7 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
   private long heldInTransit;
   private boolean readPaused;
   private boolean halfClosed;
-  private boolean ended;
+  private volatile boolean ended;
 
   BatchCommandsStream(
       BatchCommandsDispatcher dispatcher,
@@ -99,6 +99,11 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
   public void onCompleted() {
     halfClosed = true;
     flush();
+  }
+
+  /// Any thread.
+  boolean hasEnded() {
+    return ended;
   }
 
   private void end() {

@@ -36,7 +36,8 @@ public final class GrpcMetrics {
           "kv_get",
           "kv_batch_get",
           "kv_buffer_batch_get",
-          "kv_scan");
+          "kv_scan",
+          "coprocessor");
 
   private static final Set<String> WRITES =
       Set.of(

@@ -44,6 +44,10 @@ public final class InFlightRequests {
       }
     }
 
+    boolean isFinished() {
+      return finished.get();
+    }
+
     /// True for the one caller who may respond.
     boolean finish() {
       boolean first = finished.compareAndSet(false, true);

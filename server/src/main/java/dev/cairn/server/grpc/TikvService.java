@@ -1,6 +1,7 @@
 package dev.cairn.server.grpc;
 
 import dev.cairn.base.env.Clock;
+import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import dev.cairn.server.raw.RawHandlers;
 import dev.cairn.server.region.HealthFeedbackSource;
@@ -11,6 +12,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import kvproto.coprocessor.Request;
+import kvproto.coprocessor.Response;
 import kvproto.kvrpcpb.BatchGetRequest;
 import kvproto.kvrpcpb.BatchGetResponse;
 import kvproto.kvrpcpb.BatchRollbackRequest;
@@ -99,11 +102,13 @@ import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.BatchRaftMessage;
 import kvproto.tikvpb.TikvGrpc;
 
-/// Implements `tikvpb.Tikv`: raw and transactional requests, unary and in BatchCommands, Region
-/// splits, and the Raft streams between stores. Other methods return UNIMPLEMENTED.
+/// Implements `tikvpb.Tikv`: raw, transactional and coprocessor requests, unary and in
+/// BatchCommands, Region splits, and the Raft streams between stores. Other methods return
+/// UNIMPLEMENTED.
 public final class TikvService extends TikvGrpc.TikvImplBase {
   private final TimedRawHandlers raw;
   private final TimedTxnHandlers txn;
+  private final TimedHandler<Request, Response> coprocessor;
   private final TimedHandler<SplitRegionRequest, SplitRegionResponse> splitRegion;
   private final TimedHandler<UnsafeDestroyRangeRequest, UnsafeDestroyRangeResponse> destroyRange;
   private final TimedHandler<StoreSafeTSRequest, StoreSafeTSResponse> safeTimestamp;
@@ -130,7 +135,11 @@ public final class TikvService extends TikvGrpc.TikvImplBase {
       Clock clock) {}
 
   /// The request handlers.
-  public record Handlers(RawHandlers raw, TxnHandlers txn, RegionHandlers regions) {}
+  public record Handlers(
+      RawHandlers raw,
+      TxnHandlers txn,
+      RequestHandler<Request, Response> coprocessor,
+      RegionHandlers regions) {}
 
   /// @param onUnexpected receives exceptions that a request threw; the request fails with INTERNAL
   public TikvService(
@@ -142,6 +151,7 @@ public final class TikvService extends TikvGrpc.TikvImplBase {
       Consumer<RuntimeException> onUnexpected) {
     this.raw = TimedRawHandlers.of(handlers.raw(), metrics);
     this.txn = TimedTxnHandlers.of(handlers.txn(), metrics);
+    this.coprocessor = TimedHandler.of(handlers.coprocessor(), metrics);
     this.splitRegion = TimedHandler.of(handlers.regions().split(), metrics);
     this.destroyRange = TimedHandler.of(handlers.regions().destroyRange(), metrics);
     this.safeTimestamp = TimedHandler.of(handlers.regions().safeTimestamp(), metrics);
@@ -151,7 +161,7 @@ public final class TikvService extends TikvGrpc.TikvImplBase {
     this.load = load;
     this.batchCommands =
         new BatchCommandsDispatcher(
-            BatchCommandBinding.table(raw, txn, health), cluster, load, onUnexpected);
+            BatchCommandBinding.table(raw, txn, coprocessor, health), cluster, load, onUnexpected);
     this.onUnexpected = onUnexpected;
   }
 
@@ -181,8 +191,10 @@ public final class TikvService extends TikvGrpc.TikvImplBase {
             responder.fail(failure, response);
           }
         };
+    var callback =
+        ResponseCallback.cancellable(() -> responder.isCancelled() || inFlight.isFinished(), out);
     try {
-      responder.stages().during(() -> handler.operation().handle(request, out));
+      responder.stages().during(() -> handler.operation().handle(request, callback));
       inFlight.track();
     } catch (RuntimeException bug) {
       responder.fail(bug);
@@ -399,6 +411,11 @@ public final class TikvService extends TikvGrpc.TikvImplBase {
   public void rawChecksum(
       RawChecksumRequest request, StreamObserver<RawChecksumResponse> observer) {
     serve(raw.checksum(), request, observer);
+  }
+
+  @Override
+  public void coprocessor(Request request, StreamObserver<Response> observer) {
+    serve(coprocessor, request, observer);
   }
 
   /// Responds like a TiKV without coprocessor plugins.

@@ -52,6 +52,11 @@ final class UnaryResponder<R> implements ResponseCallback<R> {
     }
   }
 
+  @Override
+  public boolean isCancelled() {
+    return observer.isCancelled();
+  }
+
   /// The stage timings of the request.
   Stages stages() {
     return stages;

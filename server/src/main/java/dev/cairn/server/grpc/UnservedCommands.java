@@ -16,9 +16,6 @@ final class UnservedCommands {
   static Response response(CmdCase command) {
     var response = Response.newBuilder();
     switch (command) {
-      case COPROCESSOR ->
-          response.setCoprocessor(
-              kvproto.coprocessor.Response.newBuilder().setOtherError(message("Coprocessor")));
       case RAWCOPROCESSOR ->
           response.setRawCoprocessor(
               RawCoprocessorResponse.newBuilder().setError(message("RawCoprocessor")));

@@ -14,6 +14,7 @@ import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.error.ErrorMapper;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.Context;
@@ -39,14 +40,17 @@ public record ReadExecutor(
   private static final long BACKOFF_MILLIS_MAX = 2_000;
 
   /// The request-specific part of a multi-key read.
-  public interface ReadTask<R> {
+  public interface ReadTask<R> extends ReadTarget<R> {
+    /// Performs the read, adding results to `permit` as they are found.
+    R read(RegionView view, MemoryPermit permit);
+  }
+
+  /// Where a read goes, and its response if it cannot be served there.
+  public interface ReadTarget<R> {
     /// The Region and replicas to read from.
     default RegionContext regionContext(Context context) {
       return RegionRequests.regionContext(context);
     }
-
-    /// Performs the read, adding results to `permit` as they are found.
-    R read(RegionView view, MemoryPermit permit);
 
     /// Builds a response that carries only `error`.
     R regionErrorResponse(Error error);
@@ -92,6 +96,22 @@ public record ReadExecutor(
   /// Runs `task` on the read pool once the Region grants the read. `bytes` is the request size.
   public <R> void read(
       Context context, long bytes, ReadTask<R> task, ResponseCallback<R> callback) {
+    begin(
+        context,
+        bytes,
+        task,
+        callback,
+        (view, permit) -> completeRead(view, task, permit, callback));
+  }
+
+  /// Calls `onGranted` on a read thread once the Region grants the read, or else sends an error.
+  /// `onGranted` has to confirm the view, respond and close the permit.
+  public <R> void begin(
+      Context context,
+      long bytes,
+      ReadTarget<R> task,
+      ResponseCallback<R> callback,
+      BiConsumer<RegionView, MemoryPermit> onGranted) {
     var redirect = kv.redirect(context.getRegionId());
     if (redirect != null) {
       callback.send(task.regionErrorResponse(redirect));
@@ -119,7 +139,15 @@ public record ReadExecutor(
               if (isPastDeadline(context, startNanos)) {
                 finish(task.regionErrorResponse(ErrorMapper.deadlineExceeded()), permit, callback);
               } else {
-                kv.read(target, outcome -> completeRead(outcome, task, permit, callback));
+                kv.read(
+                    target,
+                    outcome -> {
+                      switch (outcome) {
+                        case ReadOutcome.Refused(var error) ->
+                            finish(task.regionErrorResponse(error), permit, callback);
+                        case ReadOutcome.Granted(var view) -> onGranted.accept(view, permit);
+                      }
+                    });
               }
             }));
     if (!queued) {
@@ -129,6 +157,16 @@ public record ReadExecutor(
     }
   }
 
+  /// Queues the next part of a long read behind the waiting reads. Returns an error if the pool
+  /// does not take it.
+  public @Nullable RegionError resume(Runnable work) {
+    if (pool.tryExecute(load.queued(work))) {
+      return null;
+    }
+    load.notQueued();
+    return busyError("the read pool's queue is full");
+  }
+
   private RegionError busyError(String reason) {
     long wait = load.estimatedWaitMillis();
     return new RegionError.ServerBusy(
@@ -136,18 +174,12 @@ public record ReadExecutor(
   }
 
   private static <R> void completeRead(
-      ReadOutcome outcome, ReadTask<R> task, MemoryPermit permit, ResponseCallback<R> callback) {
+      RegionView view, ReadTask<R> task, MemoryPermit permit, ResponseCallback<R> callback) {
     try (permit) {
-      callback.send(
-          switch (outcome) {
-            case ReadOutcome.Refused(var error) -> task.regionErrorResponse(error);
-            case ReadOutcome.Granted(var view) -> {
-              R response = task.read(view, permit);
-              // After the read: removing a replica deletes files under open snapshots too.
-              var removed = view.confirm();
-              yield removed == null ? response : task.regionErrorResponse(removed);
-            }
-          });
+      R response = task.read(view, permit);
+      // After the read: removing a replica deletes files under open snapshots too.
+      var removed = view.confirm();
+      callback.send(removed == null ? response : task.regionErrorResponse(removed));
     } catch (CorruptDataException corrupt) {
       callback.send(task.regionErrorResponse(RegionError.ServerBusy.of(corrupt)));
     }

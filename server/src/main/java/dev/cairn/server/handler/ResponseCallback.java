@@ -1,7 +1,30 @@
 package dev.cairn.server.handler;
 
+import java.util.function.BooleanSupplier;
+
 /// Receives the response to one request.
 public interface ResponseCallback<R> {
   /// Called exactly once, on any thread. Does not block.
   void send(R response);
+
+  /// Whether nobody waits for the response any more, so that long work may stop. Any thread.
+  default boolean isCancelled() {
+    return false;
+  }
+
+  /// A callback that calls `send` and is cancelled when `isCancelled` says so.
+  static <R> ResponseCallback<R> cancellable(
+      BooleanSupplier isCancelled, ResponseCallback<R> send) {
+    return new ResponseCallback<>() {
+      @Override
+      public void send(R response) {
+        send.send(response);
+      }
+
+      @Override
+      public boolean isCancelled() {
+        return isCancelled.getAsBoolean();
+      }
+    };
+  }
 }

@@ -87,6 +87,11 @@ public record MemoryPlan(long limit, long heap, long direct, long data) {
     return heap / 100 * REQUESTS_PERCENT_OF_HEAP;
   }
 
+  /// The most that one coprocessor request may hold, out of [#requests].
+  public long coprocessorRequest() {
+    return Math.min(requests() / 2, answers());
+  }
+
   /// For the cache of Raft entries to send and apply.
   public long raftEntries() {
     return heap / HEAP_SHARES;

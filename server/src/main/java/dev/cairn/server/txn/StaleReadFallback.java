@@ -39,18 +39,24 @@ record StaleReadFallback<Q, R>(
     var leaderContext = context.toBuilder().setStaleRead(false).setReplicaRead(false).build();
     delegate.handle(
         request,
-        staleResponse -> {
-          if (regionErrorOf.apply(staleResponse).hasDataIsNotReady()) {
-            delegate.handle(
-                withContext.apply(request, leaderContext),
-                leaderResponse ->
-                    callback.send(
-                        regionErrorOf.apply(leaderResponse).equals(Error.getDefaultInstance())
-                            ? leaderResponse
-                            : staleResponse));
-          } else {
-            callback.send(staleResponse);
-          }
-        });
+        ResponseCallback.cancellable(
+            callback::isCancelled,
+            staleResponse -> {
+              if (regionErrorOf.apply(staleResponse).hasDataIsNotReady()) {
+                delegate.handle(
+                    withContext.apply(request, leaderContext),
+                    ResponseCallback.cancellable(
+                        callback::isCancelled,
+                        leaderResponse ->
+                            callback.send(
+                                regionErrorOf
+                                        .apply(leaderResponse)
+                                        .equals(Error.getDefaultInstance())
+                                    ? leaderResponse
+                                    : staleResponse)));
+              } else {
+                callback.send(staleResponse);
+              }
+            }));
   }
 }

@@ -111,22 +111,14 @@ public record TxnHandlers(
   /// Creates the handlers. Writes share the Regions and the memory quota of `readExecutor`.
   public static TxnHandlers create(
       ReadExecutor readExecutor, Dependencies dependencies, TxnRules rules) {
-    var guard =
-        new MaxTsGuard(dependencies.maxTsLimit(), readExecutor.quota(), dependencies.pool());
-    var read =
-        new TxnReadContext(
-            readExecutor,
-            dependencies.memoryLocks(),
-            dependencies.transactions().latestWrites(),
-            rules,
-            guard);
+    var read = readContext(readExecutor, dependencies, rules);
     var write =
         new TxnWriteAdmission(
             dependencies.transactions(),
             readExecutor.quota(),
             rules,
             dependencies.pool(),
-            guard,
+            read.guard(),
             dependencies.format());
     var lockResolver = new RegionLockResolver(readExecutor.kv(), dependencies.transactions());
     var flashback = new Flashback(readExecutor.kv(), dependencies.transactions());
@@ -163,6 +155,16 @@ public record TxnHandlers(
         KvFlashback.prepare(write, dependencies.pool(), flashback),
         KvFlashback.toVersion(write, dependencies.pool(), flashback),
         new BroadcastTxnStatus());
+  }
+
+  static TxnReadContext readContext(
+      ReadExecutor readExecutor, Dependencies dependencies, TxnRules rules) {
+    return new TxnReadContext(
+        readExecutor,
+        dependencies.memoryLocks(),
+        dependencies.transactions().latestWrites(),
+        rules,
+        new MaxTsGuard(dependencies.maxTsLimit(), readExecutor.quota(), dependencies.pool()));
   }
 
   private static RequestHandler<PrewriteRequest, PrewriteResponse> prewrite(

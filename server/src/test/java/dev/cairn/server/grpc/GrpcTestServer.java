@@ -29,6 +29,7 @@ import dev.cairn.server.raw.RawRules;
 import dev.cairn.server.region.HealthFeedbackSource;
 import dev.cairn.server.region.RegionHandlers;
 import dev.cairn.server.trace.CompletedRequest;
+import dev.cairn.server.txn.CoprocessorHandler;
 import dev.cairn.server.txn.TxnHandlers;
 import dev.cairn.server.txn.TxnImportFormat;
 import dev.cairn.server.txn.TxnRules;
@@ -62,6 +63,7 @@ final class GrpcTestServer implements AutoCloseable {
   static final long OUTGOING_BYTES_MAX = 64 << 20;
   static final long ANSWER_BYTES_MAX = 16 << 20;
   static final int MESSAGE_BYTES_MAX = 64 << 20;
+  static final int QUERY_BYTES_MAX = 16 << 20;
   private static final int KEY_BYTES_MAX = 8 << 10;
 
   final ScriptedKv kv = new ScriptedKv();
@@ -131,6 +133,10 @@ final class GrpcTestServer implements AutoCloseable {
         new ReadExecutor(
             kv, readPool, readPool, new QueueLoad(env.clock(), 2), admission, env.clock());
     var feedback = new HealthFeedbackSource(() -> 1, () -> slowScore);
+    var limit = new MaxTsLimit(env.clock(), () -> CompletableFuture.completedFuture(timestamp));
+    var txn =
+        new TxnHandlers.Dependencies(transactions, memoryLocks, readPool, limit, () -> formatLevel);
+    var rules = new TxnRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX);
     var service =
         new TikvService(
             CLUSTER,
@@ -139,16 +145,8 @@ final class GrpcTestServer implements AutoCloseable {
                     reading,
                     new RawRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX, clock),
                     () -> Timestamps.ofMillis(clock.wallMillis() - clockAheadMillis)),
-                TxnHandlers.create(
-                    reading,
-                    new TxnHandlers.Dependencies(
-                        transactions,
-                        memoryLocks,
-                        readPool,
-                        new MaxTsLimit(
-                            env.clock(), () -> CompletableFuture.completedFuture(timestamp)),
-                        () -> formatLevel),
-                    new TxnRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX)),
+                TxnHandlers.create(reading, txn, rules),
+                CoprocessorHandler.create(reading, txn, rules, env.dice(), QUERY_BYTES_MAX),
                 RegionHandlers.create(splitting, destroyer, format, () -> safeTimestamp, feedback)),
             new NoRaft(),
             new GrpcMetrics(metrics, env.clock(), CompletedRequest.Listener.NONE),

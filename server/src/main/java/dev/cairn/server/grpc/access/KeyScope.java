@@ -78,6 +78,10 @@ record KeyScope(KeyspaceSet keyspaces) {
           scan.getReverse()
               ? openRange(scan.getEndKey(), scan.getStartKey())
               : openRange(scan.getStartKey(), scan.getEndKey());
+      case kvproto.coprocessor.Request query ->
+          query.getRangesCount() > 0
+              && query.getRangesList().stream()
+                  .allMatch(range -> openRange(range.getStart(), range.getEnd()));
       case DeleteRangeRequest delete -> openRange(delete.getStartKey(), delete.getEndKey());
       case ScanLockRequest scan -> range(scan.getStartKey(), scan.getEndKey());
       case PrewriteRequest prewrite ->

@@ -23,7 +23,8 @@ public final class StorePermissions {
               "KvBufferBatchGet",
               "KvScan",
               "KvScanLock",
-              "MvccGetByKey")
+              "MvccGetByKey",
+              "Coprocessor")
           .with(
               Permission.READ,
               TIKV,

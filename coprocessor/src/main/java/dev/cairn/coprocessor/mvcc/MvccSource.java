@@ -1,0 +1,83 @@
+package dev.cairn.coprocessor.mvcc;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.error.Invariant;
+import dev.cairn.coprocessor.storage.KvCursor;
+import dev.cairn.coprocessor.storage.KvSource;
+import dev.cairn.engine.Snapshot;
+import dev.cairn.mvcc.read.GetResult;
+import dev.cairn.mvcc.read.LatestWriteCache;
+import dev.cairn.mvcc.read.MvccReadOptions;
+import dev.cairn.mvcc.read.MvccReader;
+import dev.cairn.mvcc.read.MvccScanner;
+import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.StoredKeys;
+import java.util.NavigableMap;
+
+/// The versions of a snapshot that are visible to one request. Not thread-safe.
+public final class MvccSource implements KvSource {
+  private final Snapshot snapshot;
+  private final NavigableMap<Key, Lock> memoryLocks;
+  private final LatestWriteCache latestWrites;
+  private final MvccReadOptions options;
+  private final KeyspacePrefix keyspace;
+  private long pairsRead;
+  private long bytesRead;
+
+  /// @param memoryLocks the in-memory locks of all ranges, collected before `snapshot` was taken
+  public MvccSource(
+      Snapshot snapshot,
+      NavigableMap<Key, Lock> memoryLocks,
+      LatestWriteCache latestWrites,
+      MvccReadOptions options,
+      KeyspacePrefix keyspace) {
+    this.snapshot = snapshot;
+    this.memoryLocks = memoryLocks;
+    this.latestWrites = latestWrites;
+    this.options = options;
+    this.keyspace = keyspace;
+  }
+
+  @Override
+  public KvCursor open(KeyRange range, Order order, boolean keysOnly) {
+    return new MvccCursor(this, keyspace.toStored(range), order, keysOnly);
+  }
+
+  /// The number of pairs that the request has consumed.
+  public long pairsRead() {
+    return pairsRead;
+  }
+
+  public long bytesRead() {
+    return bytesRead;
+  }
+
+  MvccScanner scanner(KeyRange stored, boolean keysOnly) {
+    var locks = memoryLocks.tailMap(stored.start(), true);
+    if (!stored.end().isEmpty()) {
+      locks = locks.headMap(stored.end(), false);
+    }
+    return new MvccScanner(snapshot, stored, locks, latestWrites, options, keysOnly);
+  }
+
+  /// Counts a pair as consumed and returns its key as TiDB knows it.
+  byte[] consume(Key stored, byte[] value) {
+    byte[] key = keyspace.strip(StoredKeys.clientKey(stored));
+    pairsRead++;
+    bytesRead += key.length + value.length;
+    return key;
+  }
+
+  /// The error for a value that was read from the lock of a committed transaction, when its commit
+  /// ts is needed: the client has to resolve the lock first.
+  KeyErrorException unresolvedLock(Key stored) {
+    var lock = memoryLocks.get(stored);
+    if (lock == null) {
+      try (var reader = new MvccReader(snapshot)) {
+        lock = Invariant.present(reader.loadLock(stored), "lock of an uncommitted value");
+      }
+    }
+    return new KeyErrorException(stored, new GetResult.Locked(lock));
+  }
+}

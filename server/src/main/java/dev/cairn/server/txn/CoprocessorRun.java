@@ -1,0 +1,192 @@
+package dev.cairn.server.txn;
+
+import dev.cairn.base.env.Dice;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.Invariant;
+import dev.cairn.coprocessor.Coprocessor;
+import dev.cairn.coprocessor.context.RequestException;
+import dev.cairn.coprocessor.context.Resources;
+import dev.cairn.coprocessor.context.SqlException;
+import dev.cairn.coprocessor.mvcc.KeyErrorException;
+import dev.cairn.coprocessor.mvcc.MvccSource;
+import dev.cairn.coprocessor.task.Task;
+import dev.cairn.coprocessor.task.TaskInput;
+import dev.cairn.engine.CorruptDataException;
+import dev.cairn.engine.Snapshot;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.mvcc.command.SafePointCheck;
+import dev.cairn.mvcc.read.MvccReadOptions;
+import dev.cairn.mvcc.record.RecordException;
+import dev.cairn.server.admission.MemoryPermit;
+import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.ReadExecutor;
+import dev.cairn.server.handler.ResponseCallback;
+import kvproto.coprocessor.Response;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs a Coprocessor request on a snapshot of a Region that has granted the read.
+///
+/// It runs in time slices and goes to the back of the read pool's queue after each, so a long scan
+/// delays other reads by about one slice. The deadline and cancellation are checked between steps.
+///
+/// Thread: one read thread at a time.
+final class CoprocessorRun {
+  private static final Logger log = LoggerFactory.getLogger(CoprocessorRun.class);
+  private static final long SLICE_NANOS = 2_000_000;
+
+  /// For the batch and the pairs read ahead, which a request holds between slices.
+  private static final long SUSPENDED_BYTES = 1 << 20;
+
+  private final Services services;
+  private final ReadExecutor executor;
+  private final CoprocessorQuery query;
+  private final RegionView view;
+  private final MemoryPermit permit;
+  private final CoprocessorMemory memory;
+  private final ResponseCallback<Response> callback;
+  private final MvccReadOptions options;
+  private @Nullable Snapshot snapshot;
+  private @Nullable Opened opened;
+  private long processNanos;
+  private boolean wasSuspended;
+
+  /// @param requestBytesMax the memory that one request may hold
+  record Services(TxnReadContext reads, Dice dice, long requestBytesMax) {}
+
+  private record Opened(MvccSource source, Task task) {}
+
+  /// Takes ownership of `permit`.
+  CoprocessorRun(
+      Services services,
+      CoprocessorQuery query,
+      RegionView view,
+      MemoryPermit permit,
+      ResponseCallback<Response> callback) {
+    this.services = services;
+    this.executor = services.reads().readExecutor();
+    this.query = query;
+    this.view = view;
+    this.permit = permit;
+    this.memory = new CoprocessorMemory(executor.quota(), permit, services.requestBytesMax());
+    this.callback = callback;
+    this.options =
+        TxnReadContext.readOptions(query.request().getContext(), query.request().getStartTs());
+  }
+
+  /// Runs one slice, then responds or queues the next.
+  void run() {
+    var response = runSliceOrFail();
+    if (response == null) {
+      var busy = executor.resume(this::run);
+      if (busy == null) {
+        return;
+      }
+      response = CoprocessorResponses.regionError(busy);
+    }
+    finish(response);
+  }
+
+  private @Nullable Response runSliceOrFail() {
+    try {
+      return runSlice();
+    } catch (KeyErrorException blocked) {
+      var error = TxnReadContext.keyError(blocked.key(), blocked.result(), options);
+      return CoprocessorResponses.keyError(Invariant.present(error, "error of a blocked read"));
+    } catch (RequestException | RecordException | SqlException refused) {
+      return CoprocessorResponses.error(String.valueOf(refused.getMessage()));
+    } catch (CoprocessorMemory.QuotaExhaustedException _) {
+      return CoprocessorResponses.regionError(permit.busyError());
+    } catch (CorruptDataException corrupt) {
+      return CoprocessorResponses.regionError(RegionError.ServerBusy.of(corrupt));
+    } catch (CairnException engineFailure) {
+      close();
+      throw engineFailure;
+    } catch (RuntimeException | StackOverflowError bug) {
+      // A query changes no shared state, so one that hits a bug need not stop the store.
+      log.atError()
+          .setCause(bug)
+          .addKeyValue("region", view.region().id())
+          .log(
+              "coprocessor request failed unexpectedly; the store keeps serving; please report this");
+      return CoprocessorResponses.error("internal error in Cairn's coprocessor: " + bug);
+    }
+  }
+
+  /// Returns the response, or null if the request needs another slice.
+  private @Nullable Response runSlice() {
+    long start = executor.clock().monotonicNanos();
+    var refusal = opened == null ? open() : null;
+    if (refusal != null) {
+      return refusal;
+    }
+    var running = Invariant.present(opened, "opened task");
+    for (long now = start; now - start < SLICE_NANOS; ) {
+      if (callback.isCancelled()) {
+        return CoprocessorResponses.error("the request was cancelled");
+      }
+      if (query.isPastDeadline(now)) {
+        return CoprocessorResponses.regionError(ErrorMapper.deadlineExceeded());
+      }
+      var result = running.task.step();
+      long stepStart = now;
+      now = executor.clock().monotonicNanos();
+      processNanos += now - stepStart;
+      if (result != null) {
+        long waitNanos = now - query.arrivedNanos() - processNanos;
+        var details = CoprocessorResponses.details(running.source, waitNanos, processNanos);
+        return CoprocessorResponses.result(result, query.keyspace(), details);
+      }
+    }
+    if (!wasSuspended) {
+      wasSuspended = true;
+      memory.reserve(SUSPENDED_BYTES);
+    }
+    return null;
+  }
+
+  /// Takes the snapshot and opens the task. Returns a response if the request is refused.
+  private @Nullable Response open() {
+    var span = query.storedSpan();
+    if (!view.region().range().contains(span)) {
+      return CoprocessorResponses.rangeOutside(view.region());
+    }
+    var reads = services.reads();
+    var memoryLocks = reads.memoryLocks().prepareSnapshotRead(options.timestamp(), span);
+    var taken = view.snapshot();
+    snapshot = taken;
+    var belowSafePoint = SafePointCheck.range(view, span, options.timestamp());
+    if (belowSafePoint != null) {
+      return CoprocessorResponses.keyError(belowSafePoint);
+    }
+    var source = new MvccSource(taken, memoryLocks, reads.newest(), options, query.keyspace());
+    var resources = new Resources(executor.clock(), services.dice(), memory);
+    var request = query.request();
+    var input = new TaskInput(request.getData(), query.ranges(), query.paging(), source, resources);
+    opened = new Opened(source, Coprocessor.open(request.getTp(), input));
+    return null;
+  }
+
+  private void finish(Response response) {
+    if (opened != null) {
+      view.countRead(
+          query.storedSpan().start(), query.storedSpan().end(), opened.source.bytesRead());
+    }
+    // After the read: removing a replica deletes files under open snapshots too.
+    var removed = view.confirm();
+    close();
+    callback.send(removed == null ? response : CoprocessorResponses.regionError(removed));
+  }
+
+  private void close() {
+    if (opened != null) {
+      opened.task.close();
+    }
+    if (snapshot != null) {
+      snapshot.close();
+    }
+    permit.close();
+  }
+}
