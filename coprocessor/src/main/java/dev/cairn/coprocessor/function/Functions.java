@@ -1,6 +1,7 @@
 package dev.cairn.coprocessor.function;
 
 import dev.cairn.coprocessor.expression.FunctionTable;
+import dev.cairn.coprocessor.function.string.StringFunctions;
 
 /// The table of all scalar functions.
 public final class Functions {
@@ -10,6 +11,7 @@ public final class Functions {
 
   private static FunctionTable table() {
     var table = new FunctionTable();
+    StringFunctions.register(table);
     return table;
   }
 }
