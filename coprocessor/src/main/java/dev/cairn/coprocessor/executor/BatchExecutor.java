@@ -15,11 +15,26 @@ public interface BatchExecutor extends AutoCloseable {
   /// @param expected how many rows a scan reads, from 1 to [Batch#ROWS_MAX]
   Output next(int expected);
 
+  /// How many rows the executor holds back until its input ends.
+  default int bufferedRows() {
+    return 0;
+  }
+
   /// A batch, valid until the next call.
   ///
   /// @param rows the batch's output rows, possibly none; the caller may change the list
   /// @param isLast whether the executor has finished
-  record Output(Batch batch, Rows rows, boolean isLast) {}
+  record Output(Batch batch, Rows rows, boolean isLast) {
+    /// No rows.
+    public static Output empty(boolean isLast) {
+      return new Output(
+          (offset, _) -> {
+            throw new IllegalStateException("column " + offset + " of an empty batch was read");
+          },
+          new Rows(),
+          isLast);
+    }
+  }
 
   @Override
   void close();

@@ -15,5 +15,10 @@ public enum EvalType {
   /// Bytes: a type code, then the value in TiDB's binary JSON format.
   JSON,
   /// Bytes: the number of elements, then the 32-bit floats, all little-endian.
-  VECTOR
+  VECTOR;
+
+  /// Whether a value is an array of bytes.
+  public boolean isBytes() {
+    return this == STRING || this == JSON || this == VECTOR;
+  }
 }

@@ -1,0 +1,48 @@
+package dev.cairn.coprocessor.aggregate;
+
+import dev.cairn.coprocessor.collation.Collation;
+import dev.cairn.coprocessor.column.Column;
+import dev.cairn.coprocessor.decimal.DecimalCodec;
+import dev.cairn.coprocessor.json.Json;
+import dev.cairn.coprocessor.type.SqlType;
+
+/// Hashes the values of one type, so that values that compare as equal have the same hash.
+interface ValueHash {
+  /// The hash of a value that is not NULL, continuing from `seed`.
+  long hash(long seed, Column column, int row);
+
+  static ValueHash of(SqlType type) {
+    return switch (type.evalType()) {
+      case INT, DURATION -> (seed, column, row) -> add(seed, column.getLong(row));
+      // Adding zero turns -0 into 0.
+      case REAL ->
+          (seed, column, row) -> add(seed, Double.doubleToLongBits(column.getDouble(row) + 0.0));
+      case DATETIME -> (seed, column, row) -> add(seed, column.getDateTime(row).toPacked());
+      case DECIMAL ->
+          (seed, column, row) -> add(seed, DecimalCodec.hashKey(column.getDecimal(row)));
+      case JSON -> (seed, column, row) -> add(seed, Json.hashKey(column.getBytes(row)));
+      case VECTOR -> (seed, column, row) -> add(seed, column.getBytes(row));
+      case STRING -> {
+        var collation = Collation.of(type);
+        yield (seed, column, row) -> add(seed, collation.sortKey(column.getBytes(row)));
+      }
+    };
+  }
+
+  private static long add(long seed, long value) {
+    return GroupTable.mix(seed ^ value);
+  }
+
+  private static long add(long seed, byte[] bytes) {
+    long hash = seed;
+    long word = 0;
+    for (int i = 0; i < bytes.length; i++) {
+      word = (word << Byte.SIZE) | (bytes[i] & 0xff);
+      if (i % Long.BYTES == Long.BYTES - 1) {
+        hash = add(hash, word);
+        word = 0;
+      }
+    }
+    return add(add(hash, word), bytes.length);
+  }
+}

@@ -1,0 +1,111 @@
+package dev.cairn.coprocessor.plan;
+
+import dev.cairn.coprocessor.codec.DatumReader;
+import dev.cairn.coprocessor.context.EvalContext;
+import dev.cairn.coprocessor.context.RequestException;
+import dev.cairn.coprocessor.expression.Call;
+import dev.cairn.coprocessor.expression.ColumnReference;
+import dev.cairn.coprocessor.expression.Constant;
+import dev.cairn.coprocessor.expression.Expression;
+import dev.cairn.coprocessor.function.Functions;
+import dev.cairn.coprocessor.type.SqlType;
+import dev.cairn.coprocessor.type.TypeCode;
+import java.util.ArrayList;
+import java.util.List;
+import kvproto.tipb.Expr;
+import kvproto.tipb.ExprType;
+
+/// Compiles the expressions of one executor.
+public final class ExpressionCompiler {
+  /// The memory that a compiled node takes before it is evaluated.
+  static final int NODE_BYTES = 256;
+
+  private final List<SqlType> input;
+  private final EvalContext context;
+  private int columnCount;
+
+  /// @param input the types of the columns that the expressions may refer to
+  public ExpressionCompiler(List<SqlType> input, EvalContext context) {
+    this.input = input;
+    this.context = context;
+  }
+
+  public Expression compile(Expr expr) {
+    return compile(expr, 1);
+  }
+
+  List<Expression> compileAll(List<Expr> exprs) {
+    var expressions = new ArrayList<Expression>(exprs.size());
+    for (var expr : exprs) {
+      expressions.add(compile(expr));
+    }
+    return expressions;
+  }
+
+  /// About how many columns the expressions so far fill when they evaluate a batch.
+  int columnCount() {
+    return columnCount;
+  }
+
+  private Expression compile(Expr expr, int depth) {
+    check(expr, depth);
+    return switch (expr.getTp()) {
+      case ColumnRef -> reference(expr);
+      case ScalarFunc -> call(expr, depth);
+      default -> {
+        columnCount++;
+        yield Constants.compile(expr, context);
+      }
+    };
+  }
+
+  private static void check(Expr expr, int depth) {
+    if (depth > PlanParser.NESTING_MAX) {
+      throw PlanParser.tooDeep();
+    }
+    UnknownFields.refuse(expr);
+    if (expr.getRpnArgsLen() != 0) {
+      throw RequestException.unsupported("an expression in postfix form (rpn_args_len)");
+    }
+    if (expr.getHasDistinct() || expr.getOrderByCount() > 0) {
+      throw RequestException.unsupported("DISTINCT or ORDER BY in " + expr.getTp());
+    }
+  }
+
+  private Expression reference(Expr expr) {
+    if (expr.getVal().size() != Long.BYTES) {
+      throw RequestException.malformed("a column reference does not have 8 bytes");
+    }
+    long offset = new DatumReader(expr.getVal().toByteArray()).readComparableInt();
+    if (offset < 0 || offset >= input.size()) {
+      throw RequestException.malformed(
+          "an expression refers to column %d of %d".formatted(offset, input.size()));
+    }
+    return new ColumnReference((int) offset, input.get((int) offset));
+  }
+
+  private Expression call(Expr expr, int depth) {
+    var arguments = new ArrayList<Expression>(expr.getChildrenCount());
+    for (var child : expr.getChildrenList()) {
+      if (child.getTp() != ExprType.ValueList) {
+        arguments.add(compile(child, depth + 1));
+      } else if (arguments.isEmpty()) {
+        throw RequestException.malformed("a value list is the first argument of " + expr.getSig());
+      } else if (child.getVal().isEmpty()) {
+        // Nothing is in an empty list, not even NULL.
+        return new Constant(SqlType.of(TypeCode.LONGLONG), column -> column.setLong(0, 0));
+      } else {
+        var members = Constants.list(child, arguments.getFirst().type(), context);
+        columnCount += members.size();
+        arguments.addAll(members);
+      }
+    }
+    columnCount++;
+    if (expr.getFieldType().getArray()) {
+      throw RequestException.unsupported("an array as the result of " + expr.getSig());
+    }
+    var type = SqlType.of(expr.getFieldType());
+    return Functions.TABLE.compile(
+        new Call(expr.getSig(), type, arguments, expr.getVal(), context));
+  }
+}
