@@ -1,6 +1,7 @@
 package dev.cairn.coprocessor;
 
 import dev.cairn.coprocessor.context.RequestException;
+import dev.cairn.coprocessor.dag.DagTask;
 import dev.cairn.coprocessor.task.Task;
 import dev.cairn.coprocessor.task.TaskInput;
 
@@ -14,6 +15,9 @@ public final class Coprocessor {
 
   /// Throws [RequestException] for a request that is malformed or not supported.
   public static Task open(long type, TaskInput input) {
+    if (type == DAG) {
+      return DagTask.open(input);
+    }
     throw RequestException.unsupported("request type " + type);
   }
 }

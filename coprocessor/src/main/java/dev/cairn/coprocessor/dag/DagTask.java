@@ -3,6 +3,7 @@ package dev.cairn.coprocessor.dag;
 import com.google.protobuf.ByteString;
 import dev.cairn.coprocessor.column.Batch;
 import dev.cairn.coprocessor.context.EvalContext;
+import dev.cairn.coprocessor.context.Resources;
 import dev.cairn.coprocessor.context.SqlException;
 import dev.cairn.coprocessor.plan.PlanParser;
 import dev.cairn.coprocessor.task.Task;
@@ -21,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class DagTask implements Task {
   private static final int FIRST_BATCH_ROWS = 256;
 
-  /// A request that allows paging also ends its page at this size, to bound the memory for wide
-  /// rows.
-  private static final long PAGE_OUTPUT_BYTES_MAX = 8 << 20;
+  /// A page also ends when its output, groups and top-N rows take this much memory, so that wide
+  /// rows do not exceed the budget.
+  private static final long PAGE_MEMORY_BYTES = 8 << 20;
 
   private final DAGRequest request;
   private final EvalContext context;
@@ -31,9 +32,12 @@ public final class DagTask implements Task {
   private final long pageBytes;
   private final @Nullable CountingSource counted;
   private final Pipeline pipeline;
+  private final CountingBudget memory;
+  private final long planBytes;
   private int batchRows;
 
-  private DagTask(DAGRequest request, EvalContext context, TaskInput input) {
+  private DagTask(DAGRequest request, EvalContext context, CountingBudget memory, TaskInput input) {
+    this.memory = memory;
     this.request = request;
     this.context = context;
     pageRows = PlanParser.unsignedUpTo(input.paging().rows(), Long.MAX_VALUE);
@@ -41,15 +45,18 @@ public final class DagTask implements Task {
     counted = pageBytes > 0 && keepsNoState(request) ? new CountingSource(input.source()) : null;
     var source = counted == null ? input.source() : counted;
     pipeline = new Pipeline(request, input.ranges(), source, context, input.env().clock());
+    planBytes = memory.held();
     batchRows = (int) (pageRows > 0 ? Math.min(pageRows, FIRST_BATCH_ROWS) : FIRST_BATCH_ROWS);
   }
 
   /// Compiles the plan, or throws [dev.cairn.coprocessor.context.RequestException].
   public static Task open(TaskInput input) {
     var request = PlanParser.parse(input.plan(), input.env().memory());
-    var context = new EvalContext(request.getFlags(), PlanParser.settings(request), input.env());
+    var memory = new CountingBudget(input.env().memory());
+    var resources = new Resources(input.env().clock(), input.env().dice(), memory);
+    var context = new EvalContext(request.getFlags(), PlanParser.settings(request), resources);
     try {
-      return new DagTask(request, context, input);
+      return new DagTask(request, context, memory, input);
     } catch (SqlException e) {
       return new Finished(failure(e, request, context));
     }
@@ -86,11 +93,12 @@ public final class DagTask implements Task {
     if (counted != null && counted.bytes() >= pageBytes) {
       return true;
     }
+    if ((pageRows > 0 || pageBytes > 0) && memory.held() - planBytes >= PAGE_MEMORY_BYTES) {
+      return true;
+    }
     // A top-N that holds exactly one page will hold no more, so it may go on.
     return pageRows > 0
-        && (pipeline.outputRows() >= pageRows
-            || pipeline.bufferedRows() > pageRows
-            || pipeline.outputBytes() >= PAGE_OUTPUT_BYTES_MAX);
+        && (pipeline.outputRows() >= pageRows || pipeline.bufferedRows() > pageRows);
   }
 
   private static Result failure(SqlException error, DAGRequest request, EvalContext context) {

@@ -27,7 +27,6 @@ final class OutputChannel implements Consumer<BatchExecutor.Output> {
   private final MemoryBudget memory;
   private final List<Chunk> chunks = new ArrayList<>();
   private long rows;
-  private long bytes;
 
   OutputChannel(
       List<SqlType> input, List<Integer> offsets, EncodeType encodeType, EvalContext context) {
@@ -80,7 +79,6 @@ final class OutputChannel implements Consumer<BatchExecutor.Output> {
     memory.reserve((long) COPIES * chunk.getRowsData().size());
     chunks.add(chunk);
     rows += output.rows().size();
-    bytes += chunk.getRowsData().size();
   }
 
   private static long estimateBytes(Column column, Rows rows) {
@@ -103,9 +101,5 @@ final class OutputChannel implements Consumer<BatchExecutor.Output> {
 
   long rows() {
     return rows;
-  }
-
-  long bytes() {
-    return bytes;
   }
 }

@@ -122,14 +122,6 @@ final class Pipeline implements AutoCloseable {
     return rows;
   }
 
-  long outputBytes() {
-    long bytes = output.bytes();
-    for (var channel : intermediate) {
-      bytes += channel.bytes();
-    }
-    return bytes;
-  }
-
   long bufferedRows() {
     long rows = 0;
     for (var stage : stages) {

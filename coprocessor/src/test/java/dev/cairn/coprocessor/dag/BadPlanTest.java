@@ -27,6 +27,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import kvproto.tipb.AggFunctionMode;
 import kvproto.tipb.DAGRequest;
@@ -113,7 +114,8 @@ class BadPlanTest {
   }
 
   @Test
-  void theDeepestPlanFitsASmallStackAndADeeperOneIsRefused() throws Exception {
+  void theDeepestPlanFitsASmallStackAndADeeperOneIsRefused()
+      throws ExecutionException, InterruptedException {
     // The executor, the selection and the innermost field type are nested messages too.
     int deepest = PlanParser.NESTING_MAX - 4;
     for (var signature :
@@ -131,7 +133,8 @@ class BadPlanTest {
     return table.query(selection(expr));
   }
 
-  private static int onSmallStack(Callable<Integer> work) throws Exception {
+  private static int onSmallStack(Callable<Integer> work)
+      throws ExecutionException, InterruptedException {
     var task = new FutureTask<>(work);
     Thread.ofPlatform().stackSize(SMALLEST_STACK_BYTES).start(task);
     return task.get();

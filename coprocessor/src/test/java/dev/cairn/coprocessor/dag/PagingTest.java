@@ -12,6 +12,7 @@ import static dev.cairn.coprocessor.dag.Plans.selection;
 import static dev.cairn.coprocessor.dag.Plans.streamAggregation;
 import static dev.cairn.coprocessor.dag.Plans.topN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.bytes.KeyRange;
 import java.util.HashMap;
@@ -94,10 +95,12 @@ class PagingTest {
   }
 
   @Test
-  void wideRowsEndAPageEarly() {
-    var wide = new Table(TEXT).generate(40, _ -> "x".repeat(500_000));
-    var pages = wide.query().paged(128, 0).withMemory(32 << 20).pages();
-    assertThat(pages).hasSize(3);
-    assertThat(pages.stream().mapToInt(List::size).sum()).isEqualTo(40);
+  void wideRowsAndGroupsArePagedToFitTheMemory() {
+    var wide = new Table(TEXT).generate(80, i -> i + "x".repeat(500_000));
+    var groups = wide.query(hashAggregation(List.of(column(1)), COUNT_ALL)).returning(BIGINT);
+    for (var query : List.of(wide.query(), groups)) {
+      assertThatThrownBy(query.withMemory(32 << 20)::rows).hasMessageContaining("memory");
+      assertThat(query.paged(128, 0).rows().size()).isEqualTo(80);
+    }
   }
 }

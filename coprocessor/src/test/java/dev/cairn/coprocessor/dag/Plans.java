@@ -3,7 +3,6 @@ package dev.cairn.coprocessor.dag;
 import com.google.protobuf.ByteString;
 import dev.cairn.coprocessor.type.SqlType;
 import dev.cairn.coprocessor.type.TypeCode;
-/// Builds the parts of plans.
 import java.nio.ByteBuffer;
 import java.util.List;
 import kvproto.tipb.Aggregation;
@@ -19,6 +18,7 @@ import kvproto.tipb.ScalarFuncSig;
 import kvproto.tipb.Selection;
 import kvproto.tipb.TopN;
 
+/// Builds the parts of plans.
 final class Plans {
   static final SqlType BIGINT = SqlType.of(TypeCode.LONGLONG);
   static final SqlType UNSIGNED = BIGINT.withFlags(SqlType.UNSIGNED_FLAG);
