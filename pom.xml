@@ -87,6 +87,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <jazzer.version>0.30.0</jazzer.version>
     <tikv.client.version>3.3.5</tikv.client.version>
+    <mariadb.version>3.5.11</mariadb.version>
   </properties>
 
   <dependencyManagement>
@@ -162,6 +163,7 @@
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version></dependency>
       <dependency><groupId>org.tikv</groupId><artifactId>tikv-client-java</artifactId><version>${tikv.client.version}</version></dependency>
+      <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>${mariadb.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -1,0 +1,40 @@
+package dev.cairn.it.tidb.random;
+
+import dev.cairn.it.tidb.sql.Outcome;
+import dev.cairn.it.tidb.sql.SqlSession;
+
+/// One query's outcomes on Cairn, on unistore, and with TiDB evaluating it without pushdown.
+record Comparison(Query query, Outcome cairn, Outcome unistore, Outcome tidb) {
+  enum Verdict {
+    /// All three agree.
+    SAME,
+    /// Unistore differs from TiDB's own evaluation, and Cairn agrees with the latter.
+    UNISTORE_DIFFERS,
+    /// The stores agree with each other but not with TiDB's own evaluation, as they must when the
+    /// plan that TiDB sends does not say what the query says.
+    BOTH_STORES_DIFFER,
+    /// Cairn agrees with neither.
+    MISMATCH
+  }
+
+  static Comparison of(Query query, SqlSession cairn, SqlSession reference) {
+    return new Comparison(query, query.run(cairn), query.run(reference), query.run(reference, query.sqlWithoutPushdown()));
+  }
+
+  Verdict verdict() {
+    if (cairn.matches(unistore)) {
+      return cairn.matches(tidb) ? Verdict.SAME : Verdict.BOTH_STORES_DIFFER;
+    }
+    return cairn.matches(tidb) ? Verdict.UNISTORE_DIFFERS : Verdict.MISMATCH;
+  }
+
+  String describe() {
+    return "  SET %s;\n  %s;\n    Cairn:    %s\n    unistore: %s\n    TiDB:     %s\n"
+        .formatted(
+            query.settings(),
+            query.sql(),
+            cairn.describeAgainst(cairn.matches(tidb) ? unistore : tidb),
+            unistore.describeAgainst(unistore.matches(cairn) ? tidb : cairn),
+            tidb.describeAgainst(tidb.matches(cairn) ? unistore : cairn));
+  }
+}

@@ -1,0 +1,32 @@
+package dev.cairn.it.tidb.sql;
+
+import java.util.List;
+
+/// What a statement returned: its rows as text, or an error.
+///
+/// @param errorCode 0 for success
+public record Outcome(List<String> rows, int errorCode, String message) {
+  /// The same outcome with its rows sorted, for a query whose order is not defined.
+  public Outcome sorted() {
+    return new Outcome(rows.stream().sorted().toList(), errorCode, message);
+  }
+
+  public boolean failed() {
+    return errorCode != 0;
+  }
+
+  /// Whether both have the same rows or the same error code.
+  public boolean matches(Outcome other) {
+    return errorCode == other.errorCode && rows.equals(other.rows);
+  }
+
+  /// The error, or the first rows that the other outcome lacks.
+  public String describeAgainst(Outcome other) {
+    if (failed()) {
+      return "error " + errorCode + ": " + message;
+    }
+    var own = rows.stream().filter(row -> !other.rows.contains(row)).toList();
+    var shown = own.isEmpty() ? rows : own;
+    return rows.size() + (own.isEmpty() ? " rows: " : " rows, only here: ") + shown.stream().limit(4).toList();
+  }
+}
