@@ -251,6 +251,14 @@
         <test.seed>${maven.build.timestamp}</test.seed>
       </properties>
     </profile>
+    <!-- Only the tests that need TiDB; -Dit.tidb names the tidb-server. -->
+    <profile>
+      <id>tidb</id>
+      <properties>
+        <unit.tags>tidb</unit.tags>
+        <it.tags>tidb</it.tags>
+      </properties>
+    </profile>
     <!-- A test that is selected by name runs whatever its tier. These two must follow the tiers, which they override. -->
     <profile>
       <id>named-unit-tests</id>

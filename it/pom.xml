@@ -42,7 +42,7 @@
             <phase>${it.remaining.phase}</phase>
             <goals><goal>integration-test</goal><goal>verify</goal></goals>
             <configuration>
-              <groups>(!smoke | full) &amp; !soak</groups>
+              <groups>(!smoke | full) &amp; !(soak | tidb)</groups>
               <forkCount>${it.forks}</forkCount>
               <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-remaining.xml</summaryFile>
               <systemPropertyVariables>

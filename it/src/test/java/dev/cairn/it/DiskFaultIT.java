@@ -1,21 +1,21 @@
 package dev.cairn.it;
 
+import static dev.cairn.it.cluster.DiskFaults.awaitDiskCheck;
+import static dev.cairn.it.cluster.DiskFaults.flag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.DiskFaults;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.store.health.DiskThresholds;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executors;
@@ -49,45 +49,7 @@ final class DiskFaultIT {
 
   /// The cache is smaller than the data, so that gets read SST files.
   private static RealCluster create() {
-    // The production thresholds, which other tests raise.
-    var disk = DiskThresholds.DEFAULT;
-    var cluster =
-        new RealCluster(
-            3,
-            List.of(
-                "--set",
-                "storage.block-cache.capacity=16MiB",
-                "--set",
-                "disk.slow-threshold=" + disk.slow().toMillis() + "ms",
-                "--set",
-                "disk.hang-threshold=" + disk.hang().toMillis() + "ms"));
-    String library = cluster.home().resolve("stall.so").toString();
-    try {
-      var compiler =
-          new ProcessBuilder(
-              "cc", "-shared", "-fPIC", "-O2", "-o", library, "../benchmarks/disk/stall.c", "-ldl");
-      assertThat(compiler.start().onExit().join().exitValue()).as("cc").isZero();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    // The prefix also matches the store's log file.
-    for (var store : cluster.stores()) {
-      store
-          .process()
-          .addEnvironment(
-              Map.of(
-                  "LD_PRELOAD",
-                  library,
-                  "STALL_FLAG",
-                  flag(store).toString(),
-                  "STALL_DIR",
-                  store.dataDir().toString()));
-    }
-    return cluster;
-  }
-
-  private static Path flag(Member store) {
-    return store.dataDir().resolveSibling("stall-" + store.name());
+    return DiskFaults.cluster(3, List.of("--set", "storage.block-cache.capacity=16MiB"));
   }
 
   private static ByteString key(int number) {
@@ -204,10 +166,5 @@ final class DiskFaultIT {
               + store.status("/ready/disk-latency"));
     }
     return samples;
-  }
-
-  private static void awaitDiskCheck(Member store, int status) {
-    RealCluster.awaiting(store.name() + " reports " + status)
-        .until(() -> store.status("/ready/disk-latency") == status);
   }
 }

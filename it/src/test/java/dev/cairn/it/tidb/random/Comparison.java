@@ -18,7 +18,11 @@ record Comparison(Query query, Outcome cairn, Outcome unistore, Outcome tidb) {
   }
 
   static Comparison of(Query query, SqlSession cairn, SqlSession reference) {
-    return new Comparison(query, query.run(cairn), query.run(reference), query.run(reference, query.sqlWithoutPushdown()));
+    return new Comparison(
+        query,
+        query.run(cairn),
+        query.run(reference),
+        query.run(reference, query.sqlWithoutPushdown()));
   }
 
   Verdict verdict() {

@@ -9,9 +9,11 @@ import dev.cairn.it.tidb.sql.SqlSession;
 /// @param shape the statement, with `$e` for the term, `$t` for the table and `$rows` for `rows`
 /// @param index the index to read, or empty for the table
 /// @param rows a condition on `id`
-public record Query(String settings, String shape, Term term, Table table, String index, String rows) {
+public record Query(
+    String settings, String shape, Term term, Table table, String index, String rows) {
   /// Shows the term's value in every row. TiDB pushes few projections down, but most aggregates.
-  static final String VALUES = "SELECT /*+ AGG_TO_COP() HASH_AGG() */ n, CAST(MAX($e) AS BINARY) FROM $t WHERE $rows GROUP BY n";
+  static final String VALUES =
+      "SELECT /*+ AGG_TO_COP() HASH_AGG() */ n, CAST(MAX($e) AS BINARY) FROM $t WHERE $rows GROUP BY n";
 
   /// Shows for which rows the term is true.
   static final String FILTER = "SELECT id FROM $t WHERE $rows AND $e";
@@ -23,7 +25,9 @@ public record Query(String settings, String shape, Term term, Table table, Strin
 
   /// The statement for TiDB to evaluate itself: it pushes nothing through a `LIMIT`.
   String sqlWithoutPushdown() {
-    return fill("(SELECT * FROM " + table.sqlName() + " USE INDEX () WHERE " + rows + " LIMIT 1000) t", "TRUE");
+    return fill(
+        "(SELECT * FROM " + table.sqlName() + " USE INDEX () WHERE " + rows + " LIMIT 1000) t",
+        "TRUE");
   }
 
   private String fill(String source, String condition) {

@@ -9,7 +9,8 @@ import java.util.Random;
 
 /// Generates queries that place an expression where TiDB pushes it down.
 public final class QueryGenerator {
-  private static final List<String> ZONES = List.of("+00:00", "+00:00", "+05:30", "-08:00", "America/New_York", "Asia/Shanghai");
+  private static final List<String> ZONES =
+      List.of("+00:00", "+00:00", "+05:30", "-08:00", "America/New_York", "Asia/Shanghai");
   private static final List<String> MODES =
       List.of(
           "STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO",
@@ -31,8 +32,10 @@ public final class QueryGenerator {
           Query.FILTER,
           "SELECT id FROM $t WHERE $rows AND $e IS NULL ORDER BY id DESC LIMIT 9",
           HASH + "COUNT(*), MIN(id), SUM(id) FROM $t WHERE $rows GROUP BY $e",
-          HASH + "g, COUNT($e), BIT_XOR($e), BIT_OR($e), BIT_AND($e) FROM $t WHERE $rows GROUP BY g",
-          STREAM + "COUNT($e), SUM(CAST($e AS DECIMAL(40,8))), AVG(CAST($e AS SIGNED)) FROM $t WHERE $rows",
+          HASH
+              + "g, COUNT($e), BIT_XOR($e), BIT_OR($e), BIT_AND($e) FROM $t WHERE $rows GROUP BY g",
+          STREAM
+              + "COUNT($e), SUM(CAST($e AS DECIMAL(40,8))), AVG(CAST($e AS SIGNED)) FROM $t WHERE $rows",
           "SELECT /*+ LIMIT_TO_COP() */ id FROM $t WHERE $rows ORDER BY $e, id LIMIT 5",
           "SELECT /*+ LIMIT_TO_COP() */ id FROM $t WHERE $rows ORDER BY $e DESC, id LIMIT 2, 4",
           "SELECT JSON_EXTRACT(JSON_ARRAY(id, $e), '$') FROM $t WHERE $rows",
@@ -59,26 +62,31 @@ public final class QueryGenerator {
     if (roots.isEmpty() || (scans && random.nextInt(8) == 0)) {
       var column = pick(random, Vocabulary.COLUMNS);
       var index = column.isIndexed() && random.nextBoolean() ? column.name() : "";
-      return new Query(settings(), scanShape(column, terms), Term.column(column.name()), table, index, rows());
+      return new Query(
+          settings(), scanShape(column, terms), Term.column(column.name()), table, index, rows());
     }
     var term = terms.call(pick(random, roots), 1 + random.nextInt(3));
     var first = term.columns().findFirst().orElseThrow();
-    boolean indexed = Vocabulary.COLUMNS.stream().anyMatch(c -> c.name().equals(first) && c.isIndexed());
+    boolean indexed =
+        Vocabulary.COLUMNS.stream().anyMatch(c -> c.name().equals(first) && c.isIndexed());
     var index = indexed && random.nextInt(8) == 0 ? first : "";
     return new Query(settings(), pick(random, SHAPES), term, table, index, rows());
   }
 
   private String scanShape(Column column, TermGenerator terms) {
-    var comparison = pick(random, Vocabulary.CHOICES.get("comparison")) + " " + terms.constant(column).sql();
+    var comparison =
+        pick(random, Vocabulary.CHOICES.get("comparison")) + " " + terms.constant(column).sql();
     var extremes =
         switch (column.kind()) {
           case "string" -> "WEIGHT_STRING(CONCAT(MIN($e))), WEIGHT_STRING(CONCAT(MAX($e)))";
           case "json" -> "COUNT($e)";
-          case "int", "decimal" -> "CAST(MIN($e) AS BINARY), CAST(MAX($e) AS BINARY), SUM($e), AVG($e)";
+          case "int", "decimal" ->
+              "CAST(MIN($e) AS BINARY), CAST(MAX($e) AS BINARY), SUM($e), AVG($e)";
           default -> "CAST(MIN($e) AS BINARY), CAST(MAX($e) AS BINARY)";
         };
     return switch (random.nextInt(8)) {
-      case 0 -> "SELECT id, k, CAST($e AS BINARY), late, CAST(late_ts AS BINARY) FROM $t WHERE $rows";
+      case 0 ->
+          "SELECT id, k, CAST($e AS BINARY), late, CAST(late_ts AS BINARY) FROM $t WHERE $rows";
       case 1 -> "SELECT id, CAST($e AS BINARY) FROM $t WHERE $rows AND $e " + comparison;
       case 2 -> "SELECT CAST($e AS BINARY) FROM $t WHERE $rows";
       case 3 -> HASH + "g, " + extremes + " FROM $t WHERE $rows GROUP BY g";
@@ -99,6 +107,10 @@ public final class QueryGenerator {
 
   private String settings() {
     return "time_zone = '%s', sql_mode = '%s', div_precision_increment = %d, tidb_enable_chunk_rpc = %d"
-        .formatted(pick(random, ZONES), pick(random, MODES), pick(random, List.of(4, 4, 4, 0, 9)), random.nextInt(6) == 0 ? 0 : 1);
+        .formatted(
+            pick(random, ZONES),
+            pick(random, MODES),
+            pick(random, List.of(4, 4, 4, 0, 9)),
+            random.nextInt(6) == 0 ? 0 : 1);
   }
 }

@@ -31,6 +31,7 @@ public final class RandomQueries {
 
   /// Compares two running servers: `CAIRN_PORT REFERENCE_PORT`. Creates the database
   /// `random_DATASEED` on each, unless an earlier run has.
+  @SuppressWarnings("SystemOut")
   public static void main(String[] arguments) {
     if (arguments.length != 2) {
       throw new IllegalArgumentException("usage: RandomQueries CAIRN_PORT REFERENCE_PORT");
@@ -83,6 +84,9 @@ public final class RandomQueries {
             .filter(row -> row.contains("|cop[tikv]|") && !row.contains("Scan_"))
             .toList()
             .toString();
-    return query.term().columns().allMatch(c -> Pattern.compile("\\." + c + "\\b").matcher(operators).find());
+    return query
+        .term()
+        .columns()
+        .allMatch(c -> Pattern.compile("\\." + c + "\\b").matcher(operators).find());
   }
 }

@@ -30,8 +30,13 @@ record Reducer(SqlSession cairn, SqlSession reference) {
       var single = Comparison.of(query.onRow(id), cairn, reference);
       if (single.verdict() == found.verdict()) {
         var columns = query.term().columns().toList();
-        var select = columns.stream().map(c -> "CAST(" + c + " AS BINARY)").collect(Collectors.joining(", "));
-        var values = reference.run("SELECT " + select + " FROM " + query.table().sqlName() + " WHERE n = " + id);
+        var select =
+            columns.stream()
+                .map(c -> "CAST(" + c + " AS BINARY)")
+                .collect(Collectors.joining(", "));
+        var values =
+            reference.run(
+                "SELECT " + select + " FROM " + query.table().sqlName() + " WHERE n = " + id);
         return single.describe() + "    where " + columns + " = " + values + "\n";
       }
     }

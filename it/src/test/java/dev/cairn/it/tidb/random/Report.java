@@ -51,13 +51,15 @@ public final class Report {
 
   /// The counts, on one line.
   public String summary() {
-    return "%s; %d errors on the reference; %d of %d sampled plans pushed down".formatted(verdicts, errors, pushedDown, explained);
+    return "%s; %d errors on the reference; %d of %d sampled plans pushed down"
+        .formatted(verdicts, errors, pushedDown, explained);
   }
 
   @Override
   public String toString() {
     var text = new StringBuilder();
-    differences.forEach((heading, count) -> text.append("## %s (%d)\n%s".formatted(heading, count, examples.get(heading))));
+    differences.forEach((heading, count) ->
+        text.append("## %s (%d)\n%s".formatted(heading, count, examples.get(heading))));
     return text.append(summary()).toString();
   }
 }

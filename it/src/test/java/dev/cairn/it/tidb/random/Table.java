@@ -10,14 +10,15 @@ import java.util.Random;
 import java.util.StringJoiner;
 
 /// The table layouts. All have the columns of the [Vocabulary], an index on most of them, and
-/// these: `id` counts the rows, `n` equals it without being a key, `g` forms five groups, and `k` is
-/// a string for keys. The columns `late` and `late_ts` are added after the rows.
+/// these: `id` counts the rows, `n` equals it without being a key, `g` forms five groups, and `k`
+/// is a string for keys. The columns `late` and `late_ts` are added after the rows.
 public enum Table {
   INT_KEY(2, ", PRIMARY KEY (id) CLUSTERED)", "BY (20), (50)"),
   ROW_ID_V1(1, ", UNIQUE KEY (id))", "BY (20), (50)"),
   STRING_KEY(2, ", PRIMARY KEY (k, id) CLUSTERED)", "BY ('b', 0), ('c', 40)"),
   COMPOSITE_KEY_V1(1, ", PRIMARY KEY (id, k) CLUSTERED)", "BY (20, ''), (50, '')"),
-  HASH_PARTITIONS(2, ", PRIMARY KEY (id) CLUSTERED) PARTITION BY HASH (id) PARTITIONS 3", "BY (40)"),
+  HASH_PARTITIONS(
+      2, ", PRIMARY KEY (id) CLUSTERED) PARTITION BY HASH (id) PARTITIONS 3", "BY (40)"),
   RANGE_PARTITIONS(
       2,
       ", UNIQUE KEY (k, n) GLOBAL) PARTITION BY RANGE (id) (PARTITION low VALUES LESS THAN (30), PARTITION high VALUES LESS THAN MAXVALUE)",
@@ -46,9 +47,12 @@ public enum Table {
 
   /// Creates and fills the table in the session's database. The same seed gives the same rows.
   public void create(SqlSession session, long seed) {
-    session.run("SET sql_mode = 'ALLOW_INVALID_DATES', time_zone = '+00:00', tidb_row_format_version = " + rowFormat);
+    session.run(
+        "SET sql_mode = 'ALLOW_INVALID_DATES', time_zone = '+00:00', tidb_row_format_version = "
+            + rowFormat);
     var definition = new StringJoiner(", ", "CREATE TABLE " + sqlName() + " (", keys);
-    definition.add("id BIGINT NOT NULL, n INT, g INT, k VARCHAR(8) COLLATE utf8mb4_general_ci NOT NULL");
+    definition.add(
+        "id BIGINT NOT NULL, n INT, g INT, k VARCHAR(8) COLLATE utf8mb4_general_ci NOT NULL");
     for (var column : COLUMNS) {
       definition.add(column.name() + " " + column.type());
       if (column.isIndexed()) {
@@ -56,13 +60,16 @@ public enum Table {
       }
     }
     session.run(definition.toString());
-    var random = new Random(seed * 31 + ordinal());
+    var random = new Random(seed * 31 + name().hashCode());
     var insert = new StringJoiner(", ", "INSERT INTO " + sqlName() + " VALUES ", "");
     for (int id = 0; id < ROWS; id++) {
       insert.add(row(id, random));
     }
     session.run(insert.toString());
-    session.run("ALTER TABLE " + sqlName() + " ADD late DECIMAL(6,2) DEFAULT -1.5, ADD late_ts TIMESTAMP DEFAULT '2020-01-02 03:04:05'");
+    session.run(
+        "ALTER TABLE "
+            + sqlName()
+            + " ADD late DECIMAL(6,2) DEFAULT -1.5, ADD late_ts TIMESTAMP DEFAULT '2020-01-02 03:04:05'");
     session.run("SPLIT TABLE " + sqlName() + " " + splitPoints);
   }
 

@@ -17,6 +17,8 @@ record Term(String sql, String label, List<Term> arguments) {
 
   /// The names of the columns that it reads.
   Stream<String> columns() {
-    return label.equals("column") ? Stream.of(sql) : arguments.stream().flatMap(Term::columns).distinct();
+    return label.equals("column")
+        ? Stream.of(sql)
+        : arguments.stream().flatMap(Term::columns).distinct();
   }
 }

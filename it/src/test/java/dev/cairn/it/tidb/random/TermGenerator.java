@@ -13,8 +13,10 @@ import java.util.regex.Pattern;
 final class TermGenerator {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{([a-z]+)}");
   private static final List<String> NUMBERS = List.of("int", "real", "decimal");
-  private static final List<String> DATED = List.of("int", "real", "decimal", "string", "string", "datetime");
-  private static final List<String> ANY = List.of("int", "int", "real", "decimal", "string", "string", "datetime", "duration", "json");
+  private static final List<String> DATED =
+      List.of("int", "real", "decimal", "string", "string", "datetime");
+  private static final List<String> ANY =
+      List.of("int", "int", "real", "decimal", "string", "string", "datetime", "duration", "json");
 
   private final RandomGenerator random;
 
@@ -67,7 +69,10 @@ final class TermGenerator {
 
   private Term term(String kind, int depth) {
     if (depth > 0 && !kind.equals("vector") && random.nextBoolean()) {
-      var fitting = Vocabulary.FUNCTIONS.stream().filter(f -> f.kind().equals(kind) || f.kind().equals("same")).toList();
+      var fitting =
+          Vocabulary.FUNCTIONS.stream()
+              .filter(f -> f.kind().equals(kind) || f.kind().equals("same"))
+              .toList();
       return call(pick(random, fitting), kind, depth);
     }
     var column = kind.equals("string") && random.nextBoolean() ? usualString : anyColumn(kind);

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 /// The columns, values and functions of the random queries, read from the resources in `tidb/`.
 final class Vocabulary {
   /// A column of every table, with the SQL literals that it may hold.
-  record Column(String name, String kind, String type, List<String> ordinary, List<String> extreme) {
+  record Column(
+      String name, String kind, String type, List<String> ordinary, List<String> extreme) {
     String anyValue(RandomGenerator random) {
       return pick(random, random.nextInt(5) < 2 ? extreme : ordinary);
     }
@@ -27,17 +28,22 @@ final class Vocabulary {
   record Template(String family, String kind, String text) {}
 
   static final List<Column> COLUMNS =
-      lines("columns.txt", 5).stream().map(f -> new Column(f[0], f[1], f[2], items(f[3]), items(f[4]))).toList();
+      lines("columns.txt", 5).stream()
+          .map(f -> new Column(f[0], f[1], f[2], items(f[3]), items(f[4])))
+          .toList();
 
   private static final List<Template> ALL = templates();
 
-  static final List<Template> FUNCTIONS = ALL.stream().filter(t -> !t.family().equals("choice")).toList();
+  static final List<Template> FUNCTIONS =
+      ALL.stream().filter(t -> !t.family().equals("choice")).toList();
 
   /// The alternatives for each placeholder that is not an expression.
   static final Map<String, List<String>> CHOICES =
       ALL.stream()
           .filter(t -> t.family().equals("choice"))
-          .collect(Collectors.groupingBy(Template::kind, Collectors.mapping(Template::text, Collectors.toList())));
+          .collect(
+              Collectors.groupingBy(
+                  Template::kind, Collectors.mapping(Template::text, Collectors.toList())));
 
   private Vocabulary() {}
 

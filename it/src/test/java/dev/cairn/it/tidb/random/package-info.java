@@ -1,4 +1,5 @@
-/// Seeded random queries, compared between TiDB on Cairn and TiDB on unistore. Start at [RandomQueries].
+/// Seeded random queries, compared between TiDB on Cairn and TiDB on unistore. Start at
+/// [RandomQueries].
 @NullMarked
 package dev.cairn.it.tidb.random;
 

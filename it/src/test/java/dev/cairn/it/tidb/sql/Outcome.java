@@ -27,6 +27,8 @@ public record Outcome(List<String> rows, int errorCode, String message) {
     }
     var own = rows.stream().filter(row -> !other.rows.contains(row)).toList();
     var shown = own.isEmpty() ? rows : own;
-    return rows.size() + (own.isEmpty() ? " rows: " : " rows, only here: ") + shown.stream().limit(4).toList();
+    return rows.size()
+        + (own.isEmpty() ? " rows: " : " rows, only here: ")
+        + shown.stream().limit(4).toList();
   }
 }

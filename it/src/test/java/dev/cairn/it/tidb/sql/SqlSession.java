@@ -11,7 +11,8 @@ import java.util.StringJoiner;
 
 /// A connection to a TiDB on loopback, as root. Not thread-safe.
 public final class SqlSession implements AutoCloseable {
-  private static final String OPTIONS = "?user=root&jdbcCompliantTruncation=false&tinyInt1isBit=false&socketTimeout=900000";
+  private static final String OPTIONS =
+      "?user=root&jdbcCompliantTruncation=false&tinyInt1isBit=false&socketTimeout=900000";
 
   static {
     // The driver would log every SQL error, and many are expected.
@@ -40,7 +41,8 @@ public final class SqlSession implements AutoCloseable {
   public List<String> run(String sql) {
     var outcome = attempt(sql);
     if (outcome.failed()) {
-      throw new AssertionError("error " + outcome.errorCode() + ": " + outcome.message() + "\nin: " + sql);
+      throw new AssertionError(
+          "error " + outcome.errorCode() + ": " + outcome.message() + "\nin: " + sql);
     }
     return outcome.rows();
   }
@@ -59,7 +61,10 @@ public final class SqlSession implements AutoCloseable {
       if (e.getErrorCode() <= 0) {
         throw new IllegalStateException("the connection failed in: " + sql, e);
       }
-      return new Outcome(List.of(), e.getErrorCode(), String.valueOf(e.getMessage()).replaceFirst("^\\(conn=\\d+\\) ", ""));
+      return new Outcome(
+          List.of(),
+          e.getErrorCode(),
+          String.valueOf(e.getMessage()).replaceFirst("^\\(conn=\\d+\\) ", ""));
     }
   }
 
@@ -71,7 +76,8 @@ public final class SqlSession implements AutoCloseable {
       for (int i = 1; i <= columns.getColumnCount(); i++) {
         row.add(
             switch (columns.getColumnType(i)) {
-              case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB -> quote(result.getBytes(i));
+              case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB ->
+                  quote(result.getBytes(i));
               default -> {
                 var text = result.getString(i);
                 yield text == null ? "NULL" : text;

@@ -1,0 +1,61 @@
+package dev.cairn.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.store.health.DiskThresholds;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Injects disk faults below the JVM, with benchmarks/disk/stall.c. Needs `cc`.
+public final class DiskFaults {
+  private DiskFaults() {}
+
+  /// A cluster whose stores' disks can be made to fail, not started yet.
+  public static RealCluster cluster(int stores, List<String> storeArguments) {
+    // The production thresholds, which other tests raise.
+    var disk = DiskThresholds.DEFAULT;
+    var arguments = new ArrayList<>(storeArguments);
+    arguments.addAll(List.of("--set", "disk.slow-threshold=" + disk.slow().toMillis() + "ms"));
+    arguments.addAll(List.of("--set", "disk.hang-threshold=" + disk.hang().toMillis() + "ms"));
+    var cluster = new RealCluster(stores, arguments);
+    String library = cluster.home().resolve("stall.so").toString();
+    try {
+      var compiler =
+          new ProcessBuilder(
+              "cc", "-shared", "-fPIC", "-O2", "-o", library, "../benchmarks/disk/stall.c", "-ldl");
+      assertThat(compiler.start().onExit().join().exitValue()).as("cc").isZero();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    // The prefix also matches the store's log file.
+    for (var store : cluster.stores()) {
+      store
+          .process()
+          .addEnvironment(
+              Map.of(
+                  "LD_PRELOAD",
+                  library,
+                  "STALL_FLAG",
+                  flag(store).toString(),
+                  "STALL_DIR",
+                  store.dataDir().toString()));
+    }
+    return cluster;
+  }
+
+  /// The file whose content selects the store's fault, such as `all` for a hang. Deleting it ends
+  /// the fault.
+  public static Path flag(Member store) {
+    return store.dataDir().resolveSibling("stall-" + store.name());
+  }
+
+  /// Waits until the store's disk check answers with this HTTP status.
+  public static void awaitDiskCheck(Member store, int status) {
+    RealCluster.awaiting(store.name() + " reports " + status)
+        .until(() -> store.status("/ready/disk-latency") == status);
+  }
+}
