@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -73,6 +74,25 @@ final class PlaygroundIT {
         // SIGKILL would leave the servers running.
         playground.stop(RealCluster.DEADLINE);
       }
+    }
+  }
+
+  @Test
+  void aTidbThatExitsAtOnceStopsThePlayground() throws IOException {
+    var binary = Files.writeString(home.resolve("tidb-server"), "#!/bin/sh\necho broken; exit 7\n");
+    Files.setPosixFilePermissions(binary, PosixFilePermissions.fromString("rwx------"));
+    var flags =
+        List.of(
+            "--stores=1",
+            "--db.binpath=" + binary,
+            "--db.port=" + FreePorts.next(),
+            "--db.status-port=" + FreePorts.next());
+    try (var playground = playground(home, FreePorts.next(), flags)) {
+      playground.start();
+      RealCluster.awaiting("the playground exits").until(() -> !playground.isAlive());
+      assertThat(playground.output())
+          .contains("exited with code 7: broken")
+          .doesNotContain("Cairn is ready");
     }
   }
 

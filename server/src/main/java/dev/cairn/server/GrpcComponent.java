@@ -42,6 +42,7 @@ import dev.cairn.server.trace.OtlpTraceExporter;
 import dev.cairn.server.trace.RequestTracer;
 import dev.cairn.server.trace.SlowLog;
 import dev.cairn.server.txn.CoprocessorHandler;
+import dev.cairn.server.txn.DuplicateScan;
 import dev.cairn.server.txn.TxnHandlers;
 import dev.cairn.server.txn.TxnImportFormat;
 import java.io.IOException;
@@ -99,7 +100,8 @@ final class GrpcComponent implements AutoCloseable {
                   context.onFatal());
       opened.push("read pool", readPool::close);
       metrics = new GrpcMetrics(context.metrics(), env.clock(), openTracing(context, opened));
-      var tikv = tikvService(context, dependencies, readPool, metrics);
+      var reads = readExecutor(context, dependencies, readPool);
+      var tikv = tikvService(context, dependencies, reads, metrics);
       var compactions =
           new CompactHandler(
               dependencies.engine(), env.loops().pool("compact", 1, 1, context.onFatal()));
@@ -113,7 +115,7 @@ final class GrpcComponent implements AutoCloseable {
               compactions,
               context.onRequestFailure());
       var deadlock = new DeadlockService(txn.detector(), txn.transactions()::lockWaits);
-      var importer = openImportService(context, readPool, dependencies.quota(), opened);
+      var importer = openImportService(context, reads, opened);
       var backup = openBackupService(context, dependencies, opened);
       var inbound = new MemoryQuota("partly received requests", memory.arriving(), env.clock());
       var limits =
@@ -162,17 +164,21 @@ final class GrpcComponent implements AutoCloseable {
         .findAny();
   }
 
+  private static ReadExecutor readExecutor(
+      ServerContext context, Dependencies dependencies, Loops.Pool readPool) {
+    var clock = context.env().clock();
+    var load = new QueueLoad(clock, context.config().readpool().maxThreadCount());
+    return new ReadExecutor(
+        dependencies.kv(), dependencies.diskPool(), readPool, load, dependencies.quota(), clock);
+  }
+
   private static TikvService tikvService(
-      ServerContext context, Dependencies dependencies, Loops.Pool readPool, GrpcMetrics metrics) {
+      ServerContext context, Dependencies dependencies, ReadExecutor reads, GrpcMetrics metrics) {
     var clock = context.env().clock();
     var config = context.config();
     var memory = context.memory();
     var gate = context.gate();
     var quota = dependencies.quota();
-    var readLoad = new QueueLoad(clock, config.readpool().maxThreadCount());
-    var reads =
-        new ReadExecutor(
-            dependencies.kv(), dependencies.diskPool(), readPool, readLoad, quota, clock);
     var responses =
         new MemoryQuota("responses that clients have not read", memory.answers(), clock);
     var feedback = new HealthFeedbackSource(() -> storeIdOrZero(gate), () -> slowScore(gate));
@@ -202,8 +208,7 @@ final class GrpcComponent implements AutoCloseable {
   }
 
   private static ImportService openImportService(
-      ServerContext context, Loops.Pool readPool, MemoryQuota quota, Teardown opened)
-      throws IOException {
+      ServerContext context, ReadExecutor reads, Teardown opened) throws IOException {
     var env = context.env();
     var config = context.config();
     var gate = context.gate();
@@ -213,12 +218,13 @@ final class GrpcComponent implements AutoCloseable {
     var importer =
         Importer.open(
             new Importer.Dependencies(
-                gate, readPool, loop, quota, () -> hasDiskSpace(gate), env, directory));
+                gate, reads.pool(), loop, reads.quota(), () -> hasDiskSpace(gate), env, directory));
     var formats =
         new ImportService.Formats(
             new TxnImportFormat(ComponentConfigs.txnRules(config, context.memory())),
             new RawImportFormat(ComponentConfigs.rawRules(config, context.memory(), env.clock())));
-    return new ImportService(importer, formats, context.onRequestFailure());
+    return new ImportService(
+        importer, formats, new DuplicateScan(reads), context.onRequestFailure());
   }
 
   private static BackupService openBackupService(

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Objects;
 
 /// Decodes binary keys from a query string. Keys need not be valid text, so they are read from the
 /// raw query: `%HH` is any byte and `+` is a space. With `format=hex` they are hexadecimal.
@@ -28,6 +29,11 @@ final class QueryKeyDecoder {
     var query = context.query();
     return new QueryKeyDecoder(
         query == null ? "" : query, "hex".equals(context.queryParams().get("format")));
+  }
+
+  /// For a route whose keys are always hexadecimal.
+  static QueryKeyDecoder ofHex(ServiceRequestContext context) {
+    return new QueryKeyDecoder(Objects.requireNonNullElse(context.query(), ""), /* hex= */ true);
   }
 
   /// The key in parameter `name`, or the empty key if it is absent.

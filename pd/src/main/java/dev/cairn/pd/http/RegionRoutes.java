@@ -43,6 +43,7 @@ final class RegionRoutes {
     router.get("/regions/store/{id}", this::byStore);
     router.get("/regions/sibling/{id}", this::siblings);
     router.get("/regions/range-holes", _ -> holes());
+    router.get("/regions/replicated", this::replicated);
     router.get("/stats/region", this::stats);
 
     for (String name : RegionHealthClassifier.NAMES) {
@@ -189,6 +190,12 @@ final class RegionRoutes {
             .put("end", (bucket + 1) * bound - 1)
             .put("count", count));
     return HttpApi.ok(out);
+  }
+
+  private JsonResponse replicated(ServiceRequestContext context) {
+    var keys = QueryKeyDecoder.ofHex(context);
+    var range = new KeyRange(keys.parameter("startKey"), keys.parameter("endKey"));
+    return HttpApi.ok(NODES.textNode(ReplicationProgress.of(driver, range).name()));
   }
 
   private JsonResponse stats(ServiceRequestContext context) {

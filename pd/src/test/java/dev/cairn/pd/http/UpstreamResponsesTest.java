@@ -122,6 +122,41 @@ final class UpstreamResponsesTest {
   }
 
   @Test
+  void aRangeIsReplicatedWhenItsRegionsFollowTheRules() throws IOException, InterruptedException {
+    assertThat(replication("", "63")).isEqualTo("REPLICATED");
+    assertThat(replication("", "74")).isEqualTo("INPROGRESS");
+    var rule =
+        """
+        {"group_id": "mine", "id": "r", "end_key": "63", "role": "learner", "count": 2,
+         "label_constraints": [{"key": "zone", "op": "in", "values": ["a"]}]}\
+        """;
+    assertThat(cluster.send("POST", "/config/rule", rule).statusCode()).isEqualTo(200);
+    assertThat(replication("", "63")).isEqualTo("PENDING");
+    assertThat(cluster.send("GET", "/regions/replicated?startKey=zz", "").statusCode())
+        .isEqualTo(400);
+  }
+
+  private String replication(String start, String end) throws IOException, InterruptedException {
+    return cluster.get("/regions/replicated?startKey=" + start + "&endKey=" + end).asText();
+  }
+
+  @Test
+  void labelRulesAreFoundByTheIdsInTheBody() throws IOException, InterruptedException {
+    var rule =
+        """
+        {"id": "schema/db/t", "rule_type": "key-range", "labels": [{"key": "db", "value": "db"}],
+         "data": [{"start_key": "63", "end_key": "6d"}]}\
+        """;
+    assertThat(cluster.send("POST", "/config/region-label/rule", rule).statusCode()).isEqualTo(200);
+    var path = "/config/region-label/rules/ids";
+    assertThat(cluster.send("GET", path, "[\"none\", \"schema/db/t\"]").body())
+        .containsOnlyOnce("\"id\"")
+        .contains("schema/db/t");
+    assertThat(cluster.send("GET", path, "[\"none\"]").body()).isEqualToIgnoringWhitespace("[]");
+    assertThat(cluster.send("GET", path, "{}").statusCode()).isEqualTo(400);
+  }
+
+  @Test
   void regionsAreFoundByLocationAndRankedByStatistics() throws IOException, InterruptedException {
     assertThat(cluster.regions("/regions")).containsExactly(10L, 20L, 30L, 40L);
     assertThat(cluster.regions("/regions/store/4")).containsExactly(40L);

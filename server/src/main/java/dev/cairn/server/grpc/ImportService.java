@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.importer.Importer;
 import dev.cairn.server.raw.RawImportFormat;
+import dev.cairn.server.txn.DuplicateScan;
 import dev.cairn.server.txn.TxnImportFormat;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -15,6 +16,8 @@ import kvproto.import_sstpb.AddPartitionRangeRequest;
 import kvproto.import_sstpb.AddPartitionRangeResponse;
 import kvproto.import_sstpb.ClearRequest;
 import kvproto.import_sstpb.ClearResponse;
+import kvproto.import_sstpb.DuplicateDetectRequest;
+import kvproto.import_sstpb.DuplicateDetectResponse;
 import kvproto.import_sstpb.GetModeRequest;
 import kvproto.import_sstpb.GetModeResponse;
 import kvproto.import_sstpb.ImportSSTGrpc;
@@ -46,6 +49,7 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
   private final Importer importer;
   private final ImportStream.Target target;
   private final Formats formats;
+  private final DuplicateScan duplicates;
   private volatile SwitchMode mode = SwitchMode.Normal;
 
   /// The supported import formats.
@@ -53,10 +57,14 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
 
   /// @param onUnexpected receives exceptions that a call threw; the call fails with INTERNAL
   public ImportService(
-      Importer importer, Formats formats, Consumer<RuntimeException> onUnexpected) {
+      Importer importer,
+      Formats formats,
+      DuplicateScan duplicates,
+      Consumer<RuntimeException> onUnexpected) {
     this.importer = importer;
     this.target = new ImportStream.Target(importer, onUnexpected);
     this.formats = formats;
+    this.duplicates = duplicates;
   }
 
   private static <R> void respond(StreamObserver<R> observer, R response) {
@@ -151,6 +159,12 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
                 error == null
                     ? IngestResponse.getDefaultInstance()
                     : IngestResponse.newBuilder().setError(error).build()));
+  }
+
+  @Override
+  public void duplicateDetect(
+      DuplicateDetectRequest request, StreamObserver<DuplicateDetectResponse> observer) {
+    new DuplicateDetectStream(duplicates, request, observer).start();
   }
 
   @Override

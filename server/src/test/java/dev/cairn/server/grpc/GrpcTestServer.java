@@ -30,6 +30,7 @@ import dev.cairn.server.region.HealthFeedbackSource;
 import dev.cairn.server.region.RegionHandlers;
 import dev.cairn.server.trace.CompletedRequest;
 import dev.cairn.server.txn.CoprocessorHandler;
+import dev.cairn.server.txn.DuplicateScan;
 import dev.cairn.server.txn.TxnHandlers;
 import dev.cairn.server.txn.TxnImportFormat;
 import dev.cairn.server.txn.TxnRules;
@@ -165,11 +166,11 @@ final class GrpcTestServer implements AutoCloseable {
             List.of(
                 service,
                 new DeadlockService(detector, transactions::lockWaits),
-                importService(format)));
+                importService(format, reading)));
     channel = channels.channel(front.address().toString());
   }
 
-  private ImportService importService(RawFormat format) {
+  private ImportService importService(RawFormat format, ReadExecutor reading) {
     try {
       imports = Files.createTempDirectory("imports");
       var load =
@@ -181,6 +182,7 @@ final class GrpcTestServer implements AutoCloseable {
           new ImportService.Formats(
               new TxnImportFormat(new TxnRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX)),
               new RawImportFormat(new RawRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX, clock))),
+          new DuplicateScan(reading),
           unexpected::add);
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);

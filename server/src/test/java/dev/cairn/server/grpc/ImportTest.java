@@ -15,10 +15,12 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.zip.CRC32;
+import kvproto.import_sstpb.DuplicateDetectRequest;
 import kvproto.import_sstpb.GetModeRequest;
 import kvproto.import_sstpb.ImportSSTGrpc;
 import kvproto.import_sstpb.IngestRequest;
@@ -35,6 +37,7 @@ import kvproto.import_sstpb.UploadResponse;
 import kvproto.import_sstpb.WriteBatch;
 import kvproto.import_sstpb.WriteRequest;
 import kvproto.import_sstpb.WriteResponse;
+import kvproto.kvrpcpb.BatchRollbackRequest;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawGetRequest;
 import org.junit.jupiter.api.AfterEach;
@@ -130,6 +133,75 @@ final class ImportTest {
         .containsExactly("c=new", "d=" + large, "e=" + large);
     assertThat(client.texts(client.scan("c", 19))).containsExactly("c=old", "f=old");
     assertThat(calls.multiIngest(ingest).getError().getMessage()).contains("upload it again");
+  }
+
+  private void load(WriteBatch batch) {
+    var ingest = IngestRequest.newBuilder().setContext(CONTEXT).setSst(write(batch).getMetas(0));
+    assertThat(calls.ingest(ingest.build()).hasError()).isFalse();
+  }
+
+  private static DuplicateDetectRequest.Builder detect(long minCommitTs) {
+    return DuplicateDetectRequest.newBuilder()
+        .setContext(CONTEXT)
+        .setStartKey(bytes("c"))
+        .setMinCommitTs(minCommitTs);
+  }
+
+  private List<String> duplicates(DuplicateDetectRequest.Builder request) {
+    var found = new ArrayList<String>();
+    calls
+        .duplicateDetect(request.build())
+        .forEachRemaining(response -> {
+          assertThat(response.hasRegionError() || response.hasKeyError()).isFalse();
+          for (var pair : response.getPairsList()) {
+            found.add(
+                "%s@%d=%s"
+                    .formatted(
+                        pair.getKey().toStringUtf8(),
+                        pair.getCommitTs(),
+                        pair.getValue().toStringUtf8()));
+          }
+        });
+    return found;
+  }
+
+  @Test
+  void duplicatesAreTheKeysWhoseValueAnImportOverwrote() {
+    String large = "v".repeat(300);
+    var deletion = Pair.newBuilder().setKey(bytes("e")).setOp(Pair.OP.Delete).build();
+    load(batch(10, pair("c", "1"), pair("d", "1"), pair("e", "1")));
+    load(batch(20, pair("c", large), pair("d", "2"), deletion));
+    load(batch(30, pair("c", "3"), pair("e", "3"), pair("f", "3"), pair("g", "3")));
+    load(batch(40, pair("g", "4")));
+    var rollback = BatchRollbackRequest.newBuilder().setContext(CONTEXT).setStartVersion(50);
+    store.client().kvBatchRollback(rollback.addKeys(bytes("f")).addKeys(bytes("g")).build());
+    assertThat(duplicates(detect(20)))
+        .containsExactly("c@30=3", "c@20=" + large, "g@40=4", "g@30=3");
+    assertThat(duplicates(detect(0).setEndKey(bytes("g")).setKeyOnly(true)))
+        .containsExactly("c@30=", "c@20=", "c@10=", "d@20=", "d@10=");
+    assertThat(duplicates(detect(40))).isEmpty();
+    store.kv.refuseWith(new RegionError.NotLeader(CONTEXT.getRegionId(), null));
+    assertThat(calls.duplicateDetect(detect(0).build()).next().getRegionError().hasNotLeader())
+        .isTrue();
+  }
+
+  @Test
+  void duplicatesAreFoundAcrossPages() {
+    var all = WriteBatch.newBuilder().setCommitTs(10);
+    var overwritten = WriteBatch.newBuilder().setCommitTs(20);
+    var expected = new ArrayList<String>();
+    for (int i = 0; i < 50_000; i++) {
+      var key = "c%05d".formatted(i);
+      all.addPairs(pair(key, "1"));
+      // The second page has no duplicates.
+      if (i < 16_384 || i >= 32_768) {
+        overwritten.addPairs(pair(key, "2"));
+        expected.addAll(List.of(key + "@20=2", key + "@10=1"));
+      }
+    }
+    load(all.build());
+    load(overwritten.build());
+    assertThat(duplicates(detect(0))).isEqualTo(expected);
   }
 
   @Test
