@@ -201,6 +201,11 @@ final class RegionRoutes {
   private JsonResponse stats(ServiceRequestContext context) {
     var keys = QueryKeyDecoder.of(context);
     var range = new KeyRange(keys.parameter("start_key"), keys.parameter("end_key"));
-    return HttpApi.ok(RegionStatsAggregator.of(driver.scan(range, 0)));
+    var regions = driver.scan(range, 0);
+    return HttpApi.ok(
+        context.queryParams().contains("use_hot")
+            ? RegionStatsAggregator.withRates(
+                regions, driver.withCoordinator(scheduling -> scheduling.hotRegions()))
+            : RegionStatsAggregator.of(regions));
   }
 }

@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.hot.FlowRates;
+import dev.cairn.pd.hot.HotRegion;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,6 +29,35 @@ final class RegionStatsAggregator {
     var sums = new RegionStatsAggregator();
     regions.forEach(sums::add);
     return sums.toJson(regions.size());
+  }
+
+  /// Like [#of], with each store's engine and the rates per second of its hot Regions. Only leaders
+  /// report reads.
+  static ObjectNode withRates(List<RegionInfo> regions, List<HotRegion> hotRegions) {
+    var rates = new HashMap<Long, FlowRates>();
+    hotRegions.forEach(hot -> rates.put(hot.region().region().id(), hot.rates()));
+    var out = of(regions);
+    for (var info : regions) {
+      var rate = rates.getOrDefault(info.region().id(), FlowRates.NONE);
+      for (Peer peer : info.region().peers()) {
+        var store = Long.toUnsignedString(peer.store());
+        out.withObjectProperty("store_engine").put(store, "tikv");
+        addRate(out, "store_write_bytes", store, rate.writtenBytes());
+        addRate(out, "store_write_keys", store, rate.writtenKeys());
+        if (info.isLeader(peer)) {
+          addRate(out, "store_leader_read_bytes", store, rate.readBytes());
+          addRate(out, "store_leader_read_keys", store, rate.readKeys());
+          addRate(out, "store_peer_read_bytes", store, rate.readBytes());
+          addRate(out, "store_peer_read_keys", store, rate.readKeys());
+        }
+      }
+    }
+    return out;
+  }
+
+  private static void addRate(ObjectNode out, String name, String store, double rate) {
+    var byStore = out.withObjectProperty(name);
+    byStore.put(store, byStore.path(store).asLong() + Math.round(rate));
   }
 
   private void add(RegionInfo info) {

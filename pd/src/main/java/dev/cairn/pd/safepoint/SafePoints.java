@@ -90,7 +90,7 @@ public final class SafePoints {
   /// AdvanceGCSafePoint: `target` must not be beyond the txn safe point.
   public AdvanceResult advanceGcSafePoint(long target) {
     long old = gcSafePoint;
-    checkNotDecreasing("GC", old, target);
+    checkNotDecreasing("GC", "[PD:gc:ErrDecreasingGCSafePoint]", old, target);
     if (isAfter(target, txnSafePoint)) {
       throw new IllegalArgumentException(
           "the GC safe point cannot advance to %s, beyond the txn safe point %s"
@@ -104,7 +104,7 @@ public final class SafePoints {
   /// AdvanceTxnSafePoint: as far towards `target` as barriers allow.
   public AdvanceResult advanceTxnSafePoint(long target) {
     long old = txnSafePoint;
-    checkNotDecreasing("txn", old, target);
+    checkNotDecreasing("txn", "[PD:gc:ErrDecreasingTxnSafePoint]", old, target);
     var blocker = isAfter(target, old) ? blocker(target) : null;
     transferOwnershipToClient(target);
     advance(gcSafePoint, blocker == null ? target : blocker.timestamp());
@@ -204,11 +204,13 @@ public final class SafePoints {
 
   /// A client with a longer retention than PD's sends targets below the safe point until they reach
   /// the point at which it took over. That is allowed; going below a point that a client set is an
-  /// error, as upstream.
-  private void checkNotDecreasing(String kind, long current, long target) {
+  /// error, with upstream's `code`: TiDB looks for it to skip rounds after its life time was
+  /// raised.
+  private void checkNotDecreasing(String kind, String code, long current, long target) {
     if (owner == GcOwner.CLIENT && isAfter(current, takeoverPoint) && isAfter(current, target)) {
       throw new IllegalArgumentException(
-          "the %s safe point %s cannot go back to %s".formatted(kind, text(current), text(target)));
+          "%s the %s safe point %s cannot go back to %s"
+              .formatted(code, kind, text(current), text(target)));
     }
   }
 

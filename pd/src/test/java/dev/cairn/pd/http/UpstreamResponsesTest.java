@@ -136,6 +136,15 @@ final class UpstreamResponsesTest {
         .isEqualTo(400);
   }
 
+  @Test
+  void regionStatsIncludeHotRatesOnRequest() throws IOException, InterruptedException {
+    var sums = cluster.get("/stats/region?use_hot&start_key=&end_key=m&engine=");
+    assertThat(sums.at("/store_engine/3").asText()).isEqualTo("tikv");
+    assertThat(sums.at("/store_write_bytes/3").asLong()).isPositive();
+    assertThat(sums.at("/store_leader_read_keys/1").asLong()).isPositive();
+    assertThat(sums.at("/store_leader_read_keys/2").asLong()).isZero();
+  }
+
   private String replication(String start, String end) throws IOException, InterruptedException {
     return cluster.get("/regions/replicated?startKey=" + start + "&endKey=" + end).asText();
   }

@@ -113,7 +113,8 @@ final class SafePointsTest {
     assertThatThrownBy(() -> points.advanceGcSafePoint(21)).hasMessageContaining("beyond");
     assertThat(points.advanceGcSafePoint(18)).isEqualTo(new SafePoints.AdvanceResult(0, 18, ""));
     assertThatThrownBy(() -> points.advanceGcSafePoint(17)).hasMessageContaining("go back");
-    assertThatThrownBy(() -> points.advanceTxnSafePoint(19)).hasMessageContaining("go back");
+    assertThatThrownBy(() -> points.advanceTxnSafePoint(19))
+        .hasMessageContainingAll("go back", "PD:gc:ErrDecreasingTxnSafePoint");
     points = load();
     assertThat(points.state())
         .isEqualTo(new GcState(GcScope.CLUSTER, GcOwner.CLIENT, 20, 18, List.of()));
