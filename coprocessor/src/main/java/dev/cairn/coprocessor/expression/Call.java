@@ -29,6 +29,10 @@ public record Call(
     return arguments.get(index);
   }
 
+  public Call withArguments(List<Expression> others) {
+    return new Call(signature, type, others, metadata, context);
+  }
+
   public SqlType argumentType(int index) {
     return arguments.get(index).type();
   }

@@ -1,6 +1,9 @@
 package dev.cairn.coprocessor.function;
 
 import dev.cairn.coprocessor.expression.FunctionTable;
+import dev.cairn.coprocessor.function.cast.CastFunctions;
+import dev.cairn.coprocessor.function.math.MathFunctions;
+import dev.cairn.coprocessor.function.operator.OperatorFunctions;
 import dev.cairn.coprocessor.function.string.StringFunctions;
 
 /// The table of all scalar functions.
@@ -12,6 +15,9 @@ public final class Functions {
   private static FunctionTable table() {
     var table = new FunctionTable();
     StringFunctions.register(table);
+    OperatorFunctions.register(table);
+    MathFunctions.register(table);
+    CastFunctions.register(table);
     return table;
   }
 }

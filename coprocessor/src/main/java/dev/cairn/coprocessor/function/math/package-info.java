@@ -1,0 +1,5 @@
+/// Arithmetic, bit operations and mathematical functions.
+@NullMarked
+package dev.cairn.coprocessor.function.math;
+
+import org.jspecify.annotations.NullMarked;
