@@ -11,7 +11,9 @@ final class ReviewedReads {
   static final List<String> STORE =
       Stream.of(
               names("grpc.health.v1.Health/", "Check Watch"),
-              names("tikvpb.Tikv/", "BatchCommands GetHealthFeedback GetStoreSafeTS MvccGetByKey"),
+              names(
+                  "tikvpb.Tikv/",
+                  "BatchCommands GetHealthFeedback GetStoreSafeTS MvccGetByKey Coprocessor"),
               names(
                   "tikvpb.Tikv/Kv",
                   "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus ResolveLock"),
@@ -23,7 +25,7 @@ final class ReviewedReads {
   static final List<String> BATCH_COMMANDS =
       names(
           "",
-          "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus ResolveLock RawGet RawBatchGet RawScan RawBatchScan GetHealthFeedback Empty");
+          "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus ResolveLock RawGet RawBatchGet RawScan RawBatchScan GetHealthFeedback Empty Coprocessor");
 
   /// Tso advances the timestamp, and the first load of a keyspace splits Regions at its bounds.
   /// Every reader needs both.
