@@ -134,6 +134,20 @@ final class LauncherTest {
   }
 
   @Test
+  void theTidbTierNeedsAnExecutableAndPassesItsPathToMaven()
+      throws IOException, InterruptedException {
+    javaHome("25");
+    var executable = box.path("tools/mvn").toString();
+    assertThat(box.succeeds("cairn", "test", "--tidb", executable, "-q"))
+        .endsWith("verify\n-Ptidb\n-Dit.tidb=" + executable + "\n-pl\nit\n-am\n-q\n");
+    assertThat(box.fails("cairn", "test", "--tidb")).contains("needs the path of a tidb-server");
+    assertThat(box.fails("cairn", "test", "--tidb=missing"))
+        .contains("--tidb missing is not an executable file");
+    assertThat(box.fails("cairn", "test", "--full", "--tidb", executable))
+        .contains("takes one tier");
+  }
+
+  @Test
   void installPassesItsArgumentsToMaven() throws IOException, InterruptedException {
     javaHome("25");
     assertThat(box.succeeds("cairn", "install", "-Dmaven.repo.local=a b"))

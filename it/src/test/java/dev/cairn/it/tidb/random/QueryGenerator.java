@@ -106,11 +106,12 @@ public final class QueryGenerator {
   }
 
   private String settings() {
-    return "time_zone = '%s', sql_mode = '%s', div_precision_increment = %d, tidb_enable_chunk_rpc = %d"
+    return "time_zone = '%s', sql_mode = '%s', div_precision_increment = %d, tidb_enable_chunk_rpc = %d, tidb_min_paging_size = %d"
         .formatted(
             pick(random, ZONES),
             pick(random, MODES),
             pick(random, List.of(4, 4, 4, 0, 9)),
-            random.nextInt(6) == 0 ? 0 : 1);
+            random.nextInt(6) == 0 ? 0 : 1,
+            random.nextInt(6) == 0 ? 4 : 128);
   }
 }
