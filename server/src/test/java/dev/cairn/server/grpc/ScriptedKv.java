@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,13 @@ final class ScriptedKv implements ReplicatedKv {
   volatile Predicate<Key> isCold = _ -> false;
 
   volatile CompletableFuture<Boolean> disk = CompletableFuture.completedFuture(true);
+
+  final AtomicInteger openSnapshots = new AtomicInteger();
+
+  /// Counts the cursors opened on snapshots.
+  final AtomicInteger cursors = new AtomicInteger();
+
+  volatile Runnable onCursor = () -> {};
 
   volatile GcSafePoints safePoints = GcSafePoints.NONE;
   private volatile boolean removesDuringRead;
@@ -281,17 +289,22 @@ final class ScriptedKv implements ReplicatedKv {
     return redirect;
   }
 
-  private final class RemovedSnapshot implements Snapshot {
+  private final class ScriptedSnapshot implements Snapshot {
     private final Snapshot snapshot;
+    private final boolean isRemoved;
 
-    RemovedSnapshot(Snapshot snapshot) {
+    ScriptedSnapshot(Snapshot snapshot, boolean isRemoved) {
       this.snapshot = snapshot;
+      this.isRemoved = isRemoved;
+      openSnapshots.incrementAndGet();
     }
 
     private Snapshot afterRemoval(ColumnFamily family) {
-      changed = new RegionError.RegionNotFound(REGION.id());
-      engine.flush();
-      engine.deleteFilesIn(family, REGION.range());
+      if (isRemoved) {
+        changed = new RegionError.RegionNotFound(REGION.id());
+        engine.flush();
+        engine.deleteFilesIn(family, REGION.range());
+      }
       return snapshot;
     }
 
@@ -307,12 +320,15 @@ final class ScriptedKv implements ReplicatedKv {
 
     @Override
     public Cursor cursor(ColumnFamily family, KeyRange range) {
+      cursors.incrementAndGet();
+      onCursor.run();
       return afterRemoval(family).cursor(family, range);
     }
 
     @Override
     public void close() {
       snapshot.close();
+      openSnapshots.decrementAndGet();
     }
   }
 
@@ -348,7 +364,7 @@ final class ScriptedKv implements ReplicatedKv {
 
     @Override
     public Snapshot snapshot() {
-      return removesDuringRead ? new RemovedSnapshot(engine.snapshot()) : engine.snapshot();
+      return new ScriptedSnapshot(engine.snapshot(), removesDuringRead);
     }
 
     @Override
