@@ -305,7 +305,9 @@ final class PdLeaderServices implements LeadershipListener {
     return dependencies
         .dashboard()
         .leaderRoutes(
-            state, HistoryViews.of(dependencies.history().history(), dependencies.env().clock()));
+            state,
+            HistoryViews.of(
+                dependencies.history().history(), state.driver(), dependencies.env().clock()));
   }
 
   private void scheduleDriver(

@@ -3,6 +3,7 @@ package dev.cairn.pd.dashboard;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.env.Clock;
+import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.history.Event;
 import dev.cairn.pd.history.EventList;
 import dev.cairn.pd.history.Flow;
@@ -25,6 +26,7 @@ public final class HistoryViews {
   private static final double THOUSAND = 1000;
 
   private final History history;
+  private final PlacementDriver driver;
   private final Clock clock;
 
   record SeriesJson(
@@ -42,6 +44,7 @@ public final class HistoryViews {
   record HeatMapJson(
       List<Long> times,
       List<KeyJson> keys,
+      List<Integer> regions,
       ArrayNode readBytes,
       ArrayNode writeBytes,
       ArrayNode readKeys,
@@ -61,14 +64,16 @@ public final class HistoryViews {
       String state,
       double seconds) {}
 
-  private HistoryViews(History history, Clock clock) {
+  private HistoryViews(History history, PlacementDriver driver, Clock clock) {
+    this.driver = driver;
     this.history = history;
     this.clock = clock;
   }
 
   /// The views by name. `clock` is the one that the history is recorded with.
-  public static Map<String, DashboardView> of(History history, Clock clock) {
-    var views = new HistoryViews(history, clock);
+  public static Map<String, DashboardView> of(
+      History history, PlacementDriver driver, Clock clock) {
+    var views = new HistoryViews(history, driver, clock);
     return Map.of("series", views::series, "heatmap", views::heatMap, "events", views::events);
   }
 
@@ -89,10 +94,11 @@ public final class HistoryViews {
   }
 
   private HeatMapJson heatMap(ViewRequest request) {
-    var map = HeatMap.of(history, clock.wallMillis(), window(request));
+    var map = HeatMap.of(history, driver, clock.wallMillis(), window(request));
     return new HeatMapJson(
         map.times(),
         map.keys().stream().map(request::key).toList(),
+        map.regions(),
         matrix(map, Flow::readBytes),
         matrix(map, Flow::writeBytes),
         matrix(map, Flow::readKeys),

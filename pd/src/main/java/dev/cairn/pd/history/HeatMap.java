@@ -1,6 +1,7 @@
 package dev.cairn.pd.history;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.pd.driver.PlacementDriver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,12 +10,14 @@ import java.util.List;
 ///
 /// @param times the edges of the columns: one more than there are columns
 /// @param keys the edges of the rows; the first and the last are empty
+/// @param regions the number of Regions in each row now
 /// @param columns the rows' rates in each column; an empty list where nothing was recorded
-public record HeatMap(List<Long> times, List<Key> keys, List<List<Flow>> columns) {
+public record HeatMap(
+    List<Long> times, List<Key> keys, List<Integer> regions, List<List<Flow>> columns) {
   private static final double MILLIS_PER_SECOND = 1000;
 
   /// The heat map for the `window` before `now`, at the finest resolution that is kept so long.
-  public static HeatMap of(History history, long now, Duration window) {
+  public static HeatMap of(History history, PlacementDriver driver, long now, Duration window) {
     var table =
         HeatRecorder.TABLES.stream()
             .filter(candidate -> candidate.retentionMillis() >= window.toMillis())
@@ -24,7 +27,7 @@ public record HeatMap(List<Long> times, List<Key> keys, List<List<Flow>> columns
     int count = Math.toIntExact(Math.ceilDiv(window.toMillis(), step));
     long first = table.stepStart(now) - (count - 1) * step;
     var recorded = history.between(table, HeatColumn.class, first, now);
-    var rows = HeatRows.of(recorded);
+    var rows = HeatRows.of(recorded, driver);
     var times = new ArrayList<>(List.of(first));
     var columns = new ArrayList<List<Flow>>();
     for (int i = 1; i <= count; i++) {
@@ -37,6 +40,6 @@ public record HeatMap(List<Long> times, List<Key> keys, List<List<Flow>> columns
           (int) ((column.time() - first) / step),
           rows.distribute(column).stream().map(flow -> flow.times(perSecond)).toList());
     }
-    return new HeatMap(times, rows.edges(), columns);
+    return new HeatMap(times, rows.edges(), rows.regions(), columns);
   }
 }

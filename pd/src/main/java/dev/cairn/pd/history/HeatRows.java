@@ -2,6 +2,7 @@ package dev.cairn.pd.history;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.history.HeatColumn.Span;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,12 +22,14 @@ final class HeatRows {
   private static final int ROWS_MAX = 256;
 
   private final KeyGrid rows;
+  private final int[] regions;
 
-  private HeatRows(KeyGrid rows) {
+  private HeatRows(KeyGrid rows, int[] regions) {
     this.rows = rows;
+    this.regions = regions;
   }
 
-  static HeatRows of(List<HeatColumn> columns) {
+  static HeatRows of(List<HeatColumn> columns, PlacementDriver driver) {
     var flows = new HashMap<KeyRange, Flow>();
     var cellEdges = new TreeSet<Key>();
     for (var column : columns) {
@@ -39,7 +42,8 @@ final class HeatRows {
     var otherEdges = new TreeSet<Key>();
     flows.keySet().forEach(range -> addEdges(otherEdges, range));
     addEvenly(edges, otherEdges, ROWS_MAX - edges.size());
-    return new HeatRows(KeyGrid.at(edges));
+    var rows = KeyGrid.at(edges);
+    return new HeatRows(rows, rows.countRegions(driver));
   }
 
   private static List<KeyRange> busiest(Map<KeyRange, Flow> flows) {
@@ -71,8 +75,13 @@ final class HeatRows {
     return edges;
   }
 
+  /// The number of Regions in each row now.
+  List<Integer> regions() {
+    return Arrays.stream(regions).boxed().toList();
+  }
+
   /// The column's traffic by row. A range that covers several rows, such as a Region that has since
-  /// split, is divided equally among them.
+  /// split, is divided equally among their Regions.
   List<Flow> distribute(HeatColumn column) {
     var sums = new Flow[rows.size()];
     Arrays.fill(sums, Flow.NONE);
@@ -96,10 +105,10 @@ final class HeatRows {
     return IntStream.rangeClosed(rows.first(span.range()), rows.last(span.range()));
   }
 
-  private static void divide(Span span, int[] among, Flow[] sums) {
-    var share = span.flow().times(1.0 / among.length);
+  private void divide(Span span, int[] among, Flow[] sums) {
+    double total = Arrays.stream(among).map(row -> regions[row]).sum();
     for (int row : among) {
-      sums[row] = sums[row].plus(share);
+      sums[row] = sums[row].plus(span.flow().times(regions[row] / total));
     }
   }
 }

@@ -3,6 +3,8 @@ package dev.cairn.pd.history;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.driver.PlacementDriver;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
@@ -25,18 +27,35 @@ record KeyGrid(List<Key> starts) {
   static KeyGrid ofRegions(PlacementDriver driver, int cellsMax) {
     int regionsPerCell = Math.max(1, Math.ceilDiv(driver.regionCount(), cellsMax));
     var starts = new TreeSet<>(List.of(Key.EMPTY));
+    var regions = regionStarts(driver);
+    for (int i = 0; i < regions.size() && starts.size() < cellsMax; i += regionsPerCell) {
+      starts.add(HeatColumn.cut(regions.get(i)));
+    }
+    return at(starts);
+  }
+
+  /// The number of Regions that start in each range, but at least 1.
+  int[] countRegions(PlacementDriver driver) {
+    var counts = new int[size()];
+    int index = 0;
+    for (var start : regionStarts(driver)) {
+      while (index + 1 < size() && starts.get(index + 1).compareTo(start) <= 0) {
+        index++;
+      }
+      counts[index]++;
+    }
+    return Arrays.stream(counts).map(count -> Math.max(1, count)).toArray();
+  }
+
+  private static List<Key> regionStarts(PlacementDriver driver) {
+    var starts = new ArrayList<Key>();
     var from = Key.EMPTY;
-    long seen = 0;
     do {
       var batch = driver.scan(new KeyRange(from, Key.EMPTY), SCAN_BATCH);
-      for (var info : batch) {
-        if (seen++ % regionsPerCell == 0 && starts.size() < cellsMax) {
-          starts.add(HeatColumn.cut(info.region().range().start()));
-        }
-      }
+      batch.forEach(info -> starts.add(info.region().range().start()));
       from = batch.isEmpty() ? Key.EMPTY : batch.getLast().region().range().end();
     } while (!from.isEmpty());
-    return at(starts);
+    return starts;
   }
 
   int size() {

@@ -20,7 +20,9 @@ final class HistoryViewsTest {
   private final Region region = region(10, range("secret", ""), 2);
 
   private JsonNode answer(String name, String query, boolean redacted) {
-    var view = Objects.requireNonNull(HistoryViews.of(cluster.history, cluster.clock).get(name));
+    var view =
+        Objects.requireNonNull(
+            HistoryViews.of(cluster.history, cluster.driver, cluster.clock).get(name));
     var request = new ViewRequest(QueryParams.fromQueryString(query), redacted);
     return new ObjectMapper().valueToTree(view.answer(request));
   }

@@ -117,6 +117,13 @@ final class HeatMapTest {
     }
     assertThat(rates(cluster.heatMap(5), "k054321")).containsOnly(100L);
     assertThat(bytes(cluster.heatMap(5))).isCloseTo(99_999 * 60 + 6_000, withinPercentage(0.01));
+
+    var map = cluster.heatMap(5);
+    var column = map.columns().stream().filter(rows -> !rows.isEmpty()).findFirst().orElseThrow();
+    var perRegion =
+        IntStream.range(0, column.size())
+            .mapToObj(row -> column.get(row).writeBytes() / map.regions().get(row));
+    assertThat(perRegion.filter(rate -> rate > 2)).as("rows that look hot").hasSize(1);
   }
 
   @Test

@@ -74,9 +74,10 @@ final class HistoryTest {
     var day = Duration.ofHours(24);
     assertThat(Series.of(copy, now, day)).isEqualTo(Series.of(history, now, day));
     assertThat(EventList.of(copy, now, day)).isEqualTo(EventList.of(history, now, day));
-    var map = HeatMap.of(copy, now, day);
+    var driver = new RecordedCluster().driver;
+    var map = HeatMap.of(copy, driver, now, day);
     assertThat(map.columns()).hasSize(240).allSatisfy(column -> assertThat(column).hasSize(256));
-    assertThat(map).isEqualTo(HeatMap.of(history, now, day));
+    assertThat(map).isEqualTo(HeatMap.of(history, driver, now, day));
 
     history.expire(now + Duration.ofHours(25).toMillis());
     assertThat(history.heapBytes()).isZero();

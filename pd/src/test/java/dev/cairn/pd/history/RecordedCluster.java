@@ -35,7 +35,7 @@ public final class RecordedCluster {
   public final TestClock clock = new TestClock();
   public final Set<Long> alive = new TreeSet<>(STORES);
   public History history = new History();
-  PlacementDriver driver;
+  public PlacementDriver driver;
   HistoryRecorder recorder;
   private final MapMetaStore meta = new MapMetaStore();
   private long seconds;
@@ -144,6 +144,6 @@ public final class RecordedCluster {
   }
 
   HeatMap heatMap(int minutes) {
-    return HeatMap.of(history, clock.wallMillis(), Duration.ofMinutes(minutes));
+    return HeatMap.of(history, driver, clock.wallMillis(), Duration.ofMinutes(minutes));
   }
 }

@@ -6,7 +6,8 @@
  * @typedef {object} HeatGrid
  * @property {number[]} times the edges of the columns
  * @property {Key[]} keys the edges of the rows
- * @property {?number[][]} columns null where there was no report
+ * @property {number[]} regions the number of Regions in each row
+ * @property {?number[][]} columns the load per Region; null where there was no report
  * @property {number} rows
  * @property {number} max the largest value
  */
@@ -24,11 +25,14 @@ export function heatGrid(heatmap, metric) {
   if (first < 0 || heatmap.keys.length < 2) return null;
   const last = heatmap[metric].findLastIndex((column) => column !== null);
   const end = Math.max(last + 1, heatmap[metric].length - PENDING_COLUMNS_MAX);
-  const columns = heatmap[metric].slice(first, end);
+  const columns = heatmap[metric]
+    .slice(first, end)
+    .map((column) => column?.map((total, row) => total / heatmap.regions[row]) ?? null);
   const max = Math.max(...columns.map((column) => Math.max(0, ...(column ?? []))));
   return {
     times: heatmap.times.slice(first, end + 1),
     keys: heatmap.keys,
+    regions: heatmap.regions,
     columns,
     rows: heatmap.keys.length - 1,
     max,
@@ -36,11 +40,12 @@ export function heatGrid(heatmap, metric) {
 }
 
 /**
- * The rows with any load, hottest first. Averages are over the time for which there are reports.
+ * The rows with any load, hottest first. Averages and peaks are per Region, over the time for which
+ * there are reports; the share is that of the whole row.
  * @param {HeatGrid} grid
  * @returns {{row: number, start: Key, end: Key, average: number, peak: number, share: number}[]}
  */
-export function hottestRanges({ times, keys, columns, rows }) {
+export function hottestRanges({ times, keys, regions, columns, rows }) {
   const sums = new Array(rows).fill(0);
   const peaks = new Array(rows).fill(0);
   let reportedMillis = 0;
@@ -53,14 +58,14 @@ export function hottestRanges({ times, keys, columns, rows }) {
       peaks[row] = Math.max(peaks[row], value);
     });
   });
-  const total = sums.reduce((a, b) => a + b, 0);
+  const total = sums.reduce((all, sum, row) => all + sum * regions[row], 0);
   const range = (sum, row) => ({
     row,
     start: keys[row],
     end: keys[row + 1],
     average: sum / reportedMillis,
     peak: peaks[row],
-    share: sum / total,
+    share: (sum * regions[row]) / total,
   });
   return sums
     .map(range)

@@ -48,7 +48,7 @@ export function keysPage(signal) {
     render(answer, params) {
       const { title, format } = METRICS[metric.read(params)];
       const grid = heatGrid(answer, metric.read(params));
-      patch(heading, `${title} per second`);
+      patch(heading, `${title} per second and Region`);
       heatmap.element.hidden = heatmap.scale.hidden = grid === null;
       noReports.hidden = grid !== null;
       if (grid) heatmap.show(grid, format);
@@ -96,5 +96,6 @@ function hottestCard(ranges, title, format) {
     h("code", {}, "cairn bench raw"),
     ".",
   );
-  return card("Hottest ranges", `${title}, over the time shown`, ranges.length > 0 ? rows : idle);
+  const note = `${title} per Region, over the time shown`;
+  return card("Hottest ranges", note, ranges.length > 0 ? rows : idle);
 }
