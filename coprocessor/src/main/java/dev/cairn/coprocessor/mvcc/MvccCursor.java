@@ -32,11 +32,20 @@ final class MvccCursor implements KvCursor {
   private byte[] value = NO_BYTES;
   private long commitTs;
 
-  MvccCursor(MvccSource source, KeyRange stored, KvSource.Order order, boolean keysOnly) {
+  MvccCursor(MvccSource source, @Nullable KeyRange stored, KvSource.Order order, boolean keysOnly) {
     this.source = source;
     this.unread = stored;
     this.order = order;
     this.keysOnly = keysOnly;
+  }
+
+  /// A cursor over the result of a point get.
+  static MvccCursor ofKey(MvccSource source, Key stored, GetResult result) {
+    var cursor = new MvccCursor(source, null, KvSource.Order.ASCENDING, false);
+    if (!(result instanceof GetResult.NotFound)) {
+      var _ = cursor.add(stored, result);
+    }
+    return cursor;
   }
 
   @Override

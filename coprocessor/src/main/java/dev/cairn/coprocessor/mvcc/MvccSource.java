@@ -11,17 +11,21 @@ import dev.cairn.mvcc.read.LatestWriteCache;
 import dev.cairn.mvcc.read.MvccReadOptions;
 import dev.cairn.mvcc.read.MvccReader;
 import dev.cairn.mvcc.read.MvccScanner;
+import dev.cairn.mvcc.read.PointGetter;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.StoredKeys;
 import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
 
 /// The versions of a snapshot that are visible to one request. Not thread-safe.
-public final class MvccSource implements KvSource {
+public final class MvccSource implements KvSource, AutoCloseable {
   private final Snapshot snapshot;
   private final NavigableMap<Key, Lock> memoryLocks;
   private final LatestWriteCache latestWrites;
   private final MvccReadOptions options;
   private final KeyspacePrefix keyspace;
+  private @Nullable PointGetter getter;
+  private boolean getterReadsKeysOnly;
   private long pairsRead;
   private long bytesRead;
 
@@ -41,7 +45,19 @@ public final class MvccSource implements KvSource {
 
   @Override
   public KvCursor open(KeyRange range, Order order, boolean keysOnly) {
-    return new MvccCursor(this, keyspace.toStored(range), order, keysOnly);
+    var stored = keyspace.toStored(range);
+    return range.end().equals(range.start().next())
+        ? MvccCursor.ofKey(this, stored.start(), get(stored.start(), keysOnly))
+        : new MvccCursor(this, stored, order, keysOnly);
+  }
+
+  private GetResult get(Key stored, boolean keysOnly) {
+    if (getter == null || getterReadsKeysOnly != keysOnly) {
+      close();
+      getter = new PointGetter(snapshot, memoryLocks, latestWrites, options, keysOnly);
+      getterReadsKeysOnly = keysOnly;
+    }
+    return getter.get(stored);
   }
 
   /// The number of pairs that the request has consumed.
@@ -79,5 +95,14 @@ public final class MvccSource implements KvSource {
       }
     }
     return new KeyErrorException(stored, new GetResult.Locked(lock));
+  }
+
+  /// Does not close the snapshot.
+  @Override
+  public void close() {
+    if (getter != null) {
+      getter.close();
+      getter = null;
+    }
   }
 }

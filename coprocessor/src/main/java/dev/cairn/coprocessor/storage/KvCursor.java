@@ -14,6 +14,8 @@ public interface KvCursor extends AutoCloseable {
   /// The caller may keep the array, but must not change it.
   byte[] value();
 
+  /// Throws like [#next] if the value belongs to a committed transaction whose lock remains, since
+  /// a lock has no commit ts.
   long commitTs();
 
   @Override

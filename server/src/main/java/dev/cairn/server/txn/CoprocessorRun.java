@@ -183,6 +183,7 @@ final class CoprocessorRun {
   private void close() {
     if (opened != null) {
       opened.task.close();
+      opened.source.close();
     }
     if (snapshot != null) {
       snapshot.close();
