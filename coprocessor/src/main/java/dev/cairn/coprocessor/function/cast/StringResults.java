@@ -18,12 +18,10 @@ public final class StringResults {
   public static void set(Row row, byte[] text, Call call) {
     var type = call.type();
     int length = type.length();
-    if (length >= 0 && text.length > length) {
-      row.setBytes(cut(text, type, call.context()));
-    } else if (text.length < length && type.code() == TypeCode.STRING && isBinary(type)) {
+    if (text.length < length && type.code() == TypeCode.STRING && isBinary(type)) {
       pad(row, text, length, call.context());
     } else {
-      row.setBytes(text);
+      row.setBytes(cut(text, type, call.context()));
     }
   }
 
@@ -31,7 +29,11 @@ public final class StringResults {
     set(row, text.getBytes(StandardCharsets.UTF_8), call);
   }
 
-  private static byte[] cut(byte[] text, SqlType type, EvalContext context) {
+  /// Shortens `text` to the length of `type`, but does not pad it.
+  public static byte[] cut(byte[] text, SqlType type, EvalContext context) {
+    if (type.length() < 0 || text.length <= type.length()) {
+      return text;
+    }
     boolean countsBytes = isBinary(type) || isBlob(type);
     int length = countsBytes ? text.length : Utf8.count(text);
     if (length <= type.length()) {

@@ -12,5 +12,6 @@ public final class MathFunctions {
     DecimalArithmetic.register(table);
     BitOperations.register(table);
     Rounding.register(table);
+    RealFunctions.register(table);
   }
 }
