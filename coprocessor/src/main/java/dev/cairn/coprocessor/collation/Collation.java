@@ -47,6 +47,11 @@ public enum Collation {
     return type.collation() < 0 && CollationId.of(type).collation == PADDED_BIN;
   }
 
+  /// Whether the type's collation ignores case. Works for every collation.
+  public static boolean ignoresCase(SqlType type) {
+    return CollationId.of(type).sqlName().endsWith("_ci");
+  }
+
   public boolean isBinary() {
     return this == BINARY;
   }

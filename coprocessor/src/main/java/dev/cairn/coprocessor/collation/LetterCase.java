@@ -5,7 +5,6 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 
 /// Converts strings to one case, character by character, so that `ß` stays as it is.
-
 public enum LetterCase {
   UPPER,
   LOWER;
@@ -15,8 +14,8 @@ public enum LetterCase {
     IntUnaryOperator mapping =
         switch (characterSet) {
           case BINARY, ASCII, LATIN1, UTF8, UTF8MB4 -> this::map;
-          case GBK, GB18030 ->
-              throw RequestException.unsupported("changing case in " + characterSet.sqlName());
+          case GBK -> this::mapWithinGbk;
+          case GB18030 -> throw RequestException.unsupported(this + " in character set gb18030");
         };
     return text -> convert(text, mapping);
   }
@@ -34,17 +33,12 @@ public enum LetterCase {
     return result;
   }
 
-  private int map(int codePoint) {
-    int mapped =
-        this == UPPER ? Character.toUpperCase(codePoint) : Character.toLowerCase(codePoint);
-    return isNewerThanTiDb(codePoint) || isNewerThanTiDb(mapped) ? codePoint : mapped;
+  private int map(int c) {
+    return this == UPPER ? Unicode15.toUpperCase(c) : Unicode15.toLowerCase(c);
   }
 
-  /// The cased letters that the JDK knows from Unicode 16; TiDB has Unicode 15.
-  private static boolean isNewerThanTiDb(int c) {
-    return (c >= 0x1C89 && c <= 0x1C8A)
-        || (c >= 0xA7CB && c <= 0xA7CD)
-        || (c >= 0xA7DA && c <= 0xA7DC)
-        || (c >= 0x10D50 && c <= 0x10D85);
+  /// GBK has the accented letters of pinyin and two Roman numerals in one case only.
+  private int mapWithinGbk(int c) {
+    return "àáèéêìíòóùúüāēěīńňōūǎǐǒǔǖǘǚǜⅪⅫ".indexOf(c) >= 0 ? c : map(c);
   }
 }

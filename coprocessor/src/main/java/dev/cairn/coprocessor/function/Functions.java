@@ -4,6 +4,7 @@ import dev.cairn.coprocessor.expression.FunctionTable;
 import dev.cairn.coprocessor.function.cast.CastFunctions;
 import dev.cairn.coprocessor.function.math.MathFunctions;
 import dev.cairn.coprocessor.function.operator.OperatorFunctions;
+import dev.cairn.coprocessor.function.regexp.RegexpFunctions;
 import dev.cairn.coprocessor.function.string.StringFunctions;
 
 /// The table of all scalar functions.
@@ -18,6 +19,7 @@ public final class Functions {
     OperatorFunctions.register(table);
     MathFunctions.register(table);
     CastFunctions.register(table);
+    RegexpFunctions.register(table);
     return table;
   }
 }

@@ -15,6 +15,7 @@ public final class StringFunctions {
   private StringFunctions() {}
 
   public static void register(FunctionTable table) {
+    CharsetFunctions.register(table);
     ConcatFunctions.register(table);
     ConvFunction.register(table);
     HashFunctions.register(table);
@@ -22,6 +23,7 @@ public final class StringFunctions {
     MatchFunctions.register(table);
     RewriteFunctions.register(table);
     SubstringFunctions.register(table);
+    UuidFunctions.register(table);
   }
 
   /// A function from one string to another.
