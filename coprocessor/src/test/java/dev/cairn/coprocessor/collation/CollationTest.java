@@ -1,0 +1,93 @@
+package dev.cairn.coprocessor.collation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.cairn.coprocessor.context.RequestException;
+import dev.cairn.coprocessor.type.SqlType;
+import dev.cairn.coprocessor.type.TypeCode;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CollationTest {
+  private static final SqlType VARCHAR = SqlType.of(TypeCode.VARCHAR);
+  private static final SqlType CHAR = SqlType.of(TypeCode.STRING);
+
+  private static int compare(int collation, String a, String b) {
+    return Collation.of(VARCHAR.withCollation(collation)).compare(bytes(a), bytes(b));
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+
+  @Test
+  void onlyPaddedCollationsIgnoreTrailingSpaces() {
+    for (int padded : new int[] {-46, -83, -65, -47, -45, -33}) {
+      assertThat(compare(padded, "a  ", "a")).as("%d", padded).isZero();
+      assertThat(compare(padded, "a\t", "a ")).as("%d", padded).isEqualTo(1);
+    }
+    assertThat(compare(-63, "a ", "a")).isEqualTo(1);
+    assertThat(compare(-309, "a ", "a")).isEqualTo(1);
+  }
+
+  @Test
+  void aClusterWithoutCollationsComparesBytes() {
+    assertThat(compare(45, "a", "A")).isEqualTo(1);
+    assertThat(compare(224, "a ", "a")).isEqualTo(1);
+  }
+
+  @Test
+  void generalCiIgnoresCaseAndAccents() {
+    assertThat(compare(-45, "Straße Ångström", "STRASE angstrom")).isZero();
+    assertThat(compare(-45, "a", "B")).isEqualTo(-1);
+    assertThat(compare(-45, "й", "и")).isEqualTo(1);
+    assertThat(compare(-45, "😀", "😎")).isZero();
+  }
+
+  @Test
+  void generalCiStopsAtAnInvalidByte() {
+    var invalid = new byte[] {'a', (byte) 0xFF, 'b'};
+
+    assertThat(Collation.GENERAL_CI.compare(invalid, bytes("Az"))).isZero();
+    assertThat(Collation.GENERAL_CI.sortKey(invalid)).containsExactly(0, 'A');
+  }
+
+  @Test
+  void sortKeysHaveTheOrderOfTheirStrings() {
+    var texts = List.of("", " ", "\t", "a", "a ", "a\0", "A", "á", "ab", "ß", "中", "😀");
+    for (var collation : Collation.values()) {
+      for (var a : texts) {
+        for (var b : texts) {
+          int byKey =
+              Arrays.compareUnsigned(collation.sortKey(bytes(a)), collation.sortKey(bytes(b)));
+          assertThat(Integer.signum(byKey))
+              .as("%s: '%s' and '%s'", collation, a, b)
+              .isEqualTo(collation.compare(bytes(a), bytes(b)));
+        }
+      }
+    }
+  }
+
+  @Test
+  void aMissingCollationIsNamed() {
+    assertThatThrownBy(() -> Collation.of(VARCHAR.withCollation(-255)))
+        .isInstanceOf(RequestException.class)
+        .hasMessageContaining("collation utf8mb4_0900_ai_ci is not supported");
+    assertThatThrownBy(() -> Collation.of(VARCHAR.withCollation(-8)))
+        .hasMessageContaining("collation 8 is not supported");
+  }
+
+  @Test
+  void anIndexNeedsRestoredDataWhereItsKeyLosesSomething() {
+    assertThat(Collation.needsRestoredData(VARCHAR.withCollation(-46))).isTrue();
+    assertThat(Collation.needsRestoredData(CHAR.withCollation(-46))).isFalse();
+    assertThat(Collation.needsRestoredData(CHAR.withCollation(-45))).isTrue();
+    assertThat(Collation.needsRestoredData(CHAR.withCollation(-255))).isTrue();
+    assertThat(Collation.needsRestoredData(VARCHAR.withCollation(-309))).isFalse();
+    assertThat(Collation.needsRestoredData(VARCHAR.withCollation(-63))).isFalse();
+    assertThat(Collation.needsRestoredData(VARCHAR.withCollation(45))).isFalse();
+  }
+}
