@@ -7,6 +7,7 @@ import dev.cairn.coprocessor.column.Batch;
 import dev.cairn.coprocessor.column.Column;
 import dev.cairn.coprocessor.column.Rows;
 import dev.cairn.coprocessor.context.RequestException;
+import dev.cairn.coprocessor.context.SqlException;
 import java.util.Arrays;
 
 /// A batch that decodes a value when it is first asked for.
@@ -62,7 +63,13 @@ final class LazyBatch implements Batch {
     try {
       decoder.decode(pairs, row, offset, column);
     } catch (RequestException e) {
-      throw e.in("column " + offset + " of the scan, at key " + Printable.marked(pairs.key(row)));
+      throw e.in(place(row, offset));
+    } catch (SqlException e) {
+      throw RequestException.undecodable(String.valueOf(e.getMessage()), e).in(place(row, offset));
     }
+  }
+
+  private String place(int row, int offset) {
+    return "column " + offset + " of the scan, at key " + Printable.marked(pairs.key(row));
   }
 }
