@@ -6,6 +6,7 @@ import dev.cairn.coprocessor.function.math.MathFunctions;
 import dev.cairn.coprocessor.function.operator.OperatorFunctions;
 import dev.cairn.coprocessor.function.regexp.RegexpFunctions;
 import dev.cairn.coprocessor.function.string.StringFunctions;
+import dev.cairn.coprocessor.function.time.TimeFunctions;
 
 /// The table of all scalar functions.
 public final class Functions {
@@ -20,6 +21,7 @@ public final class Functions {
     MathFunctions.register(table);
     CastFunctions.register(table);
     RegexpFunctions.register(table);
+    TimeFunctions.register(table);
     return table;
   }
 }

@@ -1,0 +1,68 @@
+package dev.cairn.coprocessor.function.time;
+
+import dev.cairn.coprocessor.expression.Call;
+import dev.cairn.coprocessor.expression.FunctionTable;
+import dev.cairn.coprocessor.expression.Row;
+import dev.cairn.coprocessor.expression.ScalarFunction;
+import dev.cairn.coprocessor.number.Reals;
+import dev.cairn.coprocessor.time.DurationParser;
+import dev.cairn.coprocessor.time.Durations;
+import dev.cairn.coprocessor.type.EvalType;
+import java.util.Locale;
+import java.util.function.LongToIntFunction;
+import kvproto.tipb.ScalarFuncSig;
+
+/// The functions that take TIME values apart and build them.
+final class DurationFunctions {
+  private DurationFunctions() {}
+
+  static void register(FunctionTable table) {
+    table.add("hour", ScalarFuncSig.Hour, field(Durations::hour));
+    table.add("minute", ScalarFuncSig.Minute, field(Durations::minute));
+    table.add("second", ScalarFuncSig.Second, field(Durations::second));
+    table.add("microsecond", ScalarFuncSig.MicroSecond, field(Durations::microsecond));
+    table.add(
+        "time_to_sec",
+        ScalarFuncSig.TimeToSec,
+        call ->
+            call.expect(EvalType.INT, EvalType.DURATION)
+                .strict(row -> row.setInteger(row.integer(0) / Durations.SECOND)));
+    table.add(
+        "maketime",
+        ScalarFuncSig.MakeTime,
+        call ->
+            call.expect(EvalType.DURATION, EvalType.INT, EvalType.INT, EvalType.REAL)
+                .eager(row -> makeTime(call, row)));
+  }
+
+  private static ScalarFunction field(LongToIntFunction field) {
+    return call ->
+        LenientArgument.wrap(
+                call.expect(EvalType.INT, EvalType.DURATION), LenientArgument.Substitute.NONE)
+            .strict(row -> row.setInteger(field.applyAsInt(row.integer(0))));
+  }
+
+  private static void makeTime(Call call, Row row) {
+    boolean isHuge = call.argumentType(0).isUnsigned() && row.integer(0) < 0;
+    long hour = isHuge ? Long.MAX_VALUE : row.integer(0);
+    long minute = row.integer(1);
+    double second = row.real(2);
+    if (minute < 0 || minute >= 60 || second < 0 || second >= 60) {
+      return;
+    }
+    long limited = Math.clamp(hour, -Durations.HOURS_MAX, Durations.HOURS_MAX);
+    if (limited != hour || (Math.abs(hour) == Durations.HOURS_MAX && minute == 59 && second > 59)) {
+      row.setInteger(Long.signum(hour) * Durations.MAX);
+      return;
+    }
+    // TiDB goes through text, so seconds that it prints with an exponent are an error.
+    var text =
+        String.format(Locale.ROOT, "%02d:%02d:%s", hour, minute, Reals.toGeneralString(second));
+    var result = DurationParser.parse(text, call.type().decimals(), call.context());
+    var problem = result.problem();
+    if (problem != null) {
+      throw problem;
+    }
+    row.setInteger(result.nanos());
+  }
+}
