@@ -55,8 +55,8 @@ public record Query(
     return new Query(settings, otherShape, otherTerm, table, index, rows);
   }
 
-  Query onRow(int id) {
-    // TiDB would read `id = 1` with a point get.
-    return new Query(settings, shape, term, table, index, "n = " + id);
+  Query onRows(int first, int last) {
+    // By `id`, TiDB would read a single row with a point get.
+    return new Query(settings, shape, term, table, index, "n BETWEEN " + first + " AND " + last);
   }
 }

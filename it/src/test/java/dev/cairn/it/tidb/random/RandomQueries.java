@@ -68,7 +68,7 @@ public final class RandomQueries {
       report.count(comparison);
       if (comparison.verdict().name().matches(shown)) {
         var reduced = reducer.smallestTerm(comparison);
-        report.addDifference(reduced, () -> reducer.describeOnOneRow(reduced));
+        report.addDifference(reduced, () -> reducer.describeOnFewRows(reduced));
       }
       if (i % EXPLAIN_EVERY == 0 && !query.term().arguments().isEmpty()) {
         report.countPlan(isPushedDown(query));

@@ -23,23 +23,30 @@ record Reducer(SqlSession cairn, SqlSession reference) {
     return plain.verdict() == found.verdict() ? plain : found;
   }
 
-  /// Describes the difference on the first row that shows it alone, with that row's values.
-  String describeOnOneRow(Comparison found) {
+  /// Describes the difference on as few rows as bisection finds, with the values if it is one.
+  String describeOnFewRows(Comparison found) {
+    return describe(found, 0, Table.ROWS - 1);
+  }
+
+  private String describe(Comparison found, int first, int last) {
     var query = found.query();
-    for (int id = 0; id < Table.ROWS; id++) {
-      var single = Comparison.of(query.onRow(id), cairn, reference);
-      if (single.verdict() == found.verdict()) {
-        var columns = query.term().columns().toList();
-        var select =
-            columns.stream()
-                .map(c -> "CAST(" + c + " AS BINARY)")
-                .collect(Collectors.joining(", "));
-        var values =
-            reference.run(
-                "SELECT " + select + " FROM " + query.table().sqlName() + " WHERE n = " + id);
-        return single.describe() + "    where " + columns + " = " + values + "\n";
-      }
+    if (first == last) {
+      var columns = query.term().columns().toList();
+      var select =
+          columns.stream().map(c -> "CAST(" + c + " AS BINARY)").collect(Collectors.joining(", "));
+      var values =
+          reference.run(
+              "SELECT " + select + " FROM " + query.table().sqlName() + " WHERE n = " + first);
+      return found.describe() + "    where " + columns + " = " + values + "\n";
     }
-    return found.describe();
+    int middle = (first + last) / 2;
+    var lower = Comparison.of(query.onRows(first, middle), cairn, reference);
+    if (lower.verdict() == found.verdict()) {
+      return describe(lower, first, middle);
+    }
+    var upper = Comparison.of(query.onRows(middle + 1, last), cairn, reference);
+    return upper.verdict() == found.verdict()
+        ? describe(upper, middle + 1, last)
+        : found.describe();
   }
 }

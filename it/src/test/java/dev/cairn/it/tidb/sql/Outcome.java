@@ -6,6 +6,8 @@ import java.util.List;
 ///
 /// @param errorCode 0 for success
 public record Outcome(List<String> rows, int errorCode, String message) {
+  private static final int UNKNOWN_ERROR = 1105;
+
   /// The same outcome with its rows sorted, for a query whose order is not defined.
   public Outcome sorted() {
     return new Outcome(rows.stream().sorted().toList(), errorCode, message);
@@ -15,8 +17,12 @@ public record Outcome(List<String> rows, int errorCode, String message) {
     return errorCode != 0;
   }
 
-  /// Whether both have the same rows or the same error code.
+  /// Whether both have the same rows or the same error. The code 1105 says nothing about the cause,
+  /// and unistore uses it for every error, so then the texts must be equal.
   public boolean matches(Outcome other) {
+    if (errorCode == UNKNOWN_ERROR || other.errorCode == UNKNOWN_ERROR) {
+      return message.equals(other.message);
+    }
     return errorCode == other.errorCode && rows.equals(other.rows);
   }
 
