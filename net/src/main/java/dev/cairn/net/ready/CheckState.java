@@ -19,6 +19,9 @@ final class CheckState {
   /// A failing check runs at least this often, as a caller may be waiting for it to pass.
   private static final Duration NOT_READY_INTERVAL_MAX = Duration.ofSeconds(1);
 
+  /// A shorter "not ready" is not logged: each split leaves a Region without a leader for a moment.
+  private static final Duration WARN_AFTER = Duration.ofSeconds(5);
+
   private static final int DOUBLINGS_MAX = 8;
 
   private final ReadyCheck check;
@@ -27,6 +30,8 @@ final class CheckState {
   private long startNanos;
   private long runCount;
   private boolean running;
+  private long changedNanos;
+  private boolean hasWarned;
 
   CheckState(ReadyCheck check, Clock clock) {
     this.check = check;
@@ -94,15 +99,31 @@ final class CheckState {
             failures,
             finding.message(),
             finding.details());
-    if (changed && previous.hasBeenReady()) {
+    if (changed) {
+      changedNanos = clock.monotonicNanos();
+    }
+    if (previous.hasBeenReady()) {
       logChange(finding);
     }
   }
 
+  /// Whether the current failure has been logged.
+  boolean hasWarned() {
+    return hasWarned;
+  }
+
+  private boolean isWorthAWarning() {
+    return report.failures() > 0 || clock.monotonicNanos() - changedNanos >= WARN_AFTER.toNanos();
+  }
+
   private void logChange(Finding finding) {
     if (finding.isReady()) {
-      LOG.atInfo().addKeyValue("check", check.name()).log("readiness check passes again");
-    } else {
+      if (hasWarned) {
+        hasWarned = false;
+        LOG.atInfo().addKeyValue("check", check.name()).log("readiness check passes again");
+      }
+    } else if (!hasWarned && isWorthAWarning()) {
+      hasWarned = true;
       LOG.atWarn()
           .addKeyValue("check", check.name())
           .addKeyValue("grade", check.grade())

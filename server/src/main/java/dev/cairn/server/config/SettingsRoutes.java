@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A null value restores the startup value. The response's `warning` names any keys without effect.
 public final class SettingsRoutes {
+  private static final String TASK_FLUSH_INTERVAL_DEFAULT = "30s";
+
   /// Loaded on first use, to keep Jackson out of the store's start.
   private static final class Json {
     static final ObjectMapper MAPPER = new ObjectMapper();
@@ -36,11 +38,22 @@ public final class SettingsRoutes {
 
   public static List<StatusRoute> of(LiveSettings settings) {
     return List.of(
-        StatusRoutes.config(() -> ConfigText.toJson(settings.get()))
-            .with(body -> change(settings, body)),
+        StatusRoutes.config(() -> show(settings.get())).with(body -> change(settings, body)),
         new StatusRoute(
             "/config/changed",
             _ -> StatusReply.json(Json.MAPPER.valueToTree(settings.changed()).toString())));
+  }
+
+  /// Adds TiKV's `log-backup.max-flush-interval`, without which TiDB logs warnings every minute. In
+  /// Cairn the interval belongs to the log backup task, so this is only a task's default.
+  private static String show(StoreServerConfig config) {
+    try {
+      var json = Json.MAPPER.readTree(ConfigText.toJson(config));
+      json.withObjectProperty("log-backup").put("max-flush-interval", TASK_FLUSH_INTERVAL_DEFAULT);
+      return json.toString();
+    } catch (JsonProcessingException e) {
+      throw new CairnException(ErrorCode.BUG, "the configuration is not valid JSON", e);
+    }
   }
 
   private static StatusReply change(LiveSettings settings, String body) {

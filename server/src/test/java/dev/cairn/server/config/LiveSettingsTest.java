@@ -140,6 +140,9 @@ final class LiveSettingsTest {
     assertThat(post("{\"log.level\": \"warn\", \"rocksdb.max-open-files\": 100}").text())
         .isEqualTo("{\"after_restart\":[\"rocksdb.max-open-files\"]}");
     assertThat(route("/config").reading().answer("").text()).contains("\"level\":\"warn\"");
+    assertThat(route("/config").reading().answer("").text())
+        .as("TiDB polls this key")
+        .contains("\"max-flush-interval\":\"30s\"");
     assertThat(route("/config/changed").reading().answer("").text())
         .isEqualTo("{\"log.level\":\"warn\",\"rocksdb.max-open-files\":\"100\"}");
   }

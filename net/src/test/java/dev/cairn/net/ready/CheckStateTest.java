@@ -1,0 +1,58 @@
+package dev.cairn.net.ready;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.env.Clock;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+final class CheckStateTest {
+  private static final Finding LEADERLESS = Finding.notReady("1 Region has no leader");
+
+  private final ManualClock clock = new ManualClock();
+  private final CheckState state =
+      new CheckState(
+          new NamedCheck("leaders", Subsystem.RAFT, Grade.FULL, () -> Finding.READY), clock);
+
+  private static final class ManualClock implements Clock {
+    private long seconds;
+
+    @Override
+    public long monotonicNanos() {
+      return TimeUnit.SECONDS.toNanos(seconds);
+    }
+
+    @Override
+    public long wallMillis() {
+      return TimeUnit.SECONDS.toMillis(seconds);
+    }
+  }
+
+  private void observe(int seconds, Finding finding) {
+    for (int i = 0; i < seconds; i++) {
+      clock.seconds++;
+      state.onResult(finding);
+    }
+  }
+
+  @Test
+  void onlyALastingFailureIsLogged() {
+    for (int split = 0; split < 10; split++) {
+      observe(1, Finding.READY);
+      observe(2, LEADERLESS);
+      assertThat(state.report().isReadyNow()).isFalse();
+      assertThat(state.hasWarned()).isFalse();
+    }
+    observe(4, LEADERLESS);
+    assertThat(state.hasWarned()).isTrue();
+    observe(1, Finding.READY);
+    assertThat(state.hasWarned()).isFalse();
+  }
+
+  @Test
+  void aTimeoutIsLoggedAtOnce() {
+    observe(1, Finding.READY);
+    state.onTimeout();
+    assertThat(state.hasWarned()).isTrue();
+  }
+}
