@@ -89,7 +89,7 @@ public final class NumberText {
     var parsed = DecimalParser.parse(text.getBytes(StandardCharsets.UTF_8));
     switch (parsed.loss()) {
       case NONE -> {}
-      case TRUNCATED -> context.onTruncation(SqlException.truncated("DECIMAL", text));
+      case TRUNCATED -> context.onTruncation(SqlException.dataTruncated());
       case NOT_A_NUMBER ->
           context.onTruncation(
               SqlException.truncated("DECIMAL", text.substring(skipSign(text, 0))));
