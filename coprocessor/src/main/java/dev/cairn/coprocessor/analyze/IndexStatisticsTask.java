@@ -53,7 +53,12 @@ final class IndexStatisticsTask implements Task {
     this.distinct = new DistinctSketch(request.getSketchSize(), memory);
     this.frequent = new FrequentValues(isVersion2 ? request.getTopNSize() : 0, memory);
     this.scanner =
-        new RangeScanner(input.ranges(), input.source(), KvSource.Order.ASCENDING, true, memory);
+        new RangeScanner(
+            input.ranges(),
+            input.source(),
+            KvSource.Order.ASCENDING,
+            RangeScanner.Parts.KEYS,
+            memory);
   }
 
   @Override

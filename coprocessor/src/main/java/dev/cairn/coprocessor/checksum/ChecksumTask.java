@@ -30,7 +30,11 @@ public final class ChecksumTask implements Task {
     this.newPrefix = rule.getNewPrefix().toByteArray();
     this.scanner =
         new RangeScanner(
-            input.ranges(), input.source(), KvSource.Order.ASCENDING, false, input.env().memory());
+            input.ranges(),
+            input.source(),
+            KvSource.Order.ASCENDING,
+            RangeScanner.Parts.VALUES,
+            input.env().memory());
   }
 
   public static Task open(TaskInput input) {

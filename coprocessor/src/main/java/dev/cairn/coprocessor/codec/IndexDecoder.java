@@ -56,6 +56,24 @@ public final class IndexDecoder implements PairDecoder {
         || Arrays.stream(restorations).anyMatch(restoration -> restoration != Restoration.NOTHING);
   }
 
+  /// Whether `key` is the whole key of an entry, if the index is unique: it has a value other than
+  /// NULL for each indexed column, and nothing else.
+  public boolean isUniqueKey(byte[] key) {
+    try {
+      var datums = TableKeys.indexColumns(key);
+      for (int i = 0; i < indexedEnd; i++) {
+        if (datums.accept(DatumFlag.NULL)) {
+          return false;
+        }
+        datums.skip();
+      }
+      return !datums.hasRemaining();
+    } catch (RequestException _) {
+      // The bound of a range or a Region need not be a valid key.
+      return false;
+    }
+  }
+
   @Override
   public void decode(Pairs pairs, int row, int offset, Column column) {
     var key = TableKeys.indexColumns(pairs.key(row));

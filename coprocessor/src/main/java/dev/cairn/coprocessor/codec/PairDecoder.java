@@ -11,6 +11,11 @@ public interface PairDecoder {
   /// Whether any column needs more than the key.
   boolean needsValues();
 
+  /// Whether any column is the commit timestamp.
+  default boolean needsCommitTs() {
+    return false;
+  }
+
   /// Decodes the column at `offset` of the pair `row` into the same row of `column`.
   void decode(Pairs pairs, int row, int offset, Column column);
 

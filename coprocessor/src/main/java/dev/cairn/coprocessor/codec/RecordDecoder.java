@@ -100,6 +100,11 @@ public final class RecordDecoder implements PairDecoder {
   }
 
   @Override
+  public boolean needsCommitTs() {
+    return Arrays.stream(fields).anyMatch(field -> field.source == Source.COMMIT_TS);
+  }
+
+  @Override
   public void decode(Pairs pairs, int row, int offset, Column column) {
     var field = fields[offset];
     switch (field.source) {

@@ -22,8 +22,12 @@ public final class TableKeys {
     return FixedWidth.comparableInt(key, 1);
   }
 
+  public static boolean hasIntegerHandle(byte[] key) {
+    return key.length == PREFIX_END + Long.BYTES && isOfKind(key, 'r');
+  }
+
   public static long integerHandle(byte[] key) {
-    if (key.length != PREFIX_END + Long.BYTES || !isOfKind(key, 'r')) {
+    if (!hasIntegerHandle(key)) {
       throw RequestException.undecodable("not the key of a row with an integer handle");
     }
     return FixedWidth.comparableInt(key, PREFIX_END);

@@ -24,7 +24,8 @@ abstract sealed class DecodingScan implements ScanExecutor
       MemoryBudget memory) {
     var order = isDescending ? KvSource.Order.DESCENDING : KvSource.Order.ASCENDING;
     this.types = decoder.types();
-    this.scanner = new RangeScanner(ranges, source, order, !decoder.needsValues(), memory);
+    var parts = new RangeScanner.Parts(decoder.needsValues(), decoder.needsCommitTs());
+    this.scanner = new RangeScanner(ranges, source, order, parts, memory);
     this.batch = new LazyBatch(decoder);
   }
 

@@ -3,6 +3,7 @@ package dev.cairn.coprocessor.scan;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.coprocessor.codec.IndexDecoder;
 import dev.cairn.coprocessor.context.EvalContext;
+import dev.cairn.coprocessor.context.MemoryBudget;
 import dev.cairn.coprocessor.storage.KvSource;
 import java.util.List;
 import kvproto.tipb.IndexScan;
@@ -11,11 +12,25 @@ import kvproto.tipb.IndexScan;
 public final class IndexScanExecutor extends DecodingScan {
   public IndexScanExecutor(
       IndexScan scan, List<KeyRange> ranges, KvSource source, EvalContext context) {
-    super(
+    this(
+        scan,
         new IndexDecoder(scan.getColumnsList(), scan.getPrimaryColumnIdsCount(), context.zone()),
-        scan.getDesc(),
         ranges,
         source,
         context.memory());
+  }
+
+  private IndexScanExecutor(
+      IndexScan scan,
+      IndexDecoder decoder,
+      List<KeyRange> ranges,
+      KvSource source,
+      MemoryBudget memory) {
+    super(
+        decoder,
+        scan.getDesc(),
+        scan.getUnique() ? PointRanges.narrow(ranges, decoder::isUniqueKey) : ranges,
+        source,
+        memory);
   }
 }

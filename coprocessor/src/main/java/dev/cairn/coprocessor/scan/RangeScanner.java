@@ -23,7 +23,7 @@ public final class RangeScanner implements AutoCloseable {
   private final List<KeyRange> ranges;
   private final KvSource source;
   private final KvSource.Order order;
-  private final boolean keysOnly;
+  private final Parts parts;
   private final MemoryBudget memory;
   private final long[] rowsPerRange;
   private final Pairs pairs = new Pairs();
@@ -34,12 +34,18 @@ public final class RangeScanner implements AutoCloseable {
   /// The last key read from the current range.
   private byte @Nullable [] lastKey;
 
+  /// What is read besides the keys.
+  public record Parts(boolean values, boolean commitTs) {
+    public static final Parts KEYS = new Parts(false, false);
+    public static final Parts VALUES = new Parts(true, false);
+  }
+
   /// @param ranges ascending; for a descending scan, in either order
   public RangeScanner(
       List<KeyRange> ranges,
       KvSource source,
       KvSource.Order order,
-      boolean keysOnly,
+      Parts parts,
       MemoryBudget memory) {
     boolean mustReverse =
         order == KvSource.Order.DESCENDING
@@ -48,7 +54,7 @@ public final class RangeScanner implements AutoCloseable {
     this.ranges = mustReverse ? ranges.reversed() : ranges;
     this.source = source;
     this.order = order;
-    this.keysOnly = keysOnly;
+    this.parts = parts;
     this.memory = memory;
     this.rowsPerRange = new long[ranges.size()];
   }
@@ -78,14 +84,18 @@ public final class RangeScanner implements AutoCloseable {
   }
 
   private void readRange(int expected) {
-    var current = cursor == null ? source.open(ranges.get(rangeIndex), order, keysOnly) : cursor;
+    var current =
+        cursor == null ? source.open(ranges.get(rangeIndex), order, !parts.values) : cursor;
     cursor = current;
     int first = pairs.size();
     boolean hasMore = true;
     while (hasMore && hasRoom(expected)) {
       hasMore = current.next(expected - pairs.size());
       if (hasMore) {
-        pairs.add(current.key(), keysOnly ? NO_VALUE : current.value(), current.commitTs());
+        pairs.add(
+            current.key(),
+            parts.values ? current.value() : NO_VALUE,
+            parts.commitTs ? current.commitTs() : 0);
       }
     }
     rowsPerRange[rangeIndex] += pairs.size() - first;

@@ -2,6 +2,7 @@ package dev.cairn.coprocessor.scan;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.coprocessor.codec.RecordDecoder;
+import dev.cairn.coprocessor.codec.TableKeys;
 import dev.cairn.coprocessor.context.EvalContext;
 import dev.cairn.coprocessor.storage.KvSource;
 import java.util.List;
@@ -18,7 +19,9 @@ public final class TableScanExecutor extends DecodingScan {
             scan.getPrimaryPrefixColumnIdsList(),
             context.zone()),
         scan.getDesc(),
-        ranges,
+        scan.getPrimaryColumnIdsCount() == 0
+            ? PointRanges.narrow(ranges, TableKeys::hasIntegerHandle)
+            : ranges,
         source,
         context.memory());
   }

@@ -54,6 +54,14 @@ class AnalyzeTaskTest {
         .containsExactly(bytes("0804"), bytes("02044120"));
   }
 
+  /// TiDB's own sketch gives this estimate for the same column.
+  @Test
+  void valuesAreHashedAsInTiDb() throws InvalidProtocolBufferException {
+    putRows(30_000);
+    var sketch = sample(handles()).getFmSketch(0);
+    assertThat((sketch.getMask() + 1) * sketch.getHashsetCount()).isEqualTo(29_464);
+  }
+
   @Test
   void aSampleOfFixedSizeHasTheRowsWithTheGreatestWeights() throws InvalidProtocolBufferException {
     putRows(5000);

@@ -6,7 +6,10 @@ import static dev.cairn.coprocessor.scan.StoredPairs.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.coprocessor.context.RequestException;
+import dev.cairn.coprocessor.context.TestContexts;
 import dev.cairn.coprocessor.type.TypeCode;
 import java.util.List;
 import kvproto.tipb.ColumnInfo;
@@ -73,6 +76,26 @@ class IndexScanExecutorTest {
   void aPrimaryKeyWithMoreColumnsThanTheScanIsRefused() {
     var scan = Scans.index(column(1, TypeCode.LONG)).addAllPrimaryColumnIds(List.of(1L, 2L));
     assertThatThrownBy(() -> Scans.read(scan, pairs)).hasMessageContaining("fewer columns");
+  }
+
+  @Test
+  void onlyTheRangeOfAWholeUniqueKeyIsAPointRead() {
+    var one = INDEX + "03" + id(1);
+    var two = INDEX + "03" + id(2);
+    pairs.put(one + "03" + id(8), id(0)).put(two + "03" + id(9), id(0));
+    var prefix = new KeyRange(key(one), key(two));
+    var whole = new KeyRange(key(two + "03" + id(9)), key(two + "03" + id(10)));
+    var scan = Scans.index(column(2, TypeCode.LONG), column(3, TypeCode.LONG)).setUnique(true);
+    var context = TestContexts.select();
+    assertThat(
+            Scans.read(new IndexScanExecutor(scan.build(), List.of(prefix, whole), pairs, context)))
+        .containsExactly("1|8", "2|9");
+    assertThat(pairs.openedRanges())
+        .containsExactly(prefix, new KeyRange(whole.start(), whole.start().next()));
+  }
+
+  private static Key key(String text) {
+    return Key.of(StoredPairs.hex(text));
   }
 
   private static ColumnInfo.Builder rowId() {

@@ -10,6 +10,7 @@ import dev.cairn.coprocessor.task.Task;
 import dev.cairn.coprocessor.task.TaskInput;
 import dev.cairn.coprocessor.type.SqlType;
 import dev.cairn.coprocessor.type.TypeCode;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,9 @@ public final class StoredPairs implements KvSource {
 
   private final NavigableMap<Key, byte[]> pairs = new TreeMap<>();
   private boolean hasReadValues;
+  private boolean hasReadCommitTs;
   private int openCursors;
+  private final List<KeyRange> openedRanges = new ArrayList<>();
 
   public static byte[] hex(String text) {
     return HexFormat.of().parseHex(text.replace(" ", ""));
@@ -72,6 +75,14 @@ public final class StoredPairs implements KvSource {
     return hasReadValues;
   }
 
+  boolean hasReadCommitTs() {
+    return hasReadCommitTs;
+  }
+
+  List<KeyRange> openedRanges() {
+    return openedRanges;
+  }
+
   int openCursors() {
     return openCursors;
   }
@@ -80,6 +91,7 @@ public final class StoredPairs implements KvSource {
   public KvCursor open(KeyRange range, Order order, boolean keysOnly) {
     hasReadValues |= !keysOnly;
     openCursors++;
+    openedRanges.add(range);
     var ordered = order == Order.ASCENDING ? pairs : pairs.descendingMap();
     return new Cursor(
         ordered.entrySet().stream().filter(pair -> range.contains(pair.getKey())).toList());
@@ -110,6 +122,7 @@ public final class StoredPairs implements KvSource {
 
     @Override
     public long commitTs() {
+      hasReadCommitTs = true;
       return COMMIT_TS;
     }
 

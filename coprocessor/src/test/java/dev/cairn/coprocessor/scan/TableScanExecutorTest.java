@@ -125,10 +125,11 @@ class TableScanExecutorTest {
 
   @Test
   void aBatchEndsAfterManyEmptyRanges() {
-    var ranges = IntStream.range(0, 1500).mapToObj(i -> range(i, i + 1)).toArray(KeyRange[]::new);
+    var ranges =
+        IntStream.range(0, 1500).mapToObj(i -> range(2 * i, 2 * i + 2)).toArray(KeyRange[]::new);
     try (var scan = open(handles(), ranges)) {
       assertThat(scan.next(1).isLast()).isFalse();
-      assertThat(scan.scannedRange()).isEqualTo(range(0, 1024));
+      assertThat(scan.scannedRange()).isEqualTo(range(0, 2048));
       assertThat(scan.next(1).isLast()).isTrue();
     }
   }
@@ -141,6 +142,22 @@ class TableScanExecutorTest {
     try (var scan = open(Scans.table(column(2, TypeCode.BLOB)), KeyRange.ALL)) {
       assertThat(scan.next(Batch.ROWS_MAX).rows().size()).isEqualTo(2);
     }
+  }
+
+  @Test
+  void theCommitTimestampIsReadOnlyForItsColumn() {
+    putRows(1);
+    assertThat(Scans.read(handles(), pairs)).containsExactly("0");
+    assertThat(pairs.hasReadCommitTs()).isFalse();
+  }
+
+  @Test
+  void theRangeOfOneIntegerHandleIsAPointRead() {
+    putRows(300);
+    assertThat(Scans.read(open(handles(), range(1, 3), range(255, 256))))
+        .containsExactly("1", "2", "255");
+    assertThat(pairs.openedRanges())
+        .containsExactly(range(1, 3), new KeyRange(key(255), key(255).next()));
   }
 
   private void putRows(int count) {
