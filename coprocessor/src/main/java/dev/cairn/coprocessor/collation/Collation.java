@@ -15,7 +15,9 @@ public enum Collation {
   /// The `_bin` collations of utf8mb4, utf8, ascii and latin1, which ignore trailing spaces.
   PADDED_BIN,
   /// `utf8mb4_general_ci` and `utf8_general_ci`, which also ignore case and most accents.
-  GENERAL_CI;
+  GENERAL_CI,
+  /// `gbk_bin`: the order of the GBK bytes, without trailing spaces.
+  GBK_BIN;
 
   /// The type's collation, or throws [RequestException] with the name of one that Cairn lacks.
   public static Collation of(SqlType type) {
@@ -58,7 +60,7 @@ public enum Collation {
 
   /// Whether trailing spaces are ignored.
   public boolean padsSpaces() {
-    return this == PADDED_BIN || this == GENERAL_CI;
+    return this != BINARY && this != UNPADDED_BIN;
   }
 
   /// Returns -1, 0 or 1.
@@ -66,19 +68,22 @@ public enum Collation {
     int aEnd = significantLength(a);
     int bEnd = significantLength(b);
     return Integer.signum(
-        this == GENERAL_CI
-            ? compareWeights(a, aEnd, b, bEnd)
-            : Arrays.compareUnsigned(a, 0, aEnd, b, 0, bEnd));
+        switch (this) {
+          case BINARY, UNPADDED_BIN, PADDED_BIN -> Arrays.compareUnsigned(a, 0, aEnd, b, 0, bEnd);
+          case GENERAL_CI -> compareWeights(a, aEnd, b, bEnd);
+          case GBK_BIN -> Arrays.compareUnsigned(Gbk.encode(a, aEnd), Gbk.encode(b, bEnd));
+        });
   }
 
   /// The bytes that stand for `text` in an index key: equal for equal strings, and in their order.
   /// May be `text` itself.
   public byte[] sortKey(byte[] text) {
     int end = significantLength(text);
-    if (this == GENERAL_CI) {
-      return weights(text, end);
-    }
-    return end == text.length ? text : Arrays.copyOf(text, end);
+    return switch (this) {
+      case BINARY, UNPADDED_BIN, PADDED_BIN -> end == text.length ? text : Arrays.copyOf(text, end);
+      case GENERAL_CI -> weights(text, end);
+      case GBK_BIN -> Gbk.encode(text, end);
+    };
   }
 
   private int significantLength(byte[] text) {

@@ -19,7 +19,7 @@ enum CollationId {
   UTF8MB4_UNICODE_CI(224, CharacterSet.UTF8MB4, null),
   UTF8MB4_0900_AI_CI(255, CharacterSet.UTF8MB4, null),
   UTF8MB4_ZH_PINYIN_TIDB_AS_CS(2048, CharacterSet.UTF8MB4, null),
-  GBK_BIN(87, CharacterSet.GBK, null),
+  GBK_BIN(87, CharacterSet.GBK, Collation.GBK_BIN),
   GBK_CHINESE_CI(28, CharacterSet.GBK, null),
   GB18030_BIN(249, CharacterSet.GB18030, null),
   GB18030_CHINESE_CI(248, CharacterSet.GB18030, null);

@@ -38,7 +38,8 @@ public final class LikePattern {
     this.unit =
         switch (collation) {
           case BINARY -> Unit.BYTE;
-          case UNPADDED_BIN, PADDED_BIN -> matchesAsBytes(pattern) ? Unit.BYTE : Unit.CODE_POINT;
+          case UNPADDED_BIN, PADDED_BIN, GBK_BIN ->
+              matchesAsBytes(pattern) ? Unit.BYTE : Unit.CODE_POINT;
           case GENERAL_CI -> Unit.WEIGHT;
         };
     this.tokens = parse(pattern, escape, unit);

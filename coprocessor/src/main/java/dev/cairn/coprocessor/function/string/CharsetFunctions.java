@@ -3,7 +3,6 @@ package dev.cairn.coprocessor.function.string;
 import static dev.cairn.coprocessor.type.EvalType.STRING;
 
 import dev.cairn.coprocessor.collation.CharacterSet;
-import dev.cairn.coprocessor.collation.Transcoder;
 import dev.cairn.coprocessor.context.SqlException;
 import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.Expression;
@@ -24,17 +23,15 @@ final class CharsetFunctions {
 
   private static Expression toBinary(Call call) {
     var checked = call.expect(STRING, STRING);
-    var transcoder = new Transcoder(CharacterSet.of(checked.argumentType(0)));
-    return StringFunctions.mapping(checked, transcoder::encode);
+    return StringFunctions.mapping(checked, CharacterSet.of(checked.argumentType(0))::encode);
   }
 
   private static Expression fromBinary(Call call) {
     var characterSet = CharacterSet.of(call.type());
-    var transcoder = new Transcoder(characterSet);
     return StringFunctions.mapping(
         call,
         bytes -> {
-          var text = transcoder.decode(bytes);
+          var text = characterSet.decode(bytes);
           if (text == null) {
             throw new SqlException(
                 3854,
