@@ -126,7 +126,7 @@ class TableScanExecutorTest {
   @Test
   void aBatchEndsAfterManyEmptyRanges() {
     var ranges =
-        IntStream.range(0, 1500).mapToObj(i -> range(2 * i, 2 * i + 2)).toArray(KeyRange[]::new);
+        IntStream.range(0, 1500).mapToObj(i -> range(2L * i, 2L * i + 2)).toArray(KeyRange[]::new);
     try (var scan = open(handles(), ranges)) {
       assertThat(scan.next(1).isLast()).isFalse();
       assertThat(scan.scannedRange()).isEqualTo(range(0, 2048));
