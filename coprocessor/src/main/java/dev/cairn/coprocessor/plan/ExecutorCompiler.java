@@ -134,7 +134,8 @@ public final class ExecutorCompiler {
   private static BatchExecutor projection(
       Executor executor, BatchExecutor input, ExpressionCompiler expressions) {
     var projection = executor.getProjection();
-    check(executor, executor.hasProjection(), projection, projection.hasChild());
+    // TiDB also sets the child of a projection in a list, to a copy of the executor before it.
+    check(executor, executor.hasProjection(), projection, false);
     return new ProjectionExecutor(input, expressions.compileAll(projection.getExprsList()));
   }
 

@@ -52,6 +52,14 @@ class RowExecutorsTest {
   }
 
   @Test
+  void aProjectionMayRepeatItsInputAsAChild() {
+    var table = new Table(BIGINT).add("7");
+    var projection = projection(column(1)).toBuilder();
+    projection.getProjectionBuilder().setChild(table.scan());
+    assertThat(handles(table.query(projection.build()))).containsExactly("7");
+  }
+
+  @Test
   void aLimitReadsNoMoreThanItReturns() {
     var table = new Table(BIGINT).generate(5000, _ -> "1");
     assertThat(table.query(limit(0)).rows()).isEmpty();
