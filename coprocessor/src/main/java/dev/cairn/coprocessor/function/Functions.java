@@ -2,6 +2,7 @@ package dev.cairn.coprocessor.function;
 
 import dev.cairn.coprocessor.expression.FunctionTable;
 import dev.cairn.coprocessor.function.cast.CastFunctions;
+import dev.cairn.coprocessor.function.json.JsonFunctions;
 import dev.cairn.coprocessor.function.math.MathFunctions;
 import dev.cairn.coprocessor.function.operator.OperatorFunctions;
 import dev.cairn.coprocessor.function.regexp.RegexpFunctions;
@@ -22,6 +23,8 @@ public final class Functions {
     CastFunctions.register(table);
     RegexpFunctions.register(table);
     TimeFunctions.register(table);
+    JsonFunctions.register(table);
+    VectorFunctions.register(table);
     return table;
   }
 }

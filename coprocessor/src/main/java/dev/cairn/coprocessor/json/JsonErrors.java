@@ -4,10 +4,13 @@ import dev.cairn.coprocessor.context.SqlException;
 
 /// The errors of JSON values and paths, with TiDB's codes and messages.
 public final class JsonErrors {
+  private static final int REASON_CHARACTERS_MAX = 192;
+
   private JsonErrors() {}
 
   public static SqlException invalidText(String reason) {
-    return new SqlException(3140, "Invalid JSON text: " + reason);
+    var shown = reason.substring(0, Math.min(reason.length(), REASON_CHARACTERS_MAX));
+    return new SqlException(3140, "Invalid JSON text: " + shown);
   }
 
   /// TiDB gives this reason for every syntax error.

@@ -1,5 +1,6 @@
 package dev.cairn.coprocessor.json;
 
+import dev.cairn.coprocessor.number.Reals;
 import java.util.Arrays;
 import java.util.List;
 
@@ -98,10 +99,7 @@ public final class JsonOrder {
       return number.doubleValue();
     }
     long bits = number.longValue();
-    // Halving keeps the lowest bit, which decides ties.
-    return number.type() == JsonType.UNSIGNED && bits < 0
-        ? (double) (bits >>> 1 | (bits & 1)) * 2
-        : (double) bits;
+    return number.type() == JsonType.UNSIGNED ? Reals.ofUnsigned(bits) : (double) bits;
   }
 
   private static int compareArrays(JsonValue left, JsonValue right) {

@@ -1,9 +1,9 @@
 package dev.cairn.coprocessor.json;
 
+import dev.cairn.coprocessor.collation.Utf8;
+import dev.cairn.coprocessor.number.Reals;
 import dev.cairn.coprocessor.time.Durations;
 import java.io.ByteArrayOutputStream;
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -65,10 +65,7 @@ public final class JsonPrinter {
     if (magnitude == 0) {
       return Double.toString(value);
     }
-    var digits = BigDecimal.valueOf(value);
-    // Java prints at least two digits, even if one identifies the number.
-    var oneDigit = digits.round(new MathContext(1));
-    digits = (oneDigit.doubleValue() == value ? oneDigit : digits).stripTrailingZeros();
+    var digits = Reals.shortest(value);
     if (magnitude >= PLAIN_MIN && magnitude < PLAIN_LIMIT) {
       return digits.setScale(Math.max(1, digits.scale())).toPlainString();
     }
@@ -79,8 +76,8 @@ public final class JsonPrinter {
   private void string(byte[] text) {
     out.write('"');
     for (int i = 0; i < text.length; ) {
-      int character = Utf8.decode(text, i);
-      int length = character == Utf8.INVALID ? 1 : Utf8.length(character);
+      int length = Utf8.widthAt(text, i);
+      int character = Utf8.codePointAt(text, i, length);
       switch (character) {
         case '"', '\\' -> ascii("\\" + (char) character);
         case '\b' -> ascii("\\b");
@@ -88,10 +85,9 @@ public final class JsonPrinter {
         case '\n' -> ascii("\\n");
         case '\r' -> ascii("\\r");
         case '\t' -> ascii("\\t");
-        case Utf8.INVALID -> escape(Utf8.REPLACEMENT);
         case 0x2028, 0x2029 -> escape(character);
         default -> {
-          if (character < ' ') {
+          if (character < ' ' || (character == Utf8.REPLACEMENT && length == 1)) {
             escape(character);
           } else {
             out.write(text, i, length);

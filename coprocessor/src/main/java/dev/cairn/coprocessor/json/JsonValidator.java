@@ -13,6 +13,11 @@ final class JsonValidator {
 
   private JsonValidator() {}
 
+  /// Refuses a computed value that is too deep for further recursion.
+  static void checkDepth(JsonValue value) {
+    end(value, value.bytes.length, 0);
+  }
+
   /// Returns the position after `value`, which must be at most `limit`.
   static int end(JsonValue value, int limit, int depth) {
     int available = limit - value.offset;

@@ -39,8 +39,6 @@ public final class JsonValue {
   /// The bits of a [DateTime] that hold its type and its number of fractional digits.
   static final long TIME_TYPE_MASK = 0xf;
 
-  static final int DATE_TYPE_BITS = 0b1110;
-
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
   private static final VarHandle LONG =
@@ -131,9 +129,13 @@ public final class JsonValue {
 
   /// A DATE, DATETIME or TIMESTAMP, with `fsp` fractional digits.
   public DateTime dateTime(int fsp) {
-    int typeBits =
-        type == JsonType.DATE ? DATE_TYPE_BITS : fsp << 1 | (type == JsonType.TIMESTAMP ? 1 : 0);
-    return new DateTime((longValue() & ~TIME_TYPE_MASK) | typeBits);
+    var sqlType =
+        switch (type) {
+          case DATE -> TypeCode.DATE;
+          case TIMESTAMP -> TypeCode.TIMESTAMP;
+          default -> TypeCode.DATETIME;
+        };
+    return new DateTime(longValue() & ~TIME_TYPE_MASK).as(sqlType, fsp);
   }
 
   /// The SQL type code of an OPAQUE.

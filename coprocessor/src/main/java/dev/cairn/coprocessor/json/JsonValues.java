@@ -15,7 +15,7 @@ public final class JsonValues {
   static final int DEPTH_MAX = 100;
 
   /// Wildcards and nested calls can multiply a document's size.
-  static final int DOCUMENT_BYTES_MAX = 128 << 20;
+  static final int DOCUMENT_BYTES_MAX = 64 << 20;
 
   private static final int KEY_BYTES_MAX = 0xffff;
 
@@ -34,14 +34,20 @@ public final class JsonValues {
   }
 
   public static JsonValue of(double value) {
+    if (!Double.isFinite(value)) {
+      throw RequestException.unsupported("the JSON number " + value);
+    }
     return finish(start(JsonType.DOUBLE, Double.BYTES).putDouble(value));
   }
 
   public static JsonValue of(DateTime value) {
-    long typeBits = value.bits() & JsonValue.TIME_TYPE_MASK;
-    var withTime = (typeBits & 1) == 0 ? JsonType.DATETIME : JsonType.TIMESTAMP;
-    var type = typeBits == JsonValue.DATE_TYPE_BITS ? JsonType.DATE : withTime;
-    return finish(start(type, Long.BYTES).putLong(value.bits() - typeBits));
+    var type =
+        switch (value.type()) {
+          case DATE -> JsonType.DATE;
+          case TIMESTAMP -> JsonType.TIMESTAMP;
+          default -> JsonType.DATETIME;
+        };
+    return finish(start(type, Long.BYTES).putLong(value.bits() & ~JsonValue.TIME_TYPE_MASK));
   }
 
   public static JsonValue ofUnsigned(long value) {

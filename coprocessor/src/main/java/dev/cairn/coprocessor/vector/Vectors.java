@@ -1,9 +1,12 @@
 package dev.cairn.coprocessor.vector;
 
 import dev.cairn.coprocessor.context.RequestException;
+import dev.cairn.coprocessor.number.Reals;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.StringJoiner;
 
 /// Reads vectors: `count:u32 element:f32*`, little-endian.
 public final class Vectors {
@@ -31,6 +34,15 @@ public final class Vectors {
 
   static float element(byte[] vector, int index) {
     return Float.intBitsToFloat((int) INT.get(vector, Integer.BYTES + index * Float.BYTES));
+  }
+
+  /// The text, such as `[1,2.5]`.
+  public static byte[] toText(byte[] vector) {
+    var text = new StringJoiner(",", "[", "]");
+    for (int i = 0; i < dimensions(vector); i++) {
+      text.add(Reals.floatToPlainString(element(vector, i)));
+    }
+    return text.toString().getBytes(StandardCharsets.US_ASCII);
   }
 
   /// Compares element by element; a prefix comes first. Returns -1, 0 or 1.
