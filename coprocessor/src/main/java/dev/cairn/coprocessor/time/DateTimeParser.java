@@ -104,7 +104,8 @@ public final class DateTimeParser {
     } else if (parts.hasExtraText()) {
       warnOfTruncation();
     } else if (!isClean) {
-      throw TimeErrors.incorrectDateTime(text);
+      boolean endsWithSign = digits.endsWith("+") || digits.endsWith("-");
+      throw endsWithSign ? TimeErrors.incorrectDateTime(text) : TimeErrors.unreadable(text);
     }
     return count == FIELD_COUNT;
   }

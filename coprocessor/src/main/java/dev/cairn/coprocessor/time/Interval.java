@@ -2,6 +2,7 @@ package dev.cairn.coprocessor.time;
 
 import dev.cairn.coprocessor.context.EvalContext;
 import dev.cairn.coprocessor.context.SqlException;
+import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 
 /// The value of an `INTERVAL`.
@@ -54,7 +55,7 @@ public record Interval(
     if (moved.getYear() < 0 || moved.getYear() > 9999) {
       throw TimeErrors.overflow("datetime");
     }
-    var result = DateTime.of(moved);
+    var result = DateTime.of(moved.toInstant(ZoneOffset.UTC), ZoneOffset.UTC);
     if (result.year() == 0) {
       // MySQL has no dates in the year 0.
       result =
@@ -68,6 +69,10 @@ public record Interval(
 
   /// The interval as a TIME value. Throws [SqlException] if it has a problem or is too long.
   public long toDuration(IntervalUnit unit) {
+    if (!unit.isCompound() && equals(of(Long.MIN_VALUE, unit))) {
+      // TiDB's range check misses this count, whose nanoseconds wrap around to zero.
+      return 0;
+    }
     long limit =
         switch (unit) {
           case MICROSECOND -> Durations.MAX / 1000;

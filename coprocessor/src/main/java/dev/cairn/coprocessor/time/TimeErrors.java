@@ -8,7 +8,7 @@ import java.time.ZoneId;
 public final class TimeErrors {
   public static final int WRONG_VALUE = 1292;
   static final int OVERFLOW = 1441;
-  static final int NOT_A_NUMBER = 8034;
+  public static final int NOT_A_NUMBER = 8034;
   static final int SKIPPED_TIMESTAMP = 8179;
 
   private static final int QUOTED_CHARS_MAX = 128;
@@ -49,6 +49,11 @@ public final class TimeErrors {
   /// A field of `text` is not a number.
   static SqlException notANumber(String text) {
     return new SqlException(NOT_A_NUMBER, "Incorrect datetime value: '" + text + "'");
+  }
+
+  /// The same where TiDB fails the statement in every SQL mode.
+  public static SqlException unreadable(String text) {
+    return new SqlException(1105, "a field of the date '" + shorten(text) + "' is not a number");
   }
 
   static SqlException skippedTimestamp(String value, ZoneId zone) {

@@ -122,7 +122,12 @@ final class DateArithmetic {
 
   private DateTime parseDate(String text) {
     var type = DateTimeParser.looksLikeDate(text) ? TypeCode.DATE : TypeCode.DATETIME;
-    var date = DateTimeParser.parse(text, type, DateTime.FSP_MAX, context);
+    DateTime date;
+    try {
+      date = DateTimeParser.parse(text, type, DateTime.FSP_MAX, context);
+    } catch (SqlException e) {
+      throw e.code() == TimeErrors.NOT_A_NUMBER ? TimeErrors.unreadable(text) : e;
+    }
     if (SqlMode.NO_ZERO_DATE.isOn(context) && (date.year() == 0 || date.hasZeroMonthOrDay())) {
       throw TimeErrors.incorrectDateTime(text);
     }

@@ -12,11 +12,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.coprocessor.context.RequestException;
+import dev.cairn.coprocessor.context.SqlException;
 import dev.cairn.coprocessor.function.Calls;
 import kvproto.tipb.ScalarFuncSig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DateArithmeticTest {
   private final Calls calls = new Calls();
@@ -86,6 +88,26 @@ class DateArithmeticTest {
     assertThat(calls.call(signature, timeType(0), time("1:00:00"), integer(839), text("HOUR")))
         .isEqualTo("NULL");
     assertThat(calls.warningCodes()).containsExactly(1441);
+  }
+
+  @Test
+  void theLeastIntegerLeavesATimeAsItIs() {
+    assertThat(
+            calls.call(
+                ScalarFuncSig.AddDateDurationInt,
+                timeType(0),
+                time("1:00:00"),
+                integer(Long.MIN_VALUE),
+                text("HOUR")))
+        .isEqualTo("01:00:00");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"2024-01-31x", "240131x"})
+  void aLetterInTheLastFieldFailsEvenASelect(String date) {
+    assertThatThrownBy(() -> addToText(date, "1", "DAY"))
+        .isInstanceOf(SqlException.class)
+        .hasMessageContaining(date);
   }
 
   @Test
