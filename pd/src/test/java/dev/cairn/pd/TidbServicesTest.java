@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import kvproto.etcdserverpb.CompactionRequest;
 import kvproto.etcdserverpb.KVGrpc;
+import kvproto.kvrpcpb.GetRequest;
 import kvproto.meta_storagepb.DeleteRequest;
 import kvproto.meta_storagepb.ErrorType;
 import kvproto.meta_storagepb.Event;
@@ -40,6 +41,7 @@ import kvproto.resource_manager.ResourceGroup;
 import kvproto.resource_manager.ResourceManagerGrpc;
 import kvproto.resource_manager.RunawayAction;
 import kvproto.resource_manager.TokenBucketsRequest;
+import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -203,6 +205,13 @@ final class TidbServicesTest {
         .contains(cause);
     assertThat(groups.modifyResourceGroup(group("default", change)).getError().getMessage())
         .contains(cause);
+  }
+
+  @Test
+  void anUnknownGrpcServiceIsUnimplemented() {
+    var request = GetRequest.getDefaultInstance();
+    assertThatThrownBy(() -> TikvGrpc.newBlockingStub(channel).kvGet(request))
+        .hasMessageContaining("UNIMPLEMENTED: PD does not have");
   }
 
   @Test

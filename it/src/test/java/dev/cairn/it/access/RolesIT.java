@@ -208,6 +208,16 @@ final class RolesIT {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAnAdminLooksUpRegionsByBinaryKey(boolean forwarded)
+      throws IOException, InterruptedException {
+    var pd = (forwarded ? cluster.follower() : cluster.leader()).clientAddress();
+    var route = "GET /pd/api/v1/regions/key?key=t%80%00";
+    assertThat(cluster.http("admin", pd, route, "").body()).contains("start_key");
+    assertThat(cluster.http("reader", pd, route, "").statusCode()).isEqualTo(403);
+  }
+
   @Test
   void theDashboardAsksTheOtherNodesOverTls() {
     var pd = cluster.leader().clientAddress();

@@ -129,9 +129,16 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
         request.method().name(),
         target.getPath(),
         query == null ? "" : query,
-        request.headers().get(HttpHeaderNames.CONTENT_TYPE),
+        contentType(request.headers()),
         request.content().toString(StandardCharsets.UTF_8),
         () -> visitor(context, request.headers()));
+  }
+
+  /// TiDB's `SET CONFIG` sends JSON without a content type. A web page can do that too, but its
+  /// POST always has an Origin header.
+  private static @Nullable String contentType(HttpHeaders headers) {
+    var type = headers.get(HttpHeaderNames.CONTENT_TYPE);
+    return type == null && !headers.contains(HttpHeaderNames.ORIGIN) ? "application/json" : type;
   }
 
   private static Visitor visitor(ChannelHandlerContext context, HttpHeaders headers) {

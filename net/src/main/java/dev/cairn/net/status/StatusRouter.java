@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /// Dispatches requests to routes. An unknown path gets 404 with the list of paths, and an
 /// unsupported method gets 405.
 ///
-/// A POST must declare a JSON content type, which a web page cannot do cross-origin. Thread-safe.
+/// A POST must have a JSON content type, which a web page cannot send cross-origin. Thread-safe.
 final class StatusRouter {
   private static final Logger LOG = LoggerFactory.getLogger(StatusRouter.class);
 

@@ -136,6 +136,9 @@ final class StatusServerTest {
 
     assertThat(page.statusCode()).isEqualTo(415);
     assertThat(json.body()).isEqualTo("<{}>");
+    assertThat(send(post.copy().build()).body()).as("without a type").isEqualTo("<{}>");
+    assertThat(send(post.copy().header("Origin", "http://page.test").build()).statusCode())
+        .isEqualTo(403);
   }
 
   @Test

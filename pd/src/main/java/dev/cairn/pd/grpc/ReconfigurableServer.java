@@ -121,6 +121,8 @@ final class ReconfigurableServer implements AutoCloseable {
         .childChannelOption(
             ChannelOption.RECVBUF_ALLOCATOR,
             new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(1))
+        .childChannelPipelineCustomizer(
+            pipeline -> TargetRewriter.install(pipeline, tls.protocol().isTls()))
         // Clients legitimately cancel many short calls while stores are down.
         .http2MaxResetFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS)
         // A stream may stay open for months, so limit its messages and not its total length.

@@ -6,10 +6,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
-import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.Route;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
@@ -36,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// statuses. [ApiJson] builds the JSON. Thread-safe.
 public final class HttpApi {
   static final String API = "/pd/api/v1";
+
+  private static final int GRPC_UNIMPLEMENTED = 12;
 
   private static final String API_V2 = "/pd/api/v2";
 
@@ -101,11 +104,23 @@ public final class HttpApi {
     new RateLimitRoutes(limits).register(router);
     new UnsafeRecoveryRoutes(driver, apiJson).register(router);
     new KeyspaceRoutes(keyspaces).register(new JsonRouter(this, server, API_V2));
-    HttpService unknown =
-        (ctx, _) ->
-            respond(
-                error(HttpStatus.NOT_FOUND, "no such path: " + ctx.method() + " " + ctx.path()));
-    server.service(Route.builder().pathPrefix("/").build(), unknown);
+    server.service(Route.builder().pathPrefix("/").build(), this::unknownPath);
+  }
+
+  /// Calls to unknown gRPC services arrive here too.
+  private HttpResponse unknownPath(ServiceRequestContext context, HttpRequest request) {
+    var type = request.contentType();
+    if (type != null && type.subtype().startsWith("grpc")) {
+      return HttpResponse.of(
+          ResponseHeaders.builder(HttpStatus.OK)
+              .contentType(type)
+              .addInt("grpc-status", GRPC_UNIMPLEMENTED)
+              .add("grpc-message", "PD does not have this service")
+              .endOfStream(true)
+              .build());
+    }
+    return respond(
+        error(HttpStatus.NOT_FOUND, "no such path: " + context.method() + " " + context.path()));
   }
 
   /// Registers a read route. It runs off the event loop, where it could delay TSO by building a

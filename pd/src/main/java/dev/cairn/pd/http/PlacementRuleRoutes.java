@@ -69,14 +69,7 @@ final class PlacementRuleRoutes {
         "/config/rule_group",
         "Update rule group successfully.",
         (draft, json) -> draft.put(RuleJson.toGroup(json)));
-    post(
-        router,
-        "/config/placement-rule",
-        "Update rules successfully.",
-        (draft, json) -> {
-          draft.rules().forEach(rule -> draft.remove(rule.id()));
-          json.forEach(bundle -> putBundle(draft, bundle.path("group_id").asText(), bundle));
-        });
+    router.post("/config/placement-rule", this::putBundles);
     router.post(
         "/config/placement-rule/{group}",
         (ctx, json) ->
@@ -140,6 +133,19 @@ final class PlacementRuleRoutes {
       scheduling.rules().update(work);
       return HttpApi.ok(TextNode.valueOf(successMessage));
     });
+  }
+
+  /// Replaces all rules or, with the parameter `partial`, only the groups in the body.
+  private JsonResponse putBundles(ServiceRequestContext context, JsonNode bundles) {
+    boolean isPartial = !context.queryParams().get("partial", "false").equals("false");
+    return change(
+        "Update rules successfully.",
+        draft -> {
+          if (!isPartial) {
+            draft.rules().forEach(rule -> draft.remove(rule.id()));
+          }
+          bundles.forEach(bundle -> putBundle(draft, bundle.path("group_id").asText(), bundle));
+        });
   }
 
   private static void replaceAll(Draft draft, JsonNode json) {

@@ -145,6 +145,29 @@ final class UpstreamResponsesTest {
     assertThat(sums.at("/store_leader_read_keys/2").asLong()).isZero();
   }
 
+  @Test
+  void keysMayContainAnyByte() throws IOException, InterruptedException {
+    assertThat(cluster.regions("/regions/key?key=c%00&end_key=m%00%7F")).containsExactly(20L, 30L);
+    assertThat(cluster.regions("/regions/key?key=../&end_key=c")).containsExactly(10L);
+    assertThat(cluster.get("/stats/region?start_key=m%01&end_key=t%00&count").path("count").asInt())
+        .isEqualTo(2);
+    assertThat(cluster.get("/region/key/m%00%FF").path("id").asInt()).isEqualTo(30);
+  }
+
+  @Test
+  void aPartialUpdateKeepsTheOtherRuleGroups() throws IOException, InterruptedException {
+    var bundles =
+        """
+        [{"group_id": "t1", "group_index": 40, "group_override": true,
+          "rules": [{"id": "r", "start_key": "63", "end_key": "6d", "role": "voter", "count": 3}]}]\
+        """;
+    var path = "/config/placement-rule";
+    assertThat(cluster.send("POST", path + "?partial=false", bundles).statusCode()).isEqualTo(400);
+    assertThat(cluster.send("POST", path + "?partial=true", bundles).statusCode()).isEqualTo(200);
+    assertThat(cluster.get("/config/rules").findValuesAsText("group_id"))
+        .containsExactly("pd", "t1");
+  }
+
   private String replication(String start, String end) throws IOException, InterruptedException {
     return cluster.get("/regions/replicated?startKey=" + start + "&endKey=" + end).asText();
   }
