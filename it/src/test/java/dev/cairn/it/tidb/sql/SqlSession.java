@@ -64,7 +64,7 @@ public final class SqlSession implements AutoCloseable {
       return new Outcome(
           List.of(),
           e.getErrorCode(),
-          String.valueOf(e.getMessage()).replaceFirst("^\\(conn=\\d+\\) ", ""));
+          String.valueOf(e.getMessage()).replaceFirst("^\\(conn=-?\\d+\\) ", ""));
     }
   }
 
