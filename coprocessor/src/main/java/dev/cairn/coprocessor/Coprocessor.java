@@ -1,5 +1,7 @@
 package dev.cairn.coprocessor;
 
+import dev.cairn.coprocessor.analyze.AnalyzeTask;
+import dev.cairn.coprocessor.checksum.ChecksumTask;
 import dev.cairn.coprocessor.context.RequestException;
 import dev.cairn.coprocessor.dag.DagTask;
 import dev.cairn.coprocessor.task.Task;
@@ -17,6 +19,12 @@ public final class Coprocessor {
   public static Task open(long type, TaskInput input) {
     if (type == DAG) {
       return DagTask.open(input);
+    }
+    if (type == ANALYZE) {
+      return AnalyzeTask.open(input);
+    }
+    if (type == CHECKSUM) {
+      return ChecksumTask.open(input);
     }
     throw RequestException.unsupported("request type " + type);
   }
