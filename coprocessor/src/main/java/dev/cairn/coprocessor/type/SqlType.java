@@ -34,12 +34,15 @@ public record SqlType(
   }
 
   public static SqlType of(FieldType type) {
+    var code = TypeCode.of(type.getTp());
+    // For CAST(x AS BINARY), TiDB sends the connection's collation with the binary character set.
+    boolean isBinary = code.evalType() == EvalType.STRING && type.getCharset().equals("binary");
     return new SqlType(
-        TypeCode.of(type.getTp()),
+        code,
         type.getFlag(),
         type.getFlen(),
         type.getDecimal(),
-        type.getCollate(),
+        isBinary ? BINARY_COLLATION : type.getCollate(),
         type.getElemsList());
   }
 

@@ -19,6 +19,7 @@ import dev.cairn.coprocessor.expression.Constant;
 import dev.cairn.coprocessor.type.SqlType;
 import dev.cairn.coprocessor.type.TypeCode;
 import java.util.List;
+import kvproto.tipb.FieldType;
 import kvproto.tipb.InUnionMetadata;
 import kvproto.tipb.ScalarFuncSig;
 import org.junit.jupiter.api.Test;
@@ -91,6 +92,14 @@ class NumericCastTest {
     assertThat(calls.warningCodes()).containsExactly(1406);
     var fixed = SqlType.of(TypeCode.STRING).withSize(3, 0);
     assertThat(calls.call(ScalarFuncSig.CastIntAsString, fixed, integer(7))).isEqualTo("7\0\0");
+  }
+
+  @Test
+  void aCastToBinaryCountsBytesAlthoughTidbSendsTheCollationOfTheConnection() {
+    var sent = FieldType.newBuilder().setTp(254).setFlen(4).setCharset("binary").setCollate(-46);
+    var type = SqlType.of(sent.build());
+    assertThat(calls.call(ScalarFuncSig.CastStringAsString, type, text("äöü"))).isEqualTo("äö");
+    assertThat(calls.call(ScalarFuncSig.CastStringAsString, type, text("ä"))).isEqualTo("ä\0\0");
   }
 
   @Test
