@@ -2,6 +2,8 @@ package dev.cairn.coprocessor.context;
 
 /// An error or warning that TiDB reports to its client, with a MySQL error code.
 public final class SqlException extends RuntimeException {
+  private static final int VALUE_CHARACTERS_MAX = 128;
+
   private final int code;
 
   public SqlException(int code, String message) {
@@ -17,7 +19,9 @@ public final class SqlException extends RuntimeException {
 
   /// Only a part of `value` is a valid `type`.
   public static SqlException truncated(String type, String value) {
-    return new SqlException(1292, "Truncated incorrect " + type + " value: '" + value + "'");
+    int characters = Math.min(value.codePointCount(0, value.length()), VALUE_CHARACTERS_MAX);
+    var shown = value.substring(0, value.offsetByCodePoints(0, characters));
+    return new SqlException(1292, "Truncated incorrect " + type + " value: '" + shown + "'");
   }
 
   /// Digits were lost. TiDB reports this error with its placeholders unfilled.

@@ -73,6 +73,13 @@ final class JsonCastsTest {
   }
 
   @Test
+  void aWarningShowsOnlyTheStartOfALongDocument() {
+    calls.call(ScalarFuncSig.CastJsonAsInt, Calls.INT, json("[\"" + "😀".repeat(200) + "\"]"));
+    assertThat(calls.context().warnings().getFirst())
+        .hasMessage("Truncated incorrect INTEGER value: '[\"" + "😀".repeat(126) + "'");
+  }
+
+  @Test
   void aStringIsParsedQuotedOrKeptAsBytes() {
     var cast = ScalarFuncSig.CastStringAsJson;
     var parsed = JSON.withFlags(SqlType.PARSE_TO_JSON_FLAG);
