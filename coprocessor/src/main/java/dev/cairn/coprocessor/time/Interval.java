@@ -62,7 +62,8 @@ public record Interval(
           DateTime.of(
               0, 0, 0, result.hour(), result.minute(), result.second(), result.microsecond());
     } else if (TimeZones.instantOrTransition(result, context.zone()) == null) {
-      throw TimeErrors.noSuchTime(result);
+      // The zone skipped this whole day, but the result stands.
+      TimeErrors.report(TimeErrors.noSuchTime(result), context);
     }
     return result.as(time.type(), time.fsp());
   }

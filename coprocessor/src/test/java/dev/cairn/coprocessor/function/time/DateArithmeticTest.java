@@ -111,6 +111,18 @@ class DateArithmeticTest {
   }
 
   @Test
+  void aDayThatTheZoneSkippedIsReachedWithAWarning() {
+    var samoa = TimeCalls.inZone("Pacific/Apia");
+    var start = dateTime("2011-12-29 12:00:00");
+
+    assertThat(
+            samoa.call(
+                ScalarFuncSig.AddDateDatetimeInt, dateTimeType(0), start, integer(1), text("DAY")))
+        .isEqualTo("2011-12-30 12:00:00");
+    assertThat(samoa.warningCodes()).containsExactly(1292);
+  }
+
+  @Test
   void anUnknownUnitIsRefused() {
     assertThatThrownBy(() -> addToText("2024-01-31", "1", "FORTNIGHT"))
         .isInstanceOf(RequestException.class)
