@@ -95,7 +95,7 @@ public final class DecimalCodec {
     return group;
   }
 
-  /// The stored form, without the fractional digits beyond `scale` or [Decimal#SCALE_MAX]. If
+  /// The stored form, rounded to `scale` but at most [Decimal#SCALE_MAX] fractional digits. If
   /// `precision` is not positive or `scale` is negative, both are the value's own.
   public static byte[] encode(Decimal value, int precision, int scale) {
     if (precision <= 0 || scale < 0) {
@@ -103,6 +103,9 @@ public final class DecimalCodec {
       return encode(value, own, value.scale());
     }
     int kept = Math.min(scale, Decimal.SCALE_MAX);
+    if (value.scale() > kept) {
+      return encode(value.round(kept), precision, kept);
+    }
     if (precision > Words.COUNT * Words.DIGITS || value.integerDigits() > precision - kept) {
       throw SqlException.outOfRange("DECIMAL", "(%d, %d)".formatted(precision, scale));
     }

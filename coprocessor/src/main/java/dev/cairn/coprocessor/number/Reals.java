@@ -82,7 +82,7 @@ public final class Reals {
     }
     var digits = shortest(value);
     int exponent = digits.precision() - digits.scale() - 1;
-    if (exponent >= -4 && exponent < 21) {
+    if (exponent >= -4 && exponent < 6) {
       return digits.toPlainString();
     }
     return digits.scaleByPowerOfTen(-exponent).toPlainString()

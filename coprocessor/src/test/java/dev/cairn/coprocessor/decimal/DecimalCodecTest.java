@@ -56,6 +56,12 @@ class DecimalCodecTest {
   }
 
   @Test
+  void digitsBeyondTheGreatestScaleAreRounded() {
+    var bytes = DecimalCodec.encode(Decimal.parse("-9." + "9".repeat(31)), 0, -1);
+    assertThat(DecimalCodec.decode(bytes, 0)).hasToString("-10." + "0".repeat(30));
+  }
+
+  @Test
   void aChunkAlignsWordsAtThePoint() {
     var out = ByteBuffer.allocate(DecimalCodec.CHUNK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     DecimalCodec.writeChunk(Decimal.parse("-3000000004.05"), out);

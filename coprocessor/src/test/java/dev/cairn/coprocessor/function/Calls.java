@@ -102,7 +102,7 @@ public final class Calls {
           type.isUnsigned()
               ? Long.toUnsignedString(column.getLong(row))
               : Long.toString(column.getLong(row));
-      case REAL -> Reals.toGeneralString(column.getDouble(row));
+      case REAL -> showReal(column.getDouble(row));
       case DECIMAL -> column.getDecimal(row).toString();
       case STRING -> new String(column.getBytes(row), StandardCharsets.UTF_8);
       case DATETIME -> column.getDateTime(row).toString();
@@ -110,6 +110,11 @@ public final class Calls {
       case JSON -> new String(Json.toText(column.getBytes(row)), StandardCharsets.UTF_8);
       case VECTOR -> HexFormat.of().formatHex(column.getBytes(row));
     };
+  }
+
+  private static String showReal(double value) {
+    boolean isModerate = Math.abs(value) >= 1 && Math.abs(value) < 1e21;
+    return isModerate ? Reals.toPlainString(value) : Reals.toGeneralString(value);
   }
 
   public EvalContext context() {

@@ -73,6 +73,7 @@ class NumericCastTest {
     assertThat(calls.call(ScalarFuncSig.CastIntAsDecimal, DECIMAL.withSize(4, 2), integer(-100)))
         .isEqualTo("-99.99");
     assertThat(calls.warningCodes()).containsExactly(1690, 1292, 1690);
+    assertThat(calls.context().warnings().getFirst()).hasMessage("constant 1e+20 overflows bigint");
   }
 
   @Test
