@@ -65,13 +65,22 @@ final class NamedClasses {
 
   /// `\p{name}`: a general category or a script. Case, spaces, `-` and `_` do not count.
   static @Nullable CodePointSet unicode(String name) {
-    var key = name.replaceAll("[ _-]", "").toLowerCase(Locale.ROOT);
+    var key = normalize(name);
     var members = members(key);
     if (members == null) {
       return null;
     }
     var set = UNICODE_CLASSES.computeIfAbsent(key, _ -> CodePointSet.matching(members));
     return set.isEmpty() ? null : set;
+  }
+
+  /// Whether ignoring case extends `\p{name}`. Go exempts the class of cased letters.
+  static boolean foldsCase(String name) {
+    return !List.of("lc", "casedletter").contains(normalize(name));
+  }
+
+  private static String normalize(String name) {
+    return name.replaceAll("[ _-]", "").toLowerCase(Locale.ROOT);
   }
 
   private static @Nullable IntPredicate members(String name) {

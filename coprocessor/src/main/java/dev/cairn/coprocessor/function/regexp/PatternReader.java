@@ -167,11 +167,12 @@ final class PatternReader {
       throw errorToEnd(INVALID_RANGE, start);
     }
     boolean inverted = name.startsWith("^");
-    var set = NamedClasses.unicode(name.substring(inverted ? 1 : 0));
+    var className = name.substring(inverted ? 1 : 0);
+    var set = NamedClasses.unicode(className);
     if (set == null) {
       throw error(INVALID_RANGE, start);
     }
-    return adjust(set, ignoreCase, negated != inverted);
+    return adjust(set, ignoreCase && NamedClasses.foldsCase(className), negated != inverted);
   }
 
   private int readLiteral() {

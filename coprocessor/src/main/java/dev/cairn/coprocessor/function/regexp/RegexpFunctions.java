@@ -7,10 +7,13 @@ import com.google.re2j.Pattern;
 import dev.cairn.coprocessor.collation.Collation;
 import dev.cairn.coprocessor.collation.Utf8;
 import dev.cairn.coprocessor.context.RequestException;
+import dev.cairn.coprocessor.context.SqlException;
 import dev.cairn.coprocessor.expression.Call;
+import dev.cairn.coprocessor.expression.Constant;
 import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.expression.FunctionTable;
 import dev.cairn.coprocessor.expression.Row;
+import dev.cairn.coprocessor.expression.RowFunction;
 import dev.cairn.coprocessor.expression.ScalarFunction;
 import dev.cairn.coprocessor.type.EvalType;
 import dev.cairn.coprocessor.type.SqlType;
@@ -57,17 +60,52 @@ public final class RegexpFunctions {
       throw RequestException.unsupported("a regular expression in the collation binary");
     }
     var patterns = new PatternCache(Collation.ignoresCase(call.type()));
-    return call.expect(
-            result, required, matchType + 1, i -> i < required || i == matchType ? STRING : INT)
-        .eager(row -> {
-          var letters = row.count() > matchType ? row.bytes(matchType) : NO_MATCH_TYPE;
+    var checked =
+        call.expect(
+            result, required, matchType + 1, i -> i < required || i == matchType ? STRING : INT);
+    RowFunction function =
+        row -> {
+          if (isNullAt(row, PATTERN) || isNullAt(row, matchType)) {
+            return;
+          }
           try {
-            body.apply(row, patterns.get(row.bytes(PATTERN), letters));
+            var pattern =
+                patterns.get(
+                    row.bytes(PATTERN),
+                    row.count() > matchType ? row.bytes(matchType) : NO_MATCH_TYPE);
+            if (!hasNull(row)) {
+              body.apply(row, pattern);
+            }
           } catch (StackOverflowError _) {
             // RE2/J recurses once for each optional element in a sequence of them.
             throw RegexpErrors.tooComplex("it has too many optional elements in a row");
           }
-        });
+        };
+    return alwaysChecksPattern(checked, matchType)
+        ? checked.withNulls(function)
+        : checked.eager(function);
+  }
+
+  /// TiDB refuses an invalid constant pattern also in rows with a NULL, unless that is a constant.
+  private static boolean alwaysChecksPattern(Call call, int matchType) {
+    return call.argument(PATTERN).isConstant()
+        && (call.arguments().size() <= matchType || call.argument(matchType).isConstant())
+        && call.arguments().stream()
+            .noneMatch(
+                argument -> argument instanceof Constant constant && constant.value().isNull(0));
+  }
+
+  private static boolean isNullAt(Row row, int argument) {
+    return argument < row.count() && row.isNull(argument);
+  }
+
+  private static boolean hasNull(Row row) {
+    for (int i = 0; i < row.count(); i++) {
+      if (row.isNull(i)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static void like(Row row, Pattern pattern) {
@@ -84,6 +122,10 @@ public final class RegexpFunctions {
 
   /// The further arguments are the position, the occurrence, and 1 to get the end of the match.
   private static void position(Row row, Pattern pattern) {
+    if (row.bytes(TEXT).length == 0) {
+      // Only here does TiDB not allow position 1 in an empty text.
+      throw outOfBounds();
+    }
     long position = optional(row, 2, 1);
     var search = search(row, pattern, position);
     long returnOption = optional(row, 4, 0);
@@ -113,9 +155,21 @@ public final class RegexpFunctions {
   private static Search search(Row row, Pattern pattern, long position) {
     var text = row.bytes(TEXT);
     if (position != 1 && (position < 1 || position > Utf8.count(text))) {
-      throw RegexpErrors.of("Index out of bounds in regular expression search");
+      throw outOfBounds();
     }
-    return new Search(pattern, text, Utf8.skip(text, 0, position - 1));
+    int offset = 0;
+    for (long skipped = 1; skipped < position; skipped++) {
+      // TiDB takes the width from the first byte alone, which matters for invalid UTF-8.
+      offset += Math.max(1, Integer.numberOfLeadingZeros(~text[offset] & 0xFF) - 24);
+      if (offset > text.length || (offset == text.length && skipped + 1 < position)) {
+        throw outOfBounds();
+      }
+    }
+    return new Search(pattern, text, offset);
+  }
+
+  private static SqlException outOfBounds() {
+    return RegexpErrors.of("Index out of bounds in regular expression search");
   }
 
   private static long optional(Row row, int argument, long absent) {

@@ -41,12 +41,7 @@ final class MatchFunctions {
         ScalarFuncSig.FieldReal,
         call -> field(call, REAL, (row, i) -> row.real(0) == row.real(i)));
     table.add("field", ScalarFuncSig.FieldString, MatchFunctions::fieldOfStrings);
-    table.add(
-        "elt",
-        ScalarFuncSig.Elt,
-        call ->
-            call.expect(STRING, 2, Integer.MAX_VALUE, i -> i == 0 ? INT : STRING)
-                .withNulls(MatchFunctions::elt));
+    table.add("elt", ScalarFuncSig.Elt, EltExpression::new);
   }
 
   private static Expression strcmp(Call call) {
@@ -72,12 +67,6 @@ final class MatchFunctions {
       }
     }
     return 0;
-  }
-
-  private static void elt(Row row) {
-    if (!row.isNull(0) && row.integer(0) >= 1 && row.integer(0) < row.count()) {
-      row.setArgument((int) row.integer(0));
-    }
   }
 
   /// Keeps the last pattern, which is usually that of the next row too.

@@ -72,6 +72,8 @@ class RegexpFunctionsTest {
     assertThat(like("в", "[\\x{1C00}-\\x{1CFF}]", "i")).isTrue();
     assertThat(like("A", "[^a]", "i")).isFalse();
     assertThat(like("ı", "i", "i")).isFalse();
+    assertThat(like("\u0345", "\\p{Ll}", "i")).isTrue();
+    assertThat(like("\u0345", "\\p{LC}", "i")).isFalse();
   }
 
   @Test
@@ -138,6 +140,34 @@ class RegexpFunctionsTest {
         .isEqualTo("4");
     assertThatThrownBy(() -> replace("é", "a", "", 2, 0))
         .hasMessageContaining("Index out of bounds");
+  }
+
+  @Test
+  void onlyRegexpInstrRefusesAnEmptyText() {
+    assertThat(replace("", "^", "a", 1, 0)).isEqualTo("a");
+    assertThatThrownBy(() -> calls.call(ScalarFuncSig.RegexpInStrSig, INT_BIN, text(""), text("a")))
+        .hasMessageContaining("Index out of bounds");
+  }
+
+  @Test
+  void aConstantPatternIsCheckedEvenIfTheTextIsNull() {
+    var computedNull = calls.compile(ScalarFuncSig.LTrim, TEXT, Calls.sqlNull());
+
+    assertThatThrownBy(
+            () -> calls.call(ScalarFuncSig.RegexpLikeSig, INT_BIN, computedNull, text("(")))
+        .hasMessageContaining("missing closing )");
+    assertThat(calls.call(ScalarFuncSig.RegexpLikeSig, INT_BIN, computedNull, text("a")))
+        .isEqualTo("NULL");
+    assertThat(calls.call(ScalarFuncSig.RegexpLikeSig, INT_BIN, Calls.sqlNull(), text("(")))
+        .isEqualTo("NULL");
+  }
+
+  @Test
+  void aPositionSkipsAsManyBytesAsAnInvalidLeadingByteAnnounces() {
+    var latin1 = bytes(TEXT.withCollation(-47), new byte[] {(byte) 0xE9, 'a', 'b', 'c'});
+
+    assertThat(calls.call(ScalarFuncSig.RegexpSubstrSig, TEXT, latin1, text("."), integer(2)))
+        .isEqualTo("c");
   }
 
   @Test

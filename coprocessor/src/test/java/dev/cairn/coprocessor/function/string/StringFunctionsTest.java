@@ -167,6 +167,14 @@ class StringFunctionsTest {
   }
 
   @Test
+  void eltEvaluatesOnlyTheChosenArgument() {
+    var failing = calls.compile(ScalarFuncSig.FromBinary, TEXT, hex(BINARY, "ff"));
+
+    assertThat(string(ScalarFuncSig.Elt, integer(1), text("a"), failing)).isEqualTo("a");
+    assertThat(string(ScalarFuncSig.Elt, sqlNull(), failing)).isEqualTo("NULL");
+  }
+
+  @Test
   void hashesAreHexadecimal() {
     assertThat(number(ScalarFuncSig.CRC32, text("123456789"))).isEqualTo("3421780262");
     assertThat(string(ScalarFuncSig.MD5, text("abc")))
