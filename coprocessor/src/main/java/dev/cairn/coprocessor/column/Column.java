@@ -44,6 +44,13 @@ public final class Column {
     }
   }
 
+  /// Makes room for the rows below `rows`, and drops the strings of earlier batches, which the
+  /// memory budget no longer covers.
+  public void reset(int rows) {
+    Arrays.fill(bytes, null);
+    ensureCapacity(rows);
+  }
+
   public boolean isNull(int row) {
     return nulls[row];
   }

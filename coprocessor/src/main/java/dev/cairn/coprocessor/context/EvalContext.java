@@ -10,12 +10,14 @@ import java.util.List;
 /// The settings of one statement, and the warnings that it has raised. Not thread-safe.
 public final class EvalContext {
   private static final int WARNINGS_MAX = 64;
+  private static final long WORK_BETWEEN_CHECKS = 1 << 20;
 
   private final long flags;
   private final Settings settings;
   private final Resources resources;
   private final List<SqlException> warnings = new ArrayList<>();
   private long warningCount;
+  private long uncheckedWork;
 
   /// What TiDB derives from the kind of statement and the SQL mode.
   public enum Flag {
@@ -69,6 +71,15 @@ public final class EvalContext {
 
   public MemoryBudget memory() {
     return resources.memory();
+  }
+
+  /// Counts work, in about one unit per byte processed, and now and then runs the [StopCheck].
+  public void countWork(long units) {
+    uncheckedWork += units;
+    if (uncheckedWork >= WORK_BETWEEN_CHECKS) {
+      uncheckedWork = 0;
+      resources.stop().check();
+    }
   }
 
   public Instant now() {

@@ -4,6 +4,7 @@ import dev.cairn.coprocessor.column.Batch;
 import dev.cairn.coprocessor.column.Column;
 import dev.cairn.coprocessor.column.Rows;
 import dev.cairn.coprocessor.type.SqlType;
+import java.util.stream.IntStream;
 
 /// Evaluates the arguments column by column, then applies a [RowFunction] to each row.
 final class RowExpression implements Expression {
@@ -12,6 +13,7 @@ final class RowExpression implements Expression {
   private final RowFunction function;
   private final Column result;
   private final Row row;
+  private final int[] byteArguments;
   private final Rows remaining = new Rows();
 
   /// What a NULL argument does.
@@ -30,6 +32,10 @@ final class RowExpression implements Expression {
     this.function = function;
     this.result = new Column(call.type().evalType());
     this.row = new Row(call.arguments().size(), result, call.context().memory());
+    this.byteArguments =
+        IntStream.range(0, row.count())
+            .filter(i -> call.argumentType(i).evalType().isBytes())
+            .toArray();
   }
 
   @Override
@@ -39,7 +45,7 @@ final class RowExpression implements Expression {
 
   @Override
   public Column evaluate(Batch batch, Rows rows) {
-    result.ensureCapacity(rows.end());
+    result.reset(rows.end());
     for (int i = 0; i < rows.size(); i++) {
       result.setNull(rows.get(i));
     }
@@ -48,8 +54,18 @@ final class RowExpression implements Expression {
     for (int i = 0; i < computed.size(); i++) {
       row.number = computed.get(i);
       function.apply(row);
+      countWork();
     }
     return result;
+  }
+
+  /// A batch of long strings, JSON documents or vectors can take very long.
+  private void countWork() {
+    for (int argument : byteArguments) {
+      if (!row.isNull(argument)) {
+        call.context().countWork(row.bytes(argument).length);
+      }
+    }
   }
 
   /// Returns the rows to which the function applies.

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /// Runs a Coprocessor request on a snapshot of a Region that has granted the read.
 ///
 /// It runs in time slices and goes to the back of the read pool's queue after each, so a long scan
-/// delays other reads by about one slice. The deadline and cancellation are checked between steps.
+/// delays other reads by about one slice. The deadline and cancellation are checked between steps
+/// and during long ones.
 ///
 /// Thread: one read thread at a time.
 final class CoprocessorRun {
@@ -57,6 +58,16 @@ final class CoprocessorRun {
   record Services(TxnReadContext reads, Dice dice, long requestBytesMax) {}
 
   private record Opened(MvccSource source, Task task) {}
+
+  /// Ends the request early with `response`.
+  private static final class StoppedException extends RuntimeException {
+    private final transient Response response;
+
+    StoppedException(Response response) {
+      super(null, null, false, false);
+      this.response = response;
+    }
+  }
 
   /// Takes ownership of `permit`.
   CoprocessorRun(
@@ -92,6 +103,8 @@ final class CoprocessorRun {
   private @Nullable Response runSliceOrFail() {
     try {
       return runSlice();
+    } catch (StoppedException stopped) {
+      return stopped.response;
     } catch (KeyErrorException blocked) {
       var error = TxnReadContext.keyError(blocked.key(), blocked.result(), options);
       return CoprocessorResponses.keyError(Invariant.present(error, "error of a blocked read"));
@@ -124,12 +137,7 @@ final class CoprocessorRun {
     }
     var running = Invariant.present(opened, "opened task");
     for (long now = start; now - start < SLICE_NANOS; ) {
-      if (callback.isCancelled()) {
-        return CoprocessorResponses.error("the request was cancelled");
-      }
-      if (query.isPastDeadline(now)) {
-        return CoprocessorResponses.regionError(ErrorMapper.deadlineExceeded());
-      }
+      checkStop(now);
       var result = running.task.step();
       long stepStart = now;
       now = executor.clock().monotonicNanos();
@@ -147,6 +155,19 @@ final class CoprocessorRun {
     return null;
   }
 
+  private void checkStop() {
+    checkStop(executor.clock().monotonicNanos());
+  }
+
+  private void checkStop(long nowNanos) {
+    if (callback.isCancelled()) {
+      throw new StoppedException(CoprocessorResponses.error("the request was cancelled"));
+    }
+    if (query.isPastDeadline(nowNanos)) {
+      throw new StoppedException(CoprocessorResponses.regionError(ErrorMapper.deadlineExceeded()));
+    }
+  }
+
   /// Takes the snapshot and opens the task. Returns a response if the request is refused.
   private @Nullable Response open() {
     var span = query.storedSpan();
@@ -162,7 +183,7 @@ final class CoprocessorRun {
       return CoprocessorResponses.keyError(belowSafePoint);
     }
     var source = new MvccSource(taken, memoryLocks, reads.newest(), options, query.keyspace());
-    var resources = new Resources(executor.clock(), services.dice(), memory);
+    var resources = new Resources(executor.clock(), services.dice(), memory, this::checkStop);
     var request = query.request();
     var input = new TaskInput(request.getData(), query.ranges(), query.paging(), source, resources);
     opened = new Opened(source, Coprocessor.open(request.getTp(), input));

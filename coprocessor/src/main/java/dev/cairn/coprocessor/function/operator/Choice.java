@@ -41,7 +41,7 @@ final class Choice implements Expression {
 
   @Override
   public Column evaluate(Batch batch, Rows rows) {
-    result.ensureCapacity(rows.end());
+    result.reset(rows.end());
     int count = call.arguments().size();
     var remaining = rows;
     for (int i = 0; i + 1 < count && !remaining.isEmpty(); i += 2) {

@@ -53,7 +53,7 @@ final class Coalesce implements Expression {
 
   @Override
   public Column evaluate(Batch batch, Rows rows) {
-    result.ensureCapacity(rows.end());
+    result.reset(rows.end());
     var remaining = rows;
     for (int i = 0; i < call.arguments().size() && !remaining.isEmpty(); i++) {
       var values = call.argument(i).evaluate(batch, remaining);
