@@ -1,5 +1,6 @@
 package dev.cairn.coprocessor.collation;
 
+import dev.cairn.coprocessor.context.EvalContext;
 import java.util.Arrays;
 
 /// A compiled pattern of LIKE. Trailing spaces count in every collation. A match takes at most the
@@ -80,7 +81,7 @@ public final class LikePattern {
     return Arrays.copyOf(tokens, count);
   }
 
-  public boolean matches(byte[] text) {
+  public boolean matches(byte[] text, EvalContext context) {
     int token = 0;
     int offset = 0;
     int retryToken = -1;
@@ -102,6 +103,7 @@ public final class LikePattern {
       } else if (retryToken < 0) {
         return false;
       } else {
+        context.countWork(token - retryToken);
         token = retryToken;
         retryOffset += unit.widthAt(text, retryOffset);
         retryOffset = nextCandidate(text, retryOffset, tokens[token]);

@@ -3,14 +3,19 @@ package dev.cairn.coprocessor.collation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.coprocessor.context.EvalContext;
+import dev.cairn.coprocessor.context.TestContexts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class LikePatternTest {
+  private static final EvalContext CONTEXT = TestContexts.select();
+
   private static boolean like(String text, String pattern, Collation collation) {
-    return new LikePattern(pattern.getBytes(UTF_8), '\\', collation).matches(text.getBytes(UTF_8));
+    return new LikePattern(pattern.getBytes(UTF_8), '\\', collation)
+        .matches(text.getBytes(UTF_8), CONTEXT);
   }
 
   private static List<String> words(String alphabet, int lengthMax) {

@@ -6,6 +6,7 @@ import static dev.cairn.coprocessor.type.EvalType.STRING;
 import com.google.re2j.Pattern;
 import dev.cairn.coprocessor.collation.Collation;
 import dev.cairn.coprocessor.collation.Utf8;
+import dev.cairn.coprocessor.context.EvalContext;
 import dev.cairn.coprocessor.context.RequestException;
 import dev.cairn.coprocessor.context.SqlException;
 import dev.cairn.coprocessor.expression.Call;
@@ -30,7 +31,7 @@ public final class RegexpFunctions {
   private RegexpFunctions() {}
 
   private interface Body {
-    void apply(Row row, Pattern pattern);
+    void apply(Row row, Pattern pattern, EvalContext context);
   }
 
   public static void register(FunctionTable table) {
@@ -74,7 +75,7 @@ public final class RegexpFunctions {
                     row.bytes(PATTERN),
                     row.count() > matchType ? row.bytes(matchType) : NO_MATCH_TYPE);
             if (!hasNull(row)) {
-              body.apply(row, pattern);
+              body.apply(row, pattern, call.context());
             }
           } catch (StackOverflowError _) {
             // RE2/J recurses once for each optional element in a sequence of them.
@@ -108,26 +109,26 @@ public final class RegexpFunctions {
     return false;
   }
 
-  private static void like(Row row, Pattern pattern) {
-    row.setBoolean(new Search(pattern, row.bytes(TEXT), 0).advance(1));
+  private static void like(Row row, Pattern pattern, EvalContext context) {
+    row.setBoolean(new Search(pattern, row.bytes(TEXT), 0, context).advance(1));
   }
 
   /// The further arguments are the position and the occurrence.
-  private static void substring(Row row, Pattern pattern) {
-    var search = search(row, pattern, optional(row, 2, 1));
+  private static void substring(Row row, Pattern pattern, EvalContext context) {
+    var search = search(row, pattern, context, optional(row, 2, 1));
     if (search.advance(Math.max(1, optional(row, 3, 1)))) {
       row.setBytes(Arrays.copyOfRange(row.bytes(TEXT), search.start(0), search.end(0)));
     }
   }
 
   /// The further arguments are the position, the occurrence, and 1 to get the end of the match.
-  private static void position(Row row, Pattern pattern) {
+  private static void position(Row row, Pattern pattern, EvalContext context) {
     if (row.bytes(TEXT).length == 0) {
       // Only here does TiDB not allow position 1 in an empty text.
       throw outOfBounds();
     }
     long position = optional(row, 2, 1);
-    var search = search(row, pattern, position);
+    var search = search(row, pattern, context, position);
     long returnOption = optional(row, 4, 0);
     if (returnOption != 0 && returnOption != 1) {
       throw RegexpErrors.of("Incorrect arguments to regexp_instr: return_option must be 1 or 0");
@@ -137,8 +138,8 @@ public final class RegexpFunctions {
   }
 
   /// The further arguments are the replacement, the position, and the occurrence or 0 for all.
-  private static void replace(Row row, Pattern pattern) {
-    var search = search(row, pattern, optional(row, 3, 1));
+  private static void replace(Row row, Pattern pattern, EvalContext context) {
+    var search = search(row, pattern, context, optional(row, 3, 1));
     var replacement = new Replacement(row, row.bytes(TEXT), row.bytes(2));
     long occurrence = optional(row, 4, 0);
     if (occurrence == 0) {
@@ -152,7 +153,7 @@ public final class RegexpFunctions {
   }
 
   /// @param position a character of the text, counted from 1, or 1 for an empty text
-  private static Search search(Row row, Pattern pattern, long position) {
+  private static Search search(Row row, Pattern pattern, EvalContext context, long position) {
     var text = row.bytes(TEXT);
     if (position != 1 && (position < 1 || position > Utf8.count(text))) {
       throw outOfBounds();
@@ -165,7 +166,7 @@ public final class RegexpFunctions {
         throw outOfBounds();
       }
     }
-    return new Search(pattern, text, offset);
+    return new Search(pattern, text, offset, context);
   }
 
   private static SqlException outOfBounds() {

@@ -5,11 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import dev.cairn.coprocessor.collation.Utf8;
+import dev.cairn.coprocessor.context.EvalContext;
 import java.util.Arrays;
 
 /// Finds the successive matches of a pattern in the end of a string. The text before that end is
 /// invisible, also to `^` and `\b`.
 final class Search {
+  /// A shorter text goes to RE2/J as a string, which it searches faster.
+  private static final int METERED_LENGTH_MIN = 256;
+
   private final byte[] bytes;
   private final int from;
   private final String text;
@@ -21,12 +25,17 @@ final class Search {
   private int[] offsets = {};
 
   /// @param from an offset in `bytes`
-  Search(Pattern pattern, byte[] bytes, int from) {
+  Search(Pattern pattern, byte[] bytes, int from, EvalContext context) {
     this.bytes = bytes;
     this.from = from;
     var searched = from == 0 ? bytes : Arrays.copyOfRange(bytes, from, bytes.length);
     this.text = new String(Utf8.repair(searched), UTF_8);
-    this.matcher = pattern.matcher(text);
+    context.countWork((long) text.length() * pattern.programSize());
+    this.matcher =
+        pattern.matcher(
+            text.length() < METERED_LENGTH_MIN
+                ? text
+                : new MeteredText(text, pattern.programSize(), context));
   }
 
   /// Moves `count` matches ahead. An empty match directly after another match does not count.

@@ -6,6 +6,7 @@ import static dev.cairn.coprocessor.type.EvalType.STRING;
 
 import dev.cairn.coprocessor.collation.Collation;
 import dev.cairn.coprocessor.collation.LikePattern;
+import dev.cairn.coprocessor.context.EvalContext;
 import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.expression.FunctionTable;
@@ -30,7 +31,7 @@ final class MatchFunctions {
     table.add(
         "like",
         ScalarFuncSig.LikeSig,
-        call -> call.expect(INT, STRING, STRING, INT).eager(new Like(Collation.of(call.type()))));
+        call -> call.expect(INT, STRING, STRING, INT).eager(new Like(call)));
     table.add("strcmp", ScalarFuncSig.Strcmp, MatchFunctions::strcmp);
     table.add(
         "field",
@@ -72,12 +73,14 @@ final class MatchFunctions {
   /// Keeps the last pattern, which is usually that of the next row too.
   private static final class Like implements RowFunction {
     private final Collation collation;
+    private final EvalContext context;
     private @Nullable LikePattern pattern;
     private byte[] source = {};
     private int escape;
 
-    Like(Collation collation) {
-      this.collation = collation;
+    Like(Call call) {
+      this.collation = Collation.of(call.type());
+      this.context = call.context();
     }
 
     @Override
@@ -88,7 +91,7 @@ final class MatchFunctions {
         escape = rowEscape;
         pattern = new LikePattern(source, escape, collation);
       }
-      row.setBoolean(pattern.matches(row.bytes(0)));
+      row.setBoolean(pattern.matches(row.bytes(0), context));
     }
   }
 }

@@ -3,7 +3,6 @@ package dev.cairn.coprocessor.function.string;
 import static dev.cairn.coprocessor.function.string.StringFunctions.mapping;
 import static dev.cairn.coprocessor.type.EvalType.INT;
 import static dev.cairn.coprocessor.type.EvalType.STRING;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.cairn.coprocessor.collation.CharacterSet;
@@ -38,7 +37,8 @@ final class RewriteFunctions {
     table.add(
         "replace",
         ScalarFuncSig.Replace,
-        call -> call.expect(STRING, STRING, STRING, STRING).eager(RewriteFunctions::replace));
+        call ->
+            call.expect(STRING, STRING, STRING, STRING).eager(new ReplaceFunction(call.context())));
     table.add(
         "hex",
         ScalarFuncSig.HexStrArg,
@@ -72,28 +72,6 @@ final class RewriteFunctions {
     return reversed;
   }
 
-  /// Compares bytes in every collation. ISO 8859-1 gives a character for each byte, which lets the
-  /// JDK's fast search do the work.
-  private static void replace(Row row) {
-    var text = new String(row.bytes(0), ISO_8859_1);
-    var target = new String(row.bytes(1), ISO_8859_1);
-    long matches = target.isEmpty() ? 0 : occurrences(text, target);
-    if (matches == 0) {
-      row.setArgument(0);
-      return;
-    }
-    expect(row, text.length() + matches * (row.bytes(2).length - target.length()), "REPLACE");
-    row.setBytes(text.replace(target, new String(row.bytes(2), ISO_8859_1)).getBytes(ISO_8859_1));
-  }
-
-  private static int occurrences(String text, String target) {
-    int count = 0;
-    for (int at = text.indexOf(target); at >= 0; at = text.indexOf(target, at + target.length())) {
-      count++;
-    }
-    return count;
-  }
-
   private static void hexOfString(Row row) {
     expect(row, 2L * row.bytes(0).length, "HEX");
     row.setBytes(HEX.formatHex(row.bytes(0)).getBytes(US_ASCII));
@@ -103,8 +81,8 @@ final class RewriteFunctions {
     row.setBytes(Long.toHexString(row.integer(0)).toUpperCase(Locale.ROOT).getBytes(US_ASCII));
   }
 
-  /// TiDB does not apply `max_allowed_packet` to these functions.
-  private static void expect(Row row, long length, String function) {
+  /// Reserves memory for a result to which TiDB does not apply `max_allowed_packet`.
+  static void expect(Row row, long length, String function) {
     if (length > ConcatFunctions.RESULT_BYTES_MAX) {
       throw RequestException.limitExceeded("the result of " + function + " is longer than 1 GiB");
     }
