@@ -131,11 +131,7 @@ final class CoprocessorRun {
   /// Returns the response, or null if the request needs another slice.
   private @Nullable Response runSlice() {
     long start = executor.clock().monotonicNanos();
-    var refusal = opened == null ? open() : null;
-    if (refusal != null) {
-      return refusal;
-    }
-    var running = Invariant.present(opened, "opened task");
+    var running = opened == null ? open() : opened;
     for (long now = start; now - start < SLICE_NANOS; ) {
       checkStop(now);
       var result = running.task.step();
@@ -143,6 +139,8 @@ final class CoprocessorRun {
       now = executor.clock().monotonicNanos();
       processNanos += now - stepStart;
       if (result != null) {
+        // Again, because GC destroys the files of a dropped table also under open snapshots.
+        checkSafePoint();
         long waitNanos = now - query.arrivedNanos() - processNanos;
         var details = CoprocessorResponses.details(running.source, waitNanos, processNanos);
         return CoprocessorResponses.result(result, query.keyspace(), details);
@@ -153,6 +151,13 @@ final class CoprocessorRun {
       memory.reserve(SUSPENDED_BYTES);
     }
     return null;
+  }
+
+  private void checkSafePoint() {
+    var belowSafePoint = SafePointCheck.range(view, query.storedSpan(), options.timestamp());
+    if (belowSafePoint != null) {
+      throw new StoppedException(CoprocessorResponses.keyError(belowSafePoint));
+    }
   }
 
   private void checkStop() {
@@ -168,26 +173,23 @@ final class CoprocessorRun {
     }
   }
 
-  /// Takes the snapshot and opens the task. Returns a response if the request is refused.
-  private @Nullable Response open() {
+  /// Takes the snapshot and opens the task.
+  private Opened open() {
     var span = query.storedSpan();
     if (!view.region().range().contains(span)) {
-      return CoprocessorResponses.rangeOutside(view.region());
+      throw new StoppedException(CoprocessorResponses.rangeOutside(view.region()));
     }
     var reads = services.reads();
     var memoryLocks = reads.memoryLocks().prepareSnapshotRead(options.timestamp(), span);
     var taken = view.snapshot();
     snapshot = taken;
-    var belowSafePoint = SafePointCheck.range(view, span, options.timestamp());
-    if (belowSafePoint != null) {
-      return CoprocessorResponses.keyError(belowSafePoint);
-    }
+    checkSafePoint();
     var source = new MvccSource(taken, memoryLocks, reads.newest(), options, query.keyspace());
     var resources = new Resources(executor.clock(), services.dice(), memory, this::checkStop);
     var request = query.request();
     var input = new TaskInput(request.getData(), query.ranges(), query.paging(), source, resources);
     opened = new Opened(source, Coprocessor.open(request.getTp(), input));
-    return null;
+    return opened;
   }
 
   private void finish(Response response) {

@@ -185,6 +185,14 @@ final class CoprocessorTest {
     assertThat(send(query(1L << 62)).getOtherError()).contains("ahead of PD");
   }
 
+  /// GC destroys the files of a dropped table also under open snapshots.
+  @Test
+  void aScanThatTheSafePointOvertakesIsRefused() {
+    txn.put(10, EMPTY_ROW, row(1));
+    store.kv.onCursor = () -> store.kv.safePoints = GcSafePoints.of(50);
+    assertThat(send(query(20)).getOtherError()).contains("safe point 50");
+  }
+
   @Test
   void aRangeOutsideTheRegionIsRefusedInTheWordsThatTidbRetries() {
     assertThat(send(query(5).addRanges(range("x", "z"))).getOtherError())
