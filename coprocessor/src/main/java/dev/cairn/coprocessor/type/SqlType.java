@@ -1,6 +1,7 @@
 package dev.cairn.coprocessor.type;
 
 import java.util.List;
+import java.util.Set;
 import kvproto.tipb.ColumnInfo;
 import kvproto.tipb.FieldType;
 
@@ -24,6 +25,9 @@ public record SqlType(
   public static final int BOOLEAN_FLAG = 1 << 19;
   public static final int BINARY_COLLATION = -63;
 
+  /// The ids of the collations of ascii, latin1, gbk and gb18030.
+  private static final Set<Integer> NON_UTF8_COLLATIONS = Set.of(65, 47, 28, 87, 248, 249);
+
   public SqlType {
     elements = List.copyOf(elements);
   }
@@ -35,14 +39,12 @@ public record SqlType(
 
   public static SqlType of(FieldType type) {
     var code = TypeCode.of(type.getTp());
-    // For CAST(x AS BINARY), TiDB sends the connection's collation with the binary character set.
-    boolean isBinary = code.evalType() == EvalType.STRING && type.getCharset().equals("binary");
     return new SqlType(
         code,
         type.getFlag(),
         type.getFlen(),
         type.getDecimal(),
-        isBinary ? BINARY_COLLATION : type.getCollate(),
+        code.evalType() == EvalType.STRING ? collationOf(type) : type.getCollate(),
         type.getElemsList());
   }
 
@@ -54,6 +56,24 @@ public record SqlType(
         column.getDecimal(),
         column.getCollation(),
         column.getElemsList());
+  }
+
+  /// For a cast to a character set, TiDB sends the connection's collation, which may belong to
+  /// another one. The value then has the default collation of its own character set.
+  private static int collationOf(FieldType type) {
+    int id = Math.abs(type.getCollate());
+    int own =
+        switch (type.getCharset()) {
+          case "binary" -> 63;
+          case "ascii" -> 65;
+          case "latin1" -> 47;
+          case "gbk" -> id == 87 ? id : 28;
+          case "gb18030" -> id == 249 ? id : 248;
+          case "utf8" -> NON_UTF8_COLLATIONS.contains(id) ? 83 : id;
+          case "utf8mb4" -> NON_UTF8_COLLATIONS.contains(id) ? 46 : id;
+          default -> id;
+        };
+    return type.getCollate() < 0 || type.getCharset().equals("binary") ? -own : own;
   }
 
   public SqlType withFlags(int more) {

@@ -9,6 +9,7 @@ import dev.cairn.coprocessor.type.SqlType;
 import dev.cairn.coprocessor.type.TypeCode;
 import java.util.Arrays;
 import java.util.List;
+import kvproto.tipb.FieldType;
 import org.junit.jupiter.api.Test;
 
 class CollationTest {
@@ -69,6 +70,27 @@ class CollationTest {
         }
       }
     }
+  }
+
+  private static SqlType sent(String characterSet, int collation) {
+    return SqlType.of(
+        FieldType.newBuilder()
+            .setTp(TypeCode.VAR_STRING.code())
+            .setCharset(characterSet)
+            .setCollate(collation)
+            .build());
+  }
+
+  @Test
+  void theCharacterSetOfACastWinsOverTheCollationOfTheConnection() {
+    for (var characterSet : CharacterSet.values()) {
+      int connection =
+          characterSet == CharacterSet.UTF8MB4 || characterSet == CharacterSet.UTF8 ? -47 : -45;
+      assertThat(CharacterSet.of(sent(characterSet.sqlName(), connection))).isEqualTo(characterSet);
+    }
+    assertThat(sent("gbk", -87).collation()).isEqualTo(-87);
+    assertThat(sent("utf8mb4", -45).collation()).isEqualTo(-45);
+    assertThat(sent("latin1", 45).collation()).isEqualTo(47);
   }
 
   @Test
