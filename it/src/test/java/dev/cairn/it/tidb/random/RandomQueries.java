@@ -23,6 +23,7 @@ public final class RandomQueries {
 
   private final SqlSession cairn;
   private final SqlSession reference;
+  private final Report report = new Report();
 
   public RandomQueries(SqlSession cairn, SqlSession reference) {
     this.cairn = cairn;
@@ -38,7 +39,10 @@ public final class RandomQueries {
     }
     try (var cairn = new SqlSession(Integer.parseInt(arguments[0]));
         var reference = new SqlSession(Integer.parseInt(arguments[1]))) {
-      System.out.println(new RandomQueries(cairn, reference).run());
+      var queries = new RandomQueries(cairn, reference);
+      // An interrupted run prints its report too.
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> System.out.println(queries.report)));
+      queries.run();
     }
   }
 
@@ -61,7 +65,6 @@ public final class RandomQueries {
     var generator = new QueryGenerator(SEED, System.getProperty("it.tidb.families", ".*"));
     var shown = System.getProperty("it.tidb.explain", Verdict.MISMATCH.name());
     var reducer = new Reducer(cairn, reference);
-    var report = new Report();
     for (int i = 0; i < COUNT; i++) {
       var query = generator.next();
       var comparison = Comparison.of(query, cairn, reference);

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /// The counts of a run of random queries, with examples of the differences by function.
+/// Thread-safe.
 public final class Report {
   private static final int EXAMPLES_PER_FUNCTION = 2;
 
@@ -17,17 +18,17 @@ public final class Report {
   private int explained;
   private int pushedDown;
 
-  void count(Comparison comparison) {
+  synchronized void count(Comparison comparison) {
     verdicts.merge(comparison.verdict(), 1, Integer::sum);
     errors += comparison.unistore().failed() ? 1 : 0;
   }
 
-  void countPlan(boolean isPushedDown) {
+  synchronized void countPlan(boolean isPushedDown) {
     explained++;
     pushedDown += isPushedDown ? 1 : 0;
   }
 
-  void addDifference(Comparison reduced, Supplier<String> example) {
+  synchronized void addDifference(Comparison reduced, Supplier<String> example) {
     var heading = reduced.verdict() + " " + reduced.query().term().label();
     if (differences.merge(heading, 1, Integer::sum) <= EXAMPLES_PER_FUNCTION) {
       examples.merge(heading, example.get(), String::concat);
@@ -35,28 +36,28 @@ public final class Report {
   }
 
   /// The number of queries in which Cairn agrees with neither unistore nor TiDB's own evaluation.
-  public int mismatches() {
+  public synchronized int mismatches() {
     return verdicts.getOrDefault(Verdict.MISMATCH, 0);
   }
 
   /// The number of queries that fail on the reference.
-  public int errors() {
+  public synchronized int errors() {
     return errors;
   }
 
   /// The share of the sampled plans in which the store evaluates the expression.
-  public double pushedDownShare() {
+  public synchronized double pushedDownShare() {
     return (double) pushedDown / explained;
   }
 
   /// The counts, on one line.
-  public String summary() {
+  public synchronized String summary() {
     return "%s; %d errors on the reference; %d of %d sampled plans pushed down"
         .formatted(verdicts, errors, pushedDown, explained);
   }
 
   @Override
-  public String toString() {
+  public synchronized String toString() {
     var text = new StringBuilder();
     differences.forEach((heading, count) ->
         text.append("## %s (%d)\n%s".formatted(heading, count, examples.get(heading))));
