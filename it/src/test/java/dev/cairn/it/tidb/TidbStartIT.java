@@ -23,6 +23,9 @@ final class TidbStartIT {
   private static final Pattern WARNING =
       Pattern.compile("^\\[[^]]*] \\[(?:WARN|ERROR|FATAL)] \\[([^]]*)].*");
 
+  /// Logged for a timestamp that takes over 30 ms, as some do on a busy machine.
+  private static final String SLOW_TIMESTAMP = "get timestamp too slow";
+
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 
   @Test
@@ -66,6 +69,7 @@ final class TidbStartIT {
     return tidb.log().stream()
         .skip(firstLine)
         .filter(WARNING.asMatchPredicate())
+        .filter(line -> !line.contains(SLOW_TIMESTAMP))
         .collect(groupingBy(line -> WARNING.matcher(line).replaceFirst("$1")))
         .values()
         .stream()

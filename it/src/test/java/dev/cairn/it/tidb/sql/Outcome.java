@@ -7,6 +7,7 @@ import java.util.List;
 /// @param errorCode 0 for success
 public record Outcome(List<String> rows, int errorCode, String message) {
   private static final int UNKNOWN_ERROR = 1105;
+  private static final String REGEXP_ERROR = "' from regexp";
 
   /// The same outcome with its rows sorted, for a query whose order is not defined.
   public Outcome sorted() {
@@ -21,9 +22,17 @@ public record Outcome(List<String> rows, int errorCode, String message) {
   /// and unistore uses it for every error, so then the texts must be equal.
   public boolean matches(Outcome other) {
     if (errorCode == UNKNOWN_ERROR || other.errorCode == UNKNOWN_ERROR) {
-      return message.equals(other.message);
+      return failed() && other.failed() && (standsFor(other) || other.standsFor(this));
     }
     return errorCode == other.errorCode && rows.equals(other.rows);
+  }
+
+  /// The errors of regular expressions share one code, and TiDB wraps their arguments' errors in
+  /// it.
+  private boolean standsFor(Outcome other) {
+    return message.equals(other.message)
+        || (message.endsWith(REGEXP_ERROR)
+            && (other.message.endsWith(REGEXP_ERROR) || message.contains(other.message)));
   }
 
   /// The error, or the first rows that the other outcome lacks.
