@@ -15,14 +15,26 @@ import kvproto.tipb.ScalarFuncSig;
 ///
 /// @param type the result's type
 /// @param metadata further settings of some functions, such as casts
+/// @param rowByRow whether TiDB evaluates the enclosing expression without its vectorized code
 public record Call(
     ScalarFuncSig signature,
     SqlType type,
     List<Expression> arguments,
     ByteString metadata,
-    EvalContext context) {
+    EvalContext context,
+    boolean rowByRow) {
   public Call {
     arguments = List.copyOf(arguments);
+  }
+
+  /// A call in an expression that TiDB vectorizes.
+  public Call(
+      ScalarFuncSig signature,
+      SqlType type,
+      List<Expression> arguments,
+      ByteString metadata,
+      EvalContext context) {
+    this(signature, type, arguments, metadata, context, false);
   }
 
   public Expression argument(int index) {
@@ -30,7 +42,7 @@ public record Call(
   }
 
   public Call withArguments(List<Expression> others) {
-    return new Call(signature, type, others, metadata, context);
+    return new Call(signature, type, others, metadata, context, rowByRow);
   }
 
   public SqlType argumentType(int index) {
@@ -59,7 +71,7 @@ public record Call(
       }
       converted.add(argument);
     }
-    return new Call(signature, resultType(result), converted, metadata, context);
+    return new Call(signature, resultType(result), converted, metadata, context, rowByRow);
   }
 
   private SqlType resultType(EvalType result) {
@@ -79,8 +91,11 @@ public record Call(
   }
 
   /// The result is NULL if an argument is, but every argument is evaluated and may raise an error.
+  /// Row by row, it is [#strict].
   public Expression eager(RowFunction function) {
-    return new RowExpression(this, RowExpression.NullHandling.PROPAGATE, function);
+    return rowByRow
+        ? strict(function)
+        : new RowExpression(this, RowExpression.NullHandling.PROPAGATE, function);
   }
 
   /// The function also gets the rows with NULL arguments.

@@ -31,7 +31,7 @@ public final class ExpressionCompiler {
   }
 
   public Expression compile(Expr expr) {
-    return compile(expr, 1);
+    return compile(expr, 1, isRowByRow(expr, 1));
   }
 
   List<Expression> compileAll(List<Expr> exprs) {
@@ -47,15 +47,42 @@ public final class ExpressionCompiler {
     return columnCount;
   }
 
-  private Expression compile(Expr expr, int depth) {
+  private Expression compile(Expr expr, int depth, boolean rowByRow) {
     check(expr, depth);
     return switch (expr.getTp()) {
       case ColumnRef -> reference(expr);
-      case ScalarFunc -> call(expr, depth);
+      case ScalarFunc -> call(expr, depth, rowByRow);
       default -> {
         columnCount++;
         yield Constants.compile(expr, context);
       }
+    };
+  }
+
+  /// One function without vectorized code makes TiDB evaluate the whole expression row by row.
+  private static boolean isRowByRow(Expr expr, int depth) {
+    if (depth > PlanParser.NESTING_MAX) {
+      throw PlanParser.tooDeep();
+    }
+    for (var child : expr.getChildrenList()) {
+      if (isRowByRow(child, depth + 1)) {
+        return true;
+      }
+    }
+    return switch (expr.getSig()) {
+      case Conv, JsonValidJsonSig, JsonValidStringSig, JsonValidOthersSig -> true;
+      case LTVectorFloat32,
+          LEVectorFloat32,
+          GTVectorFloat32,
+          GEVectorFloat32,
+          EQVectorFloat32,
+          NEVectorFloat32,
+          NullEQVectorFloat32,
+          VectorFloat32IsNull,
+          CastVectorFloat32AsString,
+          CastVectorFloat32AsVectorFloat32 ->
+          true;
+      default -> false;
     };
   }
 
@@ -84,11 +111,11 @@ public final class ExpressionCompiler {
     return new ColumnReference((int) offset, input.get((int) offset));
   }
 
-  private Expression call(Expr expr, int depth) {
+  private Expression call(Expr expr, int depth, boolean rowByRow) {
     var arguments = new ArrayList<Expression>(expr.getChildrenCount());
     for (var child : expr.getChildrenList()) {
       if (child.getTp() != ExprType.ValueList) {
-        arguments.add(compile(child, depth + 1));
+        arguments.add(compile(child, depth + 1, rowByRow));
       } else if (arguments.isEmpty()) {
         throw RequestException.malformed("a value list is the first argument of " + expr.getSig());
       } else if (child.getVal().isEmpty()) {
@@ -106,6 +133,6 @@ public final class ExpressionCompiler {
     }
     var type = SqlType.of(expr.getFieldType());
     return Functions.TABLE.compile(
-        new Call(expr.getSig(), type, arguments, expr.getVal(), context));
+        new Call(expr.getSig(), type, arguments, expr.getVal(), context, rowByRow));
   }
 }

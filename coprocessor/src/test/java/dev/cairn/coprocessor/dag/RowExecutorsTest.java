@@ -52,6 +52,19 @@ class RowExecutorsTest {
   }
 
   @Test
+  void aNullSkipsLaterArgumentsOnlyInAnExpressionThatTidbEvaluatesRowByRow() {
+    var table = new Table(BIGINT, BIGINT).add("NULL,9223372036854775807");
+    var overflow = call(ScalarFuncSig.PlusInt, column(2), integer(1));
+    var sum = call(ScalarFuncSig.PlusInt, column(1), overflow);
+    var vectorized = table.query(projection(sum)).returning(BIGINT);
+    assertThat(vectorized.response().getError().getCode()).isEqualTo(1690);
+
+    var rowOnly = call(ScalarFuncSig.JsonValidOthersSig, column(2));
+    var rowByRow = projection(call(ScalarFuncSig.PlusInt, sum, rowOnly));
+    assertThat(handles(table.query(rowByRow))).containsExactly("NULL");
+  }
+
+  @Test
   void aProjectionMayRepeatItsInputAsAChild() {
     var table = new Table(BIGINT).add("7");
     var projection = projection(column(1)).toBuilder();

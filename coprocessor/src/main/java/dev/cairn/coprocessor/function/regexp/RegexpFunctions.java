@@ -89,7 +89,8 @@ public final class RegexpFunctions {
 
   /// TiDB refuses an invalid constant pattern also in rows with a NULL, unless that is a constant.
   private static boolean alwaysChecksPattern(Call call, int matchType) {
-    return call.argument(PATTERN).isConstant()
+    return !call.rowByRow()
+        && call.argument(PATTERN).isConstant()
         && (call.arguments().size() <= matchType || call.argument(matchType).isConstant())
         && call.arguments().stream()
             .noneMatch(
