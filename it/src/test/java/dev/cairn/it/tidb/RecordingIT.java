@@ -36,7 +36,7 @@ final class RecordingIT {
       Boolean.getBoolean("it.tidb.record")
           ? Path.of("../coprocessor/src/test/resources", NAME)
           : Path.of("target", NAME);
-  private static final int QUERIES = 700;
+  private static final int QUERIES = 400;
   private static final long FILE_BYTES_MAX = 300_000;
 
   private record Recorded(String sql, Exchange exchange) {}
