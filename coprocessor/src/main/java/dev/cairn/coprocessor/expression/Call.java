@@ -91,9 +91,21 @@ public record Call(
   }
 
   /// The result is NULL if an argument is, but every argument is evaluated and may raise an error.
-  /// Row by row, it is [#strict].
+  /// Row by row, TiDB makes most such functions [#strict].
   public Expression eager(RowFunction function) {
-    return rowByRow
+    boolean alwaysEager =
+        switch (signature) {
+          case PlusReal,
+              ModReal,
+              ModInt,
+              ModIntSignedSigned,
+              ModIntSignedUnsigned,
+              ModIntUnsignedSigned,
+              ModIntUnsignedUnsigned ->
+              true;
+          default -> false;
+        };
+    return rowByRow && !alwaysEager
         ? strict(function)
         : new RowExpression(this, RowExpression.NullHandling.PROPAGATE, function);
   }

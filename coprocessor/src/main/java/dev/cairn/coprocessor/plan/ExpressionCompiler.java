@@ -11,14 +11,24 @@ import dev.cairn.coprocessor.function.Functions;
 import dev.cairn.coprocessor.type.SqlType;
 import dev.cairn.coprocessor.type.TypeCode;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import kvproto.tipb.Expr;
 import kvproto.tipb.ExprType;
+import kvproto.tipb.ScalarFuncSig;
 
 /// Compiles the expressions of one executor.
 public final class ExpressionCompiler {
   /// The memory that a compiled node takes before it is evaluated.
   static final int NODE_BYTES = 256;
+
+  /// After an error in an argument of a conditional function, TiDB evaluates it again row by row.
+  private static final Set<ScalarFuncSig> RETRIED_ROW_BY_ROW =
+      Arrays.stream(ScalarFuncSig.values())
+          .filter(sig -> sig.name().matches("(If|CaseWhen|Coalesce).*|Logical(And|Or)"))
+          .collect(Collectors.toUnmodifiableSet());
 
   private final List<SqlType> input;
   private final EvalContext context;
@@ -112,10 +122,11 @@ public final class ExpressionCompiler {
   }
 
   private Expression call(Expr expr, int depth, boolean rowByRow) {
+    boolean argumentsRowByRow = rowByRow || RETRIED_ROW_BY_ROW.contains(expr.getSig());
     var arguments = new ArrayList<Expression>(expr.getChildrenCount());
     for (var child : expr.getChildrenList()) {
       if (child.getTp() != ExprType.ValueList) {
-        arguments.add(compile(child, depth + 1, rowByRow));
+        arguments.add(compile(child, depth + 1, argumentsRowByRow));
       } else if (arguments.isEmpty()) {
         throw RequestException.malformed("a value list is the first argument of " + expr.getSig());
       } else if (child.getVal().isEmpty()) {

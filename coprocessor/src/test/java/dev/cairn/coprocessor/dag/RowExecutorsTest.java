@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import kvproto.tipb.ExecType;
 import kvproto.tipb.Executor;
 import kvproto.tipb.ExecutorExecutionSummary;
+import kvproto.tipb.ExprType;
 import kvproto.tipb.IndexLookUp;
 import kvproto.tipb.IntermediateOutputChannel;
 import kvproto.tipb.Limit;
@@ -62,6 +63,22 @@ class RowExecutorsTest {
     var rowOnly = call(ScalarFuncSig.JsonValidOthersSig, column(2));
     var rowByRow = projection(call(ScalarFuncSig.PlusInt, sum, rowOnly));
     assertThat(handles(table.query(rowByRow))).containsExactly("NULL");
+  }
+
+  @Test
+  void theArgumentsOfAConditionalRaiseOnlyTheErrorsOfRowByRowEvaluation() {
+    var table = new Table(BIGINT).add("1");
+    var empty = Plans.constant(ExprType.String, TEXT, new byte[0]);
+    var pattern = Plans.constant(ExprType.String, TEXT, new byte[] {'a'});
+    var search =
+        call(ScalarFuncSig.RegexpInStrSig, empty, pattern).toBuilder()
+            .setFieldType(Plans.type(BIGINT.withCollation(-46)))
+            .build();
+    var vectorized = table.query(projection(search)).returning(BIGINT);
+    assertThat(vectorized.response().getError().getCode()).isEqualTo(1139);
+
+    var conditional = projection(call(ScalarFuncSig.IfInt, column(1), search, integer(7)));
+    assertThat(handles(table.query(conditional))).containsExactly("0");
   }
 
   @Test

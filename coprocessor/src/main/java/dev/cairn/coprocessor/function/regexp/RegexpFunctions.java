@@ -46,7 +46,7 @@ public final class RegexpFunctions {
     table.add(
         "regexp_instr",
         ScalarFuncSig.RegexpInStrSig,
-        call -> compile(call, INT, 2, 5, RegexpFunctions::position));
+        call -> compile(call, INT, 2, 5, (row, pattern, _) -> position(row, pattern, call)));
     table.add(
         "regexp_replace",
         ScalarFuncSig.RegexpReplaceSig,
@@ -123,13 +123,13 @@ public final class RegexpFunctions {
   }
 
   /// The further arguments are the position, the occurrence, and 1 to get the end of the match.
-  private static void position(Row row, Pattern pattern, EvalContext context) {
-    if (row.bytes(TEXT).length == 0) {
-      // Only here does TiDB not allow position 1 in an empty text.
+  private static void position(Row row, Pattern pattern, Call call) {
+    if (row.bytes(TEXT).length == 0 && !call.rowByRow()) {
+      // Only TiDB's vectorized code for this function refuses position 1 in an empty text.
       throw outOfBounds();
     }
     long position = optional(row, 2, 1);
-    var search = search(row, pattern, context, position);
+    var search = search(row, pattern, call.context(), position);
     long returnOption = optional(row, 4, 0);
     if (returnOption != 0 && returnOption != 1) {
       throw RegexpErrors.of("Incorrect arguments to regexp_instr: return_option must be 1 or 0");
