@@ -18,8 +18,12 @@ interface ValueHash {
       case REAL ->
           (seed, column, row) -> add(seed, Double.doubleToLongBits(column.getDouble(row) + 0.0));
       case DATETIME -> (seed, column, row) -> add(seed, column.getDateTime(row).toPacked());
+      // Whether equal numbers of different scales are one group is left to TiDB's final stage.
       case DECIMAL ->
-          (seed, column, row) -> add(seed, DecimalCodec.hashKey(column.getDecimal(row)));
+          (seed, column, row) -> {
+            var value = column.getDecimal(row);
+            return add(add(seed, value.scale()), DecimalCodec.hashKey(value));
+          };
       case JSON -> (seed, column, row) -> add(seed, Json.hashKey(column.getBytes(row)));
       case VECTOR -> (seed, column, row) -> add(seed, column.getBytes(row));
       case STRING -> {

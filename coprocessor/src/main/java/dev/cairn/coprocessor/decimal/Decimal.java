@@ -23,8 +23,20 @@ public final class Decimal implements Comparable<Decimal> {
   private final byte width;
   private final byte scale;
   private final byte resultScale;
+  private final boolean hasHiddenDigits;
 
   private Decimal(long unscaled, @Nullable BigDecimal wide, int width, int scale, int resultScale) {
+    this(unscaled, wide, width, scale, resultScale, false);
+  }
+
+  private Decimal(
+      long unscaled,
+      @Nullable BigDecimal wide,
+      int width,
+      int scale,
+      int resultScale,
+      boolean hasHiddenDigits) {
+    this.hasHiddenDigits = hasHiddenDigits;
     this.unscaled = unscaled;
     this.wide = wide;
     this.width = (byte) width;
@@ -126,8 +138,19 @@ public final class Decimal implements Comparable<Decimal> {
     return wide == null ? Long.signum(unscaled) : wide.signum();
   }
 
+  /// Whether the value is false as a condition. TiDB also looks at the digits of a product that lie
+  /// beyond its scale, which nothing else sees.
+  public boolean isFalse() {
+    return signum() == 0 && !hasHiddenDigits;
+  }
+
+  Decimal withHiddenDigits() {
+    return new Decimal(unscaled, wide, width, scale, resultScale, true);
+  }
+
   public Decimal negate() {
-    return new Decimal(-unscaled, wide == null ? null : wide.negate(), width, scale, resultScale);
+    return new Decimal(
+        -unscaled, wide == null ? null : wide.negate(), width, scale, resultScale, hasHiddenDigits);
   }
 
   public Decimal abs() {

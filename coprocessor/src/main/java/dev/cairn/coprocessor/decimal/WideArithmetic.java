@@ -57,7 +57,9 @@ final class WideArithmetic {
             Math.min(PRODUCT_SCALE_MAX, left.scale() + right.scale()),
             (Words.COUNT - reserved) * Words.DIGITS);
     int words = Math.min(reserved, Math.max(1, Words.of(Words.integerDigits(product))));
-    return Decimal.create(keepWords(product, Words.of(scale)), words * Words.DIGITS, scale, shown);
+    var kept =
+        Decimal.create(keepWords(product, Words.of(scale)), words * Words.DIGITS, scale, shown);
+    return kept.signum() == product.signum() ? kept : kept.withHiddenDigits();
   }
 
   /// The quotient is cut, not rounded, after a whole number of words.

@@ -128,10 +128,10 @@ class AggregationTest {
   }
 
   @Test
-  void equalNumbersInDifferentFormsAreOneGroup() {
+  void zerosOfBothSignsAreOneGroupButDecimalScalesStayApart() {
     var rows =
         new Table(DECIMAL, DOUBLE)
-            .add("1.0,0.0", "1.00,-0.0", "1.01,0.0")
+            .add("1.0,0.0", "1.0,-0.0", "1.00,0.0")
             .query(hashAggregation(List.of(column(1), column(2)), COUNT_ALL))
             .returning(BIGINT)
             .rows();

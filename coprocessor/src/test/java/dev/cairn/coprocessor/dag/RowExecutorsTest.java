@@ -63,6 +63,21 @@ class RowExecutorsTest {
     var rowOnly = call(ScalarFuncSig.JsonValidOthersSig, column(2));
     var rowByRow = projection(call(ScalarFuncSig.PlusInt, sum, rowOnly));
     assertThat(handles(table.query(rowByRow))).containsExactly("NULL");
+
+    var field = call(ScalarFuncSig.FieldInt, column(1), overflow);
+    var rowByRowField = projection(call(ScalarFuncSig.PlusInt, field, rowOnly));
+    assertThat(handles(table.query(rowByRowField))).containsExactly("0");
+  }
+
+  @Test
+  void aProductTooSmallToShowIsStillTrue() {
+    var tiny = "0." + "0".repeat(29) + "1";
+    var table = new Table(Plans.DECIMAL, Plans.DECIMAL).add("0.000000001," + tiny, "0," + tiny);
+    var product =
+        Plans.aggregate(ExprType.ScalarFunc, Plans.DECIMAL, column(1), column(2)).toBuilder()
+            .setSig(ScalarFuncSig.MultiplyDecimal)
+            .build();
+    assertThat(handles(table.query(selection(product)))).hasSize(1);
   }
 
   @Test

@@ -59,7 +59,8 @@ final class GoTpccIT {
       assertThat(check(tidb))
           .contains("begin to check warehouse 1", "Finished")
           .doesNotContain("failed");
-      session.run("ADMIN CHECK TABLE tpcc.orders, tpcc.customer");
+      session.run("ADMIN CHECK TABLE tpcc.orders");
+      session.run("ADMIN CHECK TABLE tpcc.customer");
 
       session.run("UPDATE tpcc.warehouse SET w_ytd = w_ytd + 1");
       assertThat(check(tidb)).as("the check of a wrong balance").contains("failed");

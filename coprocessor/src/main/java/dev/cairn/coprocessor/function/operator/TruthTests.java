@@ -65,7 +65,7 @@ public final class TruthTests {
     return switch (call.argumentType(0).evalType()) {
       case INT, DURATION -> row -> row.integer(0) != 0;
       case REAL -> row -> row.real(0) != 0;
-      case DECIMAL -> row -> row.decimal(0).signum() != 0;
+      case DECIMAL -> row -> !row.decimal(0).isFalse();
       case STRING -> row -> NumberText.toDouble(row.bytes(0), false, call.context()) != 0;
       case DATETIME -> row -> !row.dateTime(0).isZero();
       case JSON -> row -> Json.isTrue(row.bytes(0));

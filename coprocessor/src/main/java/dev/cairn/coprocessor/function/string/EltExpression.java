@@ -28,7 +28,7 @@ final class EltExpression implements Expression {
 
   @Override
   public Column evaluate(Batch batch, Rows rows) {
-    result.ensureCapacity(rows.end());
+    result.reset(rows.end());
     for (int i = 0; i < rows.size(); i++) {
       result.setNull(rows.get(i));
     }

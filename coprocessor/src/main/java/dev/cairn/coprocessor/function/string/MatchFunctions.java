@@ -12,7 +12,6 @@ import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.expression.FunctionTable;
 import dev.cairn.coprocessor.expression.Row;
 import dev.cairn.coprocessor.expression.RowFunction;
-import dev.cairn.coprocessor.type.EvalType;
 import java.util.Arrays;
 import kvproto.tipb.ScalarFuncSig;
 import org.jspecify.annotations.Nullable;
@@ -21,11 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// collation to compare in arrives as that of the result's type.
 final class MatchFunctions {
   private MatchFunctions() {}
-
-  /// Whether an argument equals the first one.
-  private interface Equality {
-    boolean test(Row row, int argument);
-  }
 
   static void register(FunctionTable table) {
     table.add(
@@ -36,11 +30,12 @@ final class MatchFunctions {
     table.add(
         "field",
         ScalarFuncSig.FieldInt,
-        call -> field(call, INT, (row, i) -> row.integer(0) == row.integer(i)));
+        call -> new FieldExpression(call, INT, (a, b, row) -> a.getLong(row) == b.getLong(row)));
     table.add(
         "field",
         ScalarFuncSig.FieldReal,
-        call -> field(call, REAL, (row, i) -> row.real(0) == row.real(i)));
+        call ->
+            new FieldExpression(call, REAL, (a, b, row) -> a.getDouble(row) == b.getDouble(row)));
     table.add("field", ScalarFuncSig.FieldString, MatchFunctions::fieldOfStrings);
     table.add("elt", ScalarFuncSig.Elt, EltExpression::new);
   }
@@ -53,21 +48,8 @@ final class MatchFunctions {
 
   private static Expression fieldOfStrings(Call call) {
     var collation = Collation.of(call.type());
-    return field(call, STRING, (row, i) -> collation.compare(row.bytes(0), row.bytes(i)) == 0);
-  }
-
-  private static Expression field(Call call, EvalType type, Equality equality) {
-    return call.expect(INT, 2, Integer.MAX_VALUE, _ -> type)
-        .withNulls(row -> row.setInteger(row.isNull(0) ? 0 : firstEqual(row, equality)));
-  }
-
-  private static int firstEqual(Row row, Equality equality) {
-    for (int i = 1; i < row.count(); i++) {
-      if (!row.isNull(i) && equality.test(row, i)) {
-        return i;
-      }
-    }
-    return 0;
+    return new FieldExpression(
+        call, STRING, (a, b, row) -> collation.compare(a.getBytes(row), b.getBytes(row)) == 0);
   }
 
   /// Keeps the last pattern, which is usually that of the next row too.

@@ -13,6 +13,8 @@ record Comparison(Query query, Outcome cairn, Outcome unistore, Outcome tidb) {
     /// The stores agree with each other but not with TiDB's own evaluation, as they must when the
     /// plan that TiDB sends does not say what the query says.
     BOTH_STORES_DIFFER,
+    /// TiDB reports a bug of its own with either plan, so there is nothing to compare with.
+    REFERENCE_BUG,
     /// Cairn agrees with neither.
     MISMATCH
   }
@@ -29,7 +31,14 @@ record Comparison(Query query, Outcome cairn, Outcome unistore, Outcome tidb) {
     if (cairn.matches(unistore)) {
       return cairn.matches(tidb) ? Verdict.SAME : Verdict.BOTH_STORES_DIFFER;
     }
-    return cairn.matches(tidb) ? Verdict.UNISTORE_DIFFERS : Verdict.MISMATCH;
+    if (cairn.matches(tidb)) {
+      return Verdict.UNISTORE_DIFFERS;
+    }
+    return isBugReport(unistore) && isBugReport(tidb) ? Verdict.REFERENCE_BUG : Verdict.MISMATCH;
+  }
+
+  private static boolean isBugReport(Outcome outcome) {
+    return outcome.failed() && outcome.message().contains("please contact the TiDB team");
   }
 
   String describe() {
