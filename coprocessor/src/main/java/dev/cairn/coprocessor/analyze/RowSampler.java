@@ -8,7 +8,6 @@ import dev.cairn.base.env.Dice;
 import dev.cairn.coprocessor.context.MemoryBudget;
 import dev.cairn.coprocessor.context.RequestException;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -18,17 +17,26 @@ import kvproto.tipb.RowSampleCollector;
 
 /// Chooses rows at random: either a fixed number, those with the greatest random weights, or each
 /// row with a fixed probability. Rows are kept encoded, which takes a fraction of the memory.
+///
+/// The sample takes at most half of the request's memory. Beyond that the rows with the least
+/// weights are dropped, which leaves a smaller sample that is still uniform.
 final class RowSampler {
   /// The result of [#draw] for a row that is not chosen.
   static final long SKIP = -1;
 
   private static final long SAMPLE_BYTES = 96;
+  private static final long BYTES_MAX = 1 << 30;
 
   private final long sizeMax;
-  private final double rate;
+  private final long bytesMax;
   private final Dice dice;
   private final MemoryBudget memory;
-  private final Queue<Sample> samples;
+  private final Queue<Sample> samples =
+      new PriorityQueue<>(Comparator.comparingLong(Sample::weight));
+  private long bytes;
+
+  /// Only rows with a greater weight are chosen.
+  private long weightFloor;
 
   /// @param encoded a `RowSampleCollector` with this row alone
   private record Sample(long weight, ByteString encoded) {
@@ -43,33 +51,31 @@ final class RowSampler {
     if (sizeMax <= 0 && !(rate >= 0)) {
       throw RequestException.malformed("sample_rate must not be negative");
     }
-    this.sizeMax = sizeMax;
-    this.rate = rate;
+    this.sizeMax = sizeMax > 0 ? sizeMax : Long.MAX_VALUE;
+    this.bytesMax = Math.min(BYTES_MAX, memory.limit() / 2);
+    this.weightFloor = sizeMax > 0 || rate >= 1 ? SKIP : (long) ((1 - rate) * 0x1p63);
     this.dice = dice;
     this.memory = memory;
-    this.samples =
-        sizeMax > 0
-            ? new PriorityQueue<>(Comparator.comparingLong(Sample::weight))
-            : new ArrayDeque<>();
   }
 
   /// Returns the weight with which the next row must be added, or [#SKIP].
   long draw() {
     long weight = dice.nextLong() >>> 1;
-    if (sizeMax <= 0) {
-      return rate >= 1 || weight * 0x1p-63 < rate ? 0 : SKIP;
-    }
-    return samples.size() < sizeMax || samples.element().weight < weight ? weight : SKIP;
+    return weight > weightFloor ? weight : SKIP;
   }
 
   void add(RowSample row) {
-    if (sizeMax > 0 && samples.size() == sizeMax) {
-      memory.release(samples.remove().bytes());
-    }
     var encoded = RowSampleCollector.newBuilder().addSamples(row).build().toByteString();
     var sample = new Sample(row.getWeight(), encoded);
     memory.reserve(sample.bytes());
     samples.add(sample);
+    bytes += sample.bytes();
+    while (samples.size() > sizeMax || bytes > bytesMax) {
+      var dropped = samples.remove();
+      weightFloor = dropped.weight;
+      bytes -= dropped.bytes();
+      memory.release(dropped.bytes());
+    }
   }
 
   /// The encoded `AnalyzeColumnsResp` with `totals` and the samples. Protobuf merges messages that
@@ -79,13 +85,9 @@ final class RowSampler {
     for (var sample : samples) {
       size += sample.encoded.size();
     }
-    if (size > Integer.MAX_VALUE / 2) {
-      throw RequestException.limitExceeded(
-          "the sample of a Region is larger than 1 GiB; lower ANALYZE's SAMPLERATE");
-    }
     int field = AnalyzeColumnsResp.ROW_COLLECTOR_FIELD_NUMBER;
-    var bytes = new byte[CodedOutputStream.computeUInt32Size(field, (int) size) + (int) size];
-    var out = CodedOutputStream.newInstance(bytes);
+    var response = new byte[CodedOutputStream.computeUInt32Size(field, (int) size) + (int) size];
+    var out = CodedOutputStream.newInstance(response);
     try {
       out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
       out.writeUInt32NoTag((int) size);
@@ -96,6 +98,6 @@ final class RowSampler {
     } catch (IOException e) {
       throw new IllegalStateException("the response is larger than computed", e);
     }
-    return UnsafeByteOperations.unsafeWrap(bytes);
+    return UnsafeByteOperations.unsafeWrap(response);
   }
 }

@@ -7,4 +7,9 @@ public interface MemoryBudget {
   void reserve(long bytes);
 
   void release(long bytes);
+
+  /// The most that can be reserved in all.
+  default long limit() {
+    return Long.MAX_VALUE;
+  }
 }

@@ -10,9 +10,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.cairn.coprocessor.codec.DatumReader;
+import dev.cairn.coprocessor.column.Column;
 import dev.cairn.coprocessor.context.RequestException;
 import dev.cairn.coprocessor.scan.StoredPairs;
+import dev.cairn.coprocessor.type.EvalType;
+import dev.cairn.coprocessor.type.SqlType;
 import dev.cairn.coprocessor.type.TypeCode;
+import java.time.ZoneOffset;
 import java.util.List;
 import kvproto.tipb.AnalyzeColumnGroup;
 import kvproto.tipb.AnalyzeColumnsReq;
@@ -24,6 +29,7 @@ import kvproto.tipb.AnalyzeType;
 import kvproto.tipb.Bucket;
 import kvproto.tipb.CMSketchTopN;
 import kvproto.tipb.FMSketch;
+import kvproto.tipb.RowSample;
 import kvproto.tipb.RowSampleCollector;
 import org.junit.jupiter.api.Test;
 
@@ -50,8 +56,10 @@ class AnalyzeTaskTest {
     assertThat(collector.getFmSketchList())
         .map(FMSketch::getHashsetCount)
         .containsExactly(3, 1, 1, 3);
-    assertThat(collector.getSamples(1).getRowList())
-        .containsExactly(bytes("0804"), bytes("02044120"));
+    assertThat(collector.getSamplesList())
+        .map(row -> row.getRowList())
+        .hasSize(3)
+        .contains(List.of(bytes("0804"), bytes("02044120")));
   }
 
   /// TiDB's own sketch gives this estimate for the same column.
@@ -77,11 +85,16 @@ class AnalyzeTaskTest {
   }
 
   @Test
-  void samplesCountAgainstTheMemoryBudget() throws InvalidProtocolBufferException {
+  void aSampleBeyondTheMemoryBudgetIsThinnedEvenly() throws InvalidProtocolBufferException {
     putRows(5000);
     var request = sampling(handles().setSketchSize(10).setSampleRate(1)).toByteString();
-    assertThatThrownBy(() -> pairs.run(AnalyzeTask::open, request, 200_000))
-        .hasMessageContaining("memory limit");
+    var thinned =
+        AnalyzeColumnsResp.parseFrom(pairs.run(AnalyzeTask::open, request, 200_000))
+            .getRowCollector();
+    assertThat(thinned.getCount()).isEqualTo(5000);
+    assertThat(thinned.getSamplesCount()).isBetween(500, 1000);
+    var handles = thinned.getSamplesList().stream().mapToLong(AnalyzeTaskTest::handle);
+    assertThat(handles.average().orElseThrow()).isBetween(2000.0, 3000.0);
     var few = sampling(handles().setSketchSize(10).setSampleSize(10)).toByteString();
     var response = AnalyzeColumnsResp.parseFrom(pairs.run(AnalyzeTask::open, few, 200_000));
     assertThat(response.getRowCollector().getSamplesCount()).isEqualTo(10);
@@ -124,6 +137,14 @@ class AnalyzeTaskTest {
     assertThatThrownBy(() -> pairs.run(AnalyzeTask::open, request.toByteString(), MEMORY_BYTES))
         .isInstanceOf(RequestException.class)
         .hasMessageContaining(cause);
+  }
+
+  private static long handle(RowSample row) {
+    var column = new Column(EvalType.INT);
+    column.ensureCapacity(1);
+    new DatumReader(row.getRow(0).toByteArray())
+        .read(SqlType.of(TypeCode.LONG), ZoneOffset.UTC, column, 0);
+    return column.getLong(0);
   }
 
   private void putRows(int count) {

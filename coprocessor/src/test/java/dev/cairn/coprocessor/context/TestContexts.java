@@ -31,9 +31,11 @@ public final class TestContexts {
   }
 
   private static final class Budget implements MemoryBudget {
+    private final long limit;
     private long available;
 
     Budget(long available) {
+      this.limit = available;
       this.available = available;
     }
 
@@ -48,6 +50,11 @@ public final class TestContexts {
     @Override
     public void release(long bytes) {
       available += bytes;
+    }
+
+    @Override
+    public long limit() {
+      return limit;
     }
   }
 }

@@ -55,4 +55,9 @@ final class CoprocessorMemory implements MemoryBudget {
   public void release(long bytes) {
     used -= bytes;
   }
+
+  @Override
+  public long limit() {
+    return bytesMax;
+  }
 }
