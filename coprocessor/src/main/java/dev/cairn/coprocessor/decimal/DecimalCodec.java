@@ -99,8 +99,9 @@ public final class DecimalCodec {
   /// `precision` is not positive or `scale` is negative, both are the value's own.
   public static byte[] encode(Decimal value, int precision, int scale) {
     if (precision <= 0 || scale < 0) {
-      int own = Math.max(1, value.integerDigits() + value.scale());
-      return encode(value, own, value.scale());
+      // Digits that are rounded away must not count, or the precision may exceed what TiDB reads.
+      var own = value.scale() > Decimal.SCALE_MAX ? value.round(Decimal.SCALE_MAX) : value;
+      return encode(own, Math.max(1, own.integerDigits() + own.scale()), own.scale());
     }
     int kept = Math.min(scale, Decimal.SCALE_MAX);
     if (value.scale() > kept) {

@@ -20,9 +20,21 @@ public final class Truth {
     if (condition.type().evalType() == EvalType.INT) {
       return condition;
     }
+    return TruthTests.orNull(callOn(condition, context), true);
+  }
+
+  /// The same for TiDB's vectorized filter, which judges an ENUM or SET by its text. If the empty
+  /// text is a member, the value 0 is taken for that member, and is true like all others.
+  public static Expression isTrueVectorized(Expression condition, EvalContext context) {
+    var type = condition.type();
+    return type.isHybrid() && type.elements().contains("")
+        ? callOn(condition, context).strict(row -> row.setBoolean(true))
+        : isTrue(condition, context);
+  }
+
+  private static Call callOn(Expression condition, EvalContext context) {
     var result = SqlType.of(TypeCode.LONGLONG);
-    return TruthTests.orNull(
-        new Call(ScalarFuncSig.Unspecified, result, List.of(condition), ByteString.EMPTY, context),
-        true);
+    return new Call(
+        ScalarFuncSig.Unspecified, result, List.of(condition), ByteString.EMPTY, context);
   }
 }

@@ -14,7 +14,6 @@ import dev.cairn.coprocessor.executor.SelectionExecutor;
 import dev.cairn.coprocessor.executor.SortKey;
 import dev.cairn.coprocessor.executor.TopNExecutor;
 import dev.cairn.coprocessor.expression.Expression;
-import dev.cairn.coprocessor.function.Truth;
 import dev.cairn.coprocessor.scan.IndexScanExecutor;
 import dev.cairn.coprocessor.scan.ScanExecutor;
 import dev.cairn.coprocessor.scan.TableScanExecutor;
@@ -120,15 +119,12 @@ public final class ExecutorCompiler {
     return scan;
   }
 
-  private BatchExecutor selection(
+  private static BatchExecutor selection(
       Executor executor, BatchExecutor input, ExpressionCompiler expressions) {
     var selection = executor.getSelection();
     check(executor, executor.hasSelection(), selection, selection.hasChild());
-    var conditions = new ArrayList<Expression>();
-    for (var condition : selection.getConditionsList()) {
-      conditions.add(Truth.isTrue(expressions.compile(condition), context));
-    }
-    return new SelectionExecutor(input, conditions);
+    return new SelectionExecutor(
+        input, expressions.compileConditions(selection.getConditionsList()));
   }
 
   private static BatchExecutor projection(

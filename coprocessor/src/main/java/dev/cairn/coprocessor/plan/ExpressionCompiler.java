@@ -8,6 +8,7 @@ import dev.cairn.coprocessor.expression.ColumnReference;
 import dev.cairn.coprocessor.expression.Constant;
 import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.function.Functions;
+import dev.cairn.coprocessor.function.Truth;
 import dev.cairn.coprocessor.type.SqlType;
 import dev.cairn.coprocessor.type.TypeCode;
 import java.util.ArrayList;
@@ -50,6 +51,21 @@ public final class ExpressionCompiler {
       expressions.add(compile(expr));
     }
     return expressions;
+  }
+
+  /// The INT conditions of a selection. If TiDB evaluates one of them row by row, it does so for
+  /// all.
+  List<Expression> compileConditions(List<Expr> exprs) {
+    boolean rowByRow = exprs.stream().anyMatch(expr -> isRowByRow(expr, 1));
+    var conditions = new ArrayList<Expression>(exprs.size());
+    for (var expr : exprs) {
+      var value = compile(expr, 1, rowByRow);
+      conditions.add(
+          rowByRow
+              ? new EarliestFailure(Truth.isTrue(value, context))
+              : Truth.isTrueVectorized(value, context));
+    }
+    return conditions;
   }
 
   /// About how many columns the expressions so far fill when they evaluate a batch.

@@ -16,6 +16,8 @@ import static dev.cairn.coprocessor.dag.Plans.topN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.coprocessor.type.SqlType;
+import dev.cairn.coprocessor.type.TypeCode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
@@ -40,6 +42,32 @@ class RowExecutorsTest {
   void aSelectionKeepsTheRowsThatMeetAllConditions() {
     var table = new Table(BIGINT, DOUBLE).add("1,0.1", "0,1", "NULL,1", "2,0", "-1,-3");
     assertThat(handles(table.query(selection(column(1), column(2))))).containsExactly("0", "4");
+  }
+
+  @Test
+  void zeroIsTrueInAVectorizedSelectionIfTheEmptyTextIsAMember() {
+    var rowOnly = call(ScalarFuncSig.IntIsFalse, call(ScalarFuncSig.JsonValidOthersSig, column(0)));
+    for (var code : List.of(TypeCode.ENUM, TypeCode.SET)) {
+      var withEmpty = new SqlType(code, 0, 1, 0, -46, List.of("a", ""));
+      var withoutEmpty = new SqlType(code, 0, 1, 0, -46, List.of("a", "b"));
+      var table = new Table(withEmpty, withoutEmpty).add("0,0", "1,1", "2,2", "NULL,NULL");
+      assertThat(handles(table.query(selection(column(1))))).containsExactly("0", "1", "2");
+      assertThat(handles(table.query(selection(column(2))))).containsExactly("1", "2");
+      assertThat(handles(table.query(selection(column(1), rowOnly)))).containsExactly("1", "2");
+    }
+  }
+
+  @Test
+  void aSelectionThatTidbEvaluatesRowByRowReportsTheErrorOfTheFirstRow() {
+    var table = new Table(BIGINT).add("4611686018427387904", "9223372036854775807");
+    var sum = call(ScalarFuncSig.PlusInt, column(1), integer(1));
+    var product = call(ScalarFuncSig.MultiplyInt, sum, integer(2));
+    var rowOnly = call(ScalarFuncSig.JsonValidOthersSig, column(1));
+    assertThat(table.query(selection(product)).response().getError().getMsg())
+        .doesNotContain("*")
+        .contains("+");
+    assertThat(table.query(selection(product, rowOnly)).response().getError().getMsg())
+        .contains("*");
   }
 
   @Test

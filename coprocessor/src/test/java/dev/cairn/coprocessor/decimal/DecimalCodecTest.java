@@ -62,6 +62,14 @@ class DecimalCodecTest {
   }
 
   @Test
+  void digitsThatAreRoundedAwayDoNotCountInThePrecision() {
+    var bytes = DecimalCodec.encode(Decimal.parse("1".repeat(33) + "." + "6".repeat(45)), 0, -1);
+    assertThat(bytes).startsWith(63, 30);
+    assertThat(DecimalCodec.decode(bytes, 0))
+        .hasToString("1".repeat(33) + "." + "6".repeat(29) + "7");
+  }
+
+  @Test
   void aChunkAlignsWordsAtThePoint() {
     var out = ByteBuffer.allocate(DecimalCodec.CHUNK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     DecimalCodec.writeChunk(Decimal.parse("-3000000004.05"), out);
