@@ -16,13 +16,16 @@ import kvproto.tipb.ScalarFuncSig;
 /// @param type the result's type
 /// @param metadata further settings of some functions, such as casts
 /// @param rowByRow whether TiDB evaluates the enclosing expression without its vectorized code
+/// @param neverVectorized whether unistore uses the row code even if no argument raises an error or
+///   a warning, as it does in the argument of an aggregate
 public record Call(
     ScalarFuncSig signature,
     SqlType type,
     List<Expression> arguments,
     ByteString metadata,
     EvalContext context,
-    boolean rowByRow) {
+    boolean rowByRow,
+    boolean neverVectorized) {
   public Call {
     arguments = List.copyOf(arguments);
   }
@@ -34,7 +37,7 @@ public record Call(
       List<Expression> arguments,
       ByteString metadata,
       EvalContext context) {
-    this(signature, type, arguments, metadata, context, false);
+    this(signature, type, arguments, metadata, context, false, false);
   }
 
   public Expression argument(int index) {
@@ -42,7 +45,19 @@ public record Call(
   }
 
   public Call withArguments(List<Expression> others) {
-    return new Call(signature, type, others, metadata, context, rowByRow);
+    return new Call(signature, type, others, metadata, context, rowByRow, neverVectorized);
+  }
+
+  /// A step of this call that computes a value of type `result` from one argument.
+  public Call step(int argument, SqlType result) {
+    return new Call(
+        signature,
+        result,
+        List.of(argument(argument)),
+        metadata,
+        context,
+        rowByRow,
+        neverVectorized);
   }
 
   public SqlType argumentType(int index) {
@@ -71,7 +86,8 @@ public record Call(
       }
       converted.add(argument);
     }
-    return new Call(signature, resultType(result), converted, metadata, context, rowByRow);
+    return new Call(
+        signature, resultType(result), converted, metadata, context, rowByRow, neverVectorized);
   }
 
   private SqlType resultType(EvalType result) {

@@ -33,7 +33,7 @@ final class AggregateCompiler {
     return switch (expr.getTp()) {
       case Count ->
           Accumulator.count(
-              integerResult(expr), expressions.compileAll(expr.getChildrenList()), memory);
+              integerResult(expr), expressions.compileAggregateArguments(expr), memory);
       case Sum -> Accumulator.sum(type, summand(expr, type), memory);
       case SumInt -> Accumulator.sum(integerResult(expr), argumentAs(type, expr), memory);
       case Min -> Accumulator.min(type, argumentAs(type, expr), memory);
@@ -63,7 +63,7 @@ final class AggregateCompiler {
           "aggregate function %s cannot take %d arguments"
               .formatted(expr.getTp(), expr.getChildrenCount()));
     }
-    return expressions.compile(expr.getChildren(0));
+    return expressions.compileAggregateArguments(expr).getFirst();
   }
 
   private Expression argumentAs(SqlType type, Expr expr) {

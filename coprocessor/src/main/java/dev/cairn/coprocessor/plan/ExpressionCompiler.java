@@ -35,6 +35,9 @@ public final class ExpressionCompiler {
   private final EvalContext context;
   private int columnCount;
 
+  /// [Call#neverVectorized] for the expression that is being compiled.
+  private boolean neverVectorized;
+
   /// @param input the types of the columns that the expressions may refer to
   public ExpressionCompiler(List<SqlType> input, EvalContext context) {
     this.input = input;
@@ -42,7 +45,11 @@ public final class ExpressionCompiler {
   }
 
   public Expression compile(Expr expr) {
-    return compile(expr, 1, isRowByRow(expr, 1));
+    return compileRoot(expr, false);
+  }
+
+  List<Expression> compileAggregateArguments(Expr aggregate) {
+    return aggregate.getChildrenList().stream().map(child -> compileRoot(child, true)).toList();
   }
 
   List<Expression> compileAll(List<Expr> exprs) {
@@ -71,6 +78,12 @@ public final class ExpressionCompiler {
   /// About how many columns the expressions so far fill when they evaluate a batch.
   int columnCount() {
     return columnCount;
+  }
+
+  private Expression compileRoot(Expr expr, boolean isAggregated) {
+    boolean rowByRow = isRowByRow(expr, 1);
+    neverVectorized = rowByRow || isAggregated;
+    return compile(expr, 1, rowByRow);
   }
 
   private Expression compile(Expr expr, int depth, boolean rowByRow) {
@@ -160,6 +173,7 @@ public final class ExpressionCompiler {
     }
     var type = SqlType.of(expr.getFieldType());
     return Functions.TABLE.compile(
-        new Call(expr.getSig(), type, arguments, expr.getVal(), context, rowByRow));
+        new Call(
+            expr.getSig(), type, arguments, expr.getVal(), context, rowByRow, neverVectorized));
   }
 }

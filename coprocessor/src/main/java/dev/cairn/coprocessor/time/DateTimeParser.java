@@ -105,7 +105,7 @@ public final class DateTimeParser {
       warnOfTruncation();
     } else if (!isClean) {
       boolean endsWithSign = digits.endsWith("+") || digits.endsWith("-");
-      throw endsWithSign ? TimeErrors.incorrectDateTime(text) : TimeErrors.unreadable(text);
+      throw endsWithSign ? TimeErrors.incorrectDateTime(text) : TimeErrors.expectedInteger();
     }
     return count == FIELD_COUNT;
   }

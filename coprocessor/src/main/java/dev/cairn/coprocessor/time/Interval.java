@@ -70,9 +70,19 @@ public record Interval(
 
   /// The interval as a TIME value. Throws [SqlException] if it has a problem or is too long.
   public long toDuration(IntervalUnit unit) {
-    if (!unit.isCompound() && equals(of(Long.MIN_VALUE, unit))) {
-      // TiDB's range check misses this count, whose nanoseconds wrap around to zero.
-      return 0;
+    if (!unit.isCompound()) {
+      // TiDB's range check misses the least count, whose nanoseconds wrap around to zero. Only a
+      // fraction of a second remains.
+      var least = of(Long.MIN_VALUE, unit);
+      if (years == least.years
+          && months == least.months
+          && days == least.days
+          && nanos <= least.nanos) {
+        if (problem != null) {
+          throw problem;
+        }
+        return nanos - least.nanos;
+      }
     }
     long limit =
         switch (unit) {

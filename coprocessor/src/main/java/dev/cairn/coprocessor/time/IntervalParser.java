@@ -87,12 +87,16 @@ public final class IntervalParser {
     return new Interval(fields[0], fields[1], fields[2] + clock.days(), nanos, problem);
   }
 
-  /// An integer beyond 64 bits is a problem, and counts as the nearest one within.
+  /// An integer beyond 64 bits is a problem, and counts as the nearest one within. Other text, such
+  /// as `+Inf`, is a problem and counts as 0.
   private long integer(String digits) {
     try {
       return Long.parseLong(digits);
     } catch (NumberFormatException _) {
       problem = TimeErrors.incorrectDateTime(text);
+      if (Digits.end(digits, 1) < digits.length()) {
+        return 0;
+      }
       return digits.startsWith("-") ? Long.MIN_VALUE : Long.MAX_VALUE;
     }
   }

@@ -51,9 +51,21 @@ public final class TimeErrors {
     return new SqlException(NOT_A_NUMBER, "Incorrect datetime value: '" + text + "'");
   }
 
-  /// The same where TiDB fails the statement in every SQL mode.
-  public static SqlException unreadable(String text) {
-    return new SqlException(1105, "a field of the date '" + shorten(text) + "' is not a number");
+  /// The same where TiDB fails the statement in every SQL mode, with the message of Go's library.
+  public static SqlException unreadableField(String text) {
+    var field =
+        DateTimeText.split(text).fields().stream()
+            .filter(f -> Digits.parse(f) < 0)
+            .findFirst()
+            .orElse(text);
+    boolean isNumber = !field.isEmpty() && Digits.end(field, 0) == field.length();
+    var cause = isNumber ? "value out of range" : "invalid syntax";
+    return new SqlException(1105, "strconv.Atoi: parsing " + quote(shorten(field)) + ": " + cause);
+  }
+
+  /// A field of a date without separators is not a number. TiDB fails in every SQL mode.
+  static SqlException expectedInteger() {
+    return new SqlException(1105, "expected integer");
   }
 
   static SqlException skippedTimestamp(String value, ZoneId zone) {
@@ -73,6 +85,23 @@ public final class TimeErrors {
             time.minute(),
             time.second(),
             time.microsecond());
+  }
+
+  /// `value` as a Go string literal.
+  private static String quote(String value) {
+    var quoted = new StringBuilder("\"");
+    for (int i = 0; i < value.length(); i++) {
+      char c = value.charAt(i);
+      int escape = "\007\b\f\n\r\t\013\"\\".indexOf(c);
+      if (escape >= 0) {
+        quoted.append('\\').append("abfnrtv\"\\".charAt(escape));
+      } else if (c < ' ' || c == 0x7f) {
+        quoted.append("\\x%02x".formatted((int) c));
+      } else {
+        quoted.append(c);
+      }
+    }
+    return quoted.append('"').toString();
   }
 
   private static String shorten(String value) {

@@ -79,9 +79,10 @@ final class CalendarFunctions {
         });
   }
 
+  /// A zero month or day is week 0 in TiDB's vectorized code, and invalid in its row code.
   private static void setWeek(Call call, Row row, long mode) {
     var time = row.dateTime(0);
-    if (time.isZero()) {
+    if (call.neverVectorized() ? time.hasZeroMonthOrDay() : time.isZero()) {
       reject(call, time);
     } else {
       row.setInteger(time.hasZeroMonthOrDay() ? 0 : Week.of(time, mode).number());

@@ -6,6 +6,7 @@ import dev.cairn.coprocessor.decimal.Decimal;
 import dev.cairn.coprocessor.decimal.DecimalParser;
 import dev.cairn.coprocessor.decimal.Inexact;
 import dev.cairn.coprocessor.expression.Call;
+import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.expression.FunctionTable;
 import dev.cairn.coprocessor.expression.Row;
 import dev.cairn.coprocessor.number.Reals;
@@ -19,6 +20,7 @@ import dev.cairn.coprocessor.time.NumericDates;
 import dev.cairn.coprocessor.time.SqlMode;
 import dev.cairn.coprocessor.time.TimeErrors;
 import dev.cairn.coprocessor.type.EvalType;
+import dev.cairn.coprocessor.type.SqlType;
 import dev.cairn.coprocessor.type.TypeCode;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -73,51 +75,76 @@ final class DateArithmetic {
       table.add(
           subtracts ? "date_sub" : "date_add",
           ScalarFuncSig.valueOf((subtracts ? "SubDate" : "AddDate") + suffix),
-          unchecked -> {
-            var call = unchecked.expect(result, date, interval, EvalType.STRING);
-            return call.withNulls(
-                Arguments.reporting(call, new DateArithmetic(call, subtracts)::apply));
-          });
+          call ->
+              new DateArithmetic(call.expect(result, date, interval, EvalType.STRING), subtracts)
+                  .compile());
     }
   }
 
-  /// Each argument is read, and may raise a warning, even if the other is NULL.
-  private void apply(Row row) {
-    var interval = row.isNull(1) ? null : interval(row);
-    if (row.isNull(0)) {
-      return;
+  /// The order decides which error is raised. TiDB's vectorized code reads the interval and then
+  /// the date, even if one is NULL. Its row code reads the date, and the interval only if needed.
+  private Expression compile() {
+    var date = dateArgument();
+    var interval = intervalArgument();
+    int dateIndex = call.rowByRow() ? 0 : 1;
+    return call.withArguments(call.rowByRow() ? List.of(date, interval) : List.of(interval, date))
+        .eager(
+            Arguments.reporting(call, row -> apply(row, dateIndex, interval(row, 1 - dateIndex))));
+  }
+
+  /// The first argument, with a string or a number read as a date.
+  private Expression dateArgument() {
+    var type = call.argumentType(0).evalType();
+    if (type == EvalType.DATETIME || type == EvalType.DURATION) {
+      return call.argument(0);
     }
+    return call.step(0, SqlType.of(TypeCode.DATETIME))
+        .strict(Arguments.reporting(call, row -> row.setDateTime(parseDate(row))));
+  }
+
+  /// The second argument, with a string or a decimal reduced to the text that the unit takes.
+  private Expression intervalArgument() {
+    var step = call.step(1, SqlType.of(TypeCode.VAR_STRING));
+    return switch (call.argumentType(1).evalType()) {
+      case STRING -> step.strict(row -> setText(row, intervalText(row)));
+      case DECIMAL -> step.strict(row -> setText(row, intervalText(row.decimal(0))));
+      default -> call.argument(1);
+    };
+  }
+
+  private void apply(Row row, int dateIndex, Interval interval) {
     if (call.type().evalType() == EvalType.DURATION) {
-      if (interval != null) {
-        row.setInteger(row.integer(0) + interval.toDuration(unit) * (subtracts ? -1 : 1));
-      }
+      row.setInteger(row.integer(dateIndex) + interval.toDuration(unit) * (subtracts ? -1 : 1));
       return;
     }
-    var date = date(row);
-    if (interval == null) {
-      return;
-    }
-    var moved = (subtracts ? interval.negate() : interval).addTo(date, context);
+    var moved = (subtracts ? interval.negate() : interval).addTo(date(row, dateIndex), context);
     if (call.type().evalType() == EvalType.STRING) {
-      var text = moved.withFsp(moved.microsecond() == 0 ? 0 : DateTime.FSP_MAX).toString();
-      row.setBytes(text.getBytes(StandardCharsets.UTF_8));
+      setText(row, moved.withFsp(moved.microsecond() == 0 ? 0 : DateTime.FSP_MAX).toString());
     } else {
       row.setDateTime(moved.withFsp(call.type().decimals()));
     }
   }
 
-  /// The first argument as a DATE, if it is one and moves by whole days, or else as a DATETIME.
-  private DateTime date(Row row) {
+  private static void setText(Row row, String text) {
+    row.setBytes(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// The date as a DATE, if it is one and moves by whole days, or else as a DATETIME.
+  private DateTime date(Row row, int index) {
     var date =
-        switch (call.argumentType(0).evalType()) {
-          case STRING -> parseDate(Arguments.text(row, 0));
-          case INT -> NumericDates.parse(row.integer(0), context);
-          case REAL -> parseDate(row.real(0));
-          case DECIMAL -> parseDate(row.decimal(0).value());
-          case DURATION -> DateTimes.onDayOf(now, context.zone(), row.integer(0), 0);
-          default -> row.dateTime(0);
-        };
+        call.argumentType(0).evalType() == EvalType.DURATION
+            ? DateTimes.onDayOf(now, context.zone(), row.integer(index), 0)
+            : row.dateTime(index);
     return date.isDate() && !unit.hasClock() ? date : date.withType(TypeCode.DATETIME);
+  }
+
+  private DateTime parseDate(Row row) {
+    return switch (call.argumentType(0).evalType()) {
+      case STRING -> parseDate(Arguments.text(row, 0));
+      case INT -> NumericDates.parse(row.integer(0), context);
+      case REAL -> parseDate(row.real(0));
+      default -> parseDate(row.decimal(0).value());
+    };
   }
 
   private DateTime parseDate(String text) {
@@ -126,7 +153,7 @@ final class DateArithmetic {
     try {
       date = DateTimeParser.parse(text, type, DateTime.FSP_MAX, context);
     } catch (SqlException e) {
-      throw e.code() == TimeErrors.NOT_A_NUMBER ? TimeErrors.unreadable(text) : e;
+      throw e.code() == TimeErrors.NOT_A_NUMBER ? TimeErrors.unreadableField(text) : e;
     }
     if (SqlMode.NO_ZERO_DATE.isOn(context) && (date.year() == 0 || date.hasZeroMonthOrDay())) {
       throw TimeErrors.incorrectDateTime(text);
@@ -152,25 +179,24 @@ final class DateArithmetic {
     return date.isDate() ? date : date.withMicrosecond(microsecond);
   }
 
-  private Interval interval(Row row) {
+  private Interval interval(Row row, int index) {
     var type = call.argumentType(1);
     return switch (type.evalType()) {
-      case STRING -> IntervalParser.parse(intervalText(row), unit);
-      case REAL -> IntervalParser.parse(intervalText(row.real(1), type.decimals()), unit);
-      case DECIMAL -> IntervalParser.parse(intervalText(row.decimal(1)), unit);
+      case STRING, DECIMAL -> IntervalParser.parse(Arguments.text(row, index), unit);
+      case REAL -> IntervalParser.parse(intervalText(row.real(index), type.decimals()), unit);
       default ->
-          type.isUnsigned() && row.integer(1) < 0
-              ? IntervalParser.parse(Long.toUnsignedString(row.integer(1)), unit)
-              : IntervalParser.parse(row.integer(1), unit);
+          type.isUnsigned() && row.integer(index) < 0
+              ? IntervalParser.parse(Long.toUnsignedString(row.integer(index)), unit)
+              : IntervalParser.parse(row.integer(index), unit);
     };
   }
 
   private String intervalText(Row row) {
-    var text = Arguments.text(row, 1);
+    var text = Arguments.text(row, 0);
     if (unit != IntervalUnit.SECOND) {
       return unit.isCompound() ? text : IntervalParser.integerPrefix(text, context);
     }
-    var seconds = DecimalParser.parse(row.bytes(1));
+    var seconds = DecimalParser.parse(row.bytes(0));
     if (seconds.loss() != Inexact.Loss.NONE) {
       context.onTruncation(TimeErrors.truncated("DECIMAL", text));
     }
@@ -178,7 +204,7 @@ final class DateArithmetic {
   }
 
   private static String intervalText(double number, int decimals) {
-    if (decimals < 0) {
+    if (decimals < 0 || !Double.isFinite(number)) {
       return Reals.toPlainString(number);
     }
     int scale = Math.min(decimals, Decimal.SCALE_MAX + 1);

@@ -11,9 +11,15 @@ import static dev.cairn.coprocessor.function.time.TimeCalls.timeType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.coprocessor.context.RequestException;
 import dev.cairn.coprocessor.context.SqlException;
+import dev.cairn.coprocessor.expression.Call;
+import dev.cairn.coprocessor.expression.Constant;
 import dev.cairn.coprocessor.function.Calls;
+import dev.cairn.coprocessor.function.Functions;
+import dev.cairn.coprocessor.type.SqlType;
+import java.util.List;
 import kvproto.tipb.ScalarFuncSig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,12 +108,77 @@ class DateArithmeticTest {
         .isEqualTo("01:00:00");
   }
 
+  @Test
+  void theLeastCountOfSecondsMovesATimeByItsFraction() {
+    var seconds = decimal("-9223372036854775808.5");
+
+    assertThat(
+            calls.call(
+                ScalarFuncSig.AddDateDurationDecimal,
+                timeType(6),
+                time("-1:00:00"),
+                seconds,
+                text("SECOND")))
+        .isEqualTo("-01:00:00.500000");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"2024-01-31x", "240131x"})
-  void aLetterInTheLastFieldFailsEvenASelect(String date) {
+  @ValueSource(doubles = {Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY, Double.NaN})
+  void anIntervalThatIsNotFiniteCountsAsZeroWithAWarning(double value) {
+    var start = date("2000-01-01");
+    for (int decimals : new int[] {SqlType.UNSPECIFIED, 2}) {
+      var type = Calls.REAL.withSize(SqlType.UNSPECIFIED, decimals);
+      var interval = new Constant(type, column -> column.setDouble(0, value));
+
+      assertThat(
+              calls.call(
+                  ScalarFuncSig.SubDateDatetimeReal,
+                  dateTimeType(0),
+                  start,
+                  interval,
+                  text("MINUTE")))
+          .isEqualTo("2000-01-01 00:00:00");
+    }
+    assertThat(calls.warningCodes()).containsExactly(1292, 1292);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          2024-02-29 x,                 strconv.Atoi: parsing "x": invalid syntax
+          2024-01-31x,                  strconv.Atoi: parsing "31x": invalid syntax
+          2024-01-99999999999999999999, strconv.Atoi: parsing "99999999999999999999": value out of range
+          240131x,                      expected integer
+          """)
+  void anUnreadableFieldFailsEvenASelect(String date, String message) {
     assertThatThrownBy(() -> addToText(date, "1", "DAY"))
         .isInstanceOf(SqlException.class)
-        .hasMessageContaining(date);
+        .hasMessage(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, Truncated incorrect DECIMAL value", "true, no date"})
+  void theIntervalIsReadBeforeTheDateExceptRowByRow(boolean rowByRow, String message) {
+    var context = Calls.strict().context();
+    var date =
+        new Call(ScalarFuncSig.Unspecified, Calls.TEXT, List.of(), ByteString.EMPTY, context)
+            .strict(_ -> {
+              throw new SqlException(1411, "no date");
+            });
+    var arguments = List.of(date, text("1x"), text("MINUTE"));
+    var call =
+        new Call(
+            ScalarFuncSig.SubDateStringString,
+            Calls.TEXT,
+            arguments,
+            ByteString.EMPTY,
+            context,
+            rowByRow,
+            rowByRow);
+
+    assertThatThrownBy(() -> Calls.evaluate(Functions.TABLE.compile(call)))
+        .hasMessageContaining(message);
   }
 
   @Test

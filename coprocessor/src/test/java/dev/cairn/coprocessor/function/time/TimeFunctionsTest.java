@@ -13,10 +13,14 @@ import static dev.cairn.coprocessor.function.time.TimeCalls.timeType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.coprocessor.context.SqlException;
+import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.function.Calls;
+import dev.cairn.coprocessor.function.Functions;
 import dev.cairn.coprocessor.type.SqlType;
 import dev.cairn.coprocessor.type.TypeCode;
+import java.util.List;
 import kvproto.tipb.ScalarFuncSig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +45,23 @@ class TimeFunctionsTest {
                 dateTime("2021-01-02 00:04:05.06"),
                 text("%W %D %b %y, %r %f, day %j, week %x-%v, 100%% %q%")))
         .isEqualTo("Saturday 2nd Jan 21, 12:04:05 AM 060000, day 002, week 2020-53, 100% q");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 0", "true, NULL"})
+  void aDateWithoutADayIsInWeekZeroOnlyInVectorizedCode(boolean neverVectorized, String week) {
+    var call =
+        new Call(
+            ScalarFuncSig.WeekOfYear,
+            Calls.INT,
+            List.of(date("2024-02-00")),
+            ByteString.EMPTY,
+            calls.context(),
+            false,
+            neverVectorized);
+
+    assertThat(Calls.show(Calls.INT, Calls.evaluate(Functions.TABLE.compile(call)), 0))
+        .isEqualTo(week);
   }
 
   @Test
