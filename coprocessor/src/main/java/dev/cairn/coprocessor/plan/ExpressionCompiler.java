@@ -64,6 +64,7 @@ public final class ExpressionCompiler {
   /// all.
   List<Expression> compileConditions(List<Expr> exprs) {
     boolean rowByRow = exprs.stream().anyMatch(expr -> isRowByRow(expr, 1));
+    neverVectorized = rowByRow;
     var conditions = new ArrayList<Expression>(exprs.size());
     for (var expr : exprs) {
       var value = compile(expr, 1, rowByRow);
