@@ -121,6 +121,18 @@ public final class EvalContext {
     warn(SqlException.divisionByZero());
   }
 
+  /// Runs an evaluation that repeats an earlier one, and drops the warnings that it raises.
+  public void repeat(Runnable evaluation) {
+    int size = warnings.size();
+    long count = warningCount;
+    try {
+      evaluation.run();
+    } finally {
+      warnings.subList(size, warnings.size()).clear();
+      warningCount = count;
+    }
+  }
+
   /// The first warnings.
   public List<SqlException> warnings() {
     return List.copyOf(warnings);

@@ -82,6 +82,7 @@ public final class JsonOrder {
 
   private static int compareNumbers(JsonValue left, JsonValue right) {
     if (left.type() == JsonType.DOUBLE || right.type() == JsonType.DOUBLE) {
+      // Equal infinities give NaN, which the cast turns into 0.
       double difference = toDouble(left) - toDouble(right);
       boolean isClose = left.type() != right.type() && Math.abs(difference) < TOLERANCE;
       return isClose ? 0 : (int) Math.signum(difference);

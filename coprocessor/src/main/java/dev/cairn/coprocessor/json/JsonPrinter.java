@@ -15,14 +15,15 @@ public final class JsonPrinter {
   private static final double PLAIN_LIMIT = 1e15;
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private boolean hasInfinity;
 
   private JsonPrinter() {}
 
-  /// The text in UTF-8.
+  /// The text in UTF-8. As in TiDB, it is empty if the value contains an infinite number.
   public static byte[] print(JsonValue value) {
     var printer = new JsonPrinter();
     printer.value(value);
-    return printer.out.toByteArray();
+    return printer.hasInfinity ? new byte[0] : printer.out.toByteArray();
   }
 
   private void value(JsonValue value) {
@@ -31,7 +32,7 @@ public final class JsonPrinter {
       case LITERAL -> ascii(value.isNull() ? "null" : String.valueOf(value.isTrue()));
       case INTEGER -> ascii(Long.toString(value.longValue()));
       case UNSIGNED -> ascii(Long.toUnsignedString(value.longValue()));
-      case DOUBLE -> ascii(number(value.doubleValue()));
+      case DOUBLE -> real(value.doubleValue());
       case STRING -> string(value.content());
       case OPAQUE ->
           quoted(
@@ -57,6 +58,14 @@ public final class JsonPrinter {
       value(value.child(i));
     }
     out.write(value.isObject() ? '}' : ']');
+  }
+
+  private void real(double value) {
+    if (Double.isInfinite(value)) {
+      hasInfinity = true;
+    } else {
+      ascii(number(value));
+    }
   }
 
   /// The fewest digits that identify `value`, always with a decimal point or an exponent.

@@ -30,7 +30,7 @@ final class JsonValidator {
     switch (value.type()) {
       case OBJECT, ARRAY -> checkChildren(value, depth);
       case LITERAL -> checkLiteral(value);
-      case DOUBLE -> check(Double.isFinite(value.doubleValue()), "is not a finite number");
+      case DOUBLE -> check(!Double.isNaN(value.doubleValue()), "is not a number");
       case TIME ->
           check(
               value.timeDigits() >= -1 && value.timeDigits() <= TIME_DIGITS_MAX,

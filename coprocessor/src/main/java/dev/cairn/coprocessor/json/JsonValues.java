@@ -34,7 +34,7 @@ public final class JsonValues {
   }
 
   public static JsonValue of(double value) {
-    if (!Double.isFinite(value)) {
+    if (Double.isNaN(value)) {
       throw RequestException.unsupported("the JSON number " + value);
     }
     return finish(start(JsonType.DOUBLE, Double.BYTES).putDouble(value));

@@ -49,7 +49,7 @@ public final class ExpressionCompiler {
   }
 
   List<Expression> compileAggregateArguments(Expr aggregate) {
-    return aggregate.getChildrenList().stream().map(child -> compileRoot(child, true)).toList();
+    return aggregate.getChildrenList().stream().map(this::aggregateArgument).toList();
   }
 
   List<Expression> compileAll(List<Expr> exprs) {
@@ -79,6 +79,18 @@ public final class ExpressionCompiler {
   /// About how many columns the expressions so far fill when they evaluate a batch.
   int columnCount() {
     return columnCount;
+  }
+
+  private Expression aggregateArgument(Expr expr) {
+    var vectorized = compileRoot(expr, true);
+    return expr.getTp() == ExprType.ScalarFunc
+        ? new AggregateArgument(vectorized, () -> compileRowByRow(expr), context)
+        : vectorized;
+  }
+
+  private Expression compileRowByRow(Expr expr) {
+    neverVectorized = true;
+    return compile(expr, 1, true);
   }
 
   private Expression compileRoot(Expr expr, boolean isAggregated) {

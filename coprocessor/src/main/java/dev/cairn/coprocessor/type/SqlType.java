@@ -1,6 +1,7 @@
 package dev.cairn.coprocessor.type;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import kvproto.tipb.ColumnInfo;
 import kvproto.tipb.FieldType;
@@ -27,6 +28,12 @@ public record SqlType(
 
   /// The ids of the collations of ascii, latin1, gbk and gb18030.
   private static final Set<Integer> NON_UTF8_COLLATIONS = Set.of(65, 47, 28, 87, 248, 249);
+
+  /// For each collation of utf8mb4, the same one of utf8, or else utf8's default.
+  private static final Map<Integer, Integer> TO_UTF8 =
+      Map.of(46, 83, 45, 33, 224, 192, 255, 83, 309, 83, 2048, 83);
+
+  private static final Map<Integer, Integer> TO_UTF8MB4 = Map.of(83, 46, 33, 45, 192, 224);
 
   public SqlType {
     elements = List.copyOf(elements);
@@ -59,7 +66,7 @@ public record SqlType(
   }
 
   /// For a cast to a character set, TiDB sends the connection's collation, which may belong to
-  /// another one. The value then has the default collation of its own character set.
+  /// another one. The value then has the equivalent or the default collation of its own set.
   private static int collationOf(FieldType type) {
     int id = Math.abs(type.getCollate());
     int own =
@@ -69,8 +76,8 @@ public record SqlType(
           case "latin1" -> 47;
           case "gbk" -> id == 87 ? id : 28;
           case "gb18030" -> id == 249 ? id : 248;
-          case "utf8" -> NON_UTF8_COLLATIONS.contains(id) ? 83 : id;
-          case "utf8mb4" -> NON_UTF8_COLLATIONS.contains(id) ? 46 : id;
+          case "utf8" -> NON_UTF8_COLLATIONS.contains(id) ? 83 : TO_UTF8.getOrDefault(id, id);
+          case "utf8mb4" -> NON_UTF8_COLLATIONS.contains(id) ? 46 : TO_UTF8MB4.getOrDefault(id, id);
           default -> id;
         };
     return type.getCollate() < 0 || type.getCharset().equals("binary") ? -own : own;

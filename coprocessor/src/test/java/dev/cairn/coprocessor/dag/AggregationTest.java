@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import kvproto.tipb.Expr;
 import kvproto.tipb.ExprType;
+import kvproto.tipb.ScalarFuncSig;
 import org.junit.jupiter.api.Test;
 
 class AggregationTest {
@@ -30,6 +31,18 @@ class AggregationTest {
         .query(hashAggregation(List.of(), aggregate(function, result, column(1))))
         .returning(result)
         .rows();
+  }
+
+  @Test
+  void anArgumentReportsTheErrorOfItsFirstFailingRow() {
+    var table = new Table(BIGINT, BIGINT).add("0,-9223372036854775808", "9223372036854775807,0");
+    var sum =
+        Plans.call(
+            ScalarFuncSig.PlusInt,
+            Plans.call(ScalarFuncSig.PlusInt, column(1), integer(1)),
+            Plans.call(ScalarFuncSig.MinusInt, column(2), integer(1)));
+    var query = table.query(hashAggregation(List.of(), aggregate(ExprType.Max, BIGINT, sum)));
+    assertThat(query.returning(BIGINT).response().getError().getMsg()).contains(" - ");
   }
 
   @Test

@@ -146,6 +146,18 @@ final class JsonFunctionsTest {
   }
 
   @Test
+  void anInfiniteNumberCanBeComparedAndReplacedButHasNoText() {
+    var infinity =
+        calls.compile(ScalarFuncSig.CastRealAsJson, JSON, Calls.real(Double.POSITIVE_INFINITY));
+    var array = calls.compile(ScalarFuncSig.JsonArraySig, JSON, json("1"), infinity);
+    assertThat(outcome(ScalarFuncSig.JsonMemberOfSig, INT, infinity, array)).isEqualTo("1");
+    assertThat(outcome(ScalarFuncSig.JsonMemberOfSig, INT, json("1e308"), array)).isEqualTo("0");
+    assertThat(outcome(ScalarFuncSig.JsonReplaceSig, JSON, array, text("$[1]"), json("2")))
+        .isEqualTo("[1, 2]");
+    assertThat(outcome(ScalarFuncSig.CastJsonAsString, TEXT, array)).isEmpty();
+  }
+
+  @Test
   void aPathWithoutAValueIsMalformed() {
     var path = text("$");
     assertThatThrownBy(

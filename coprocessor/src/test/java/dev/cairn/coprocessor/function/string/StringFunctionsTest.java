@@ -23,6 +23,7 @@ import java.time.ZoneOffset;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
+import kvproto.tipb.FieldType;
 import kvproto.tipb.ScalarFuncSig;
 import org.junit.jupiter.api.Test;
 
@@ -213,6 +214,18 @@ class StringFunctionsTest {
     assertThat(string(ScalarFuncSig.FromBinary, hex(BINARY, "c3a9"))).isEqualTo("é");
     assertThatThrownBy(() -> string(ScalarFuncSig.FromBinary, hex(BINARY, "61ff0a62636465")))
         .hasMessage("Cannot convert string 'a\\xFF\\x0Abcd...' from binary to utf8mb4");
+  }
+
+  @Test
+  void aFailedConversionNamesItsCharacterSetWhateverTheConnectionsCollation() {
+    for (var name : new String[] {"utf8", "utf8mb4"}) {
+      for (int collation : new int[] {-33, -45, -46, -83, -255}) {
+        var sent = FieldType.newBuilder().setTp(253).setCharset(name).setCollate(collation);
+        var type = SqlType.of(sent.build());
+        assertThatThrownBy(() -> calls.call(ScalarFuncSig.FromBinary, type, hex(BINARY, "80")))
+            .hasMessageEndingWith("from binary to " + name);
+      }
+    }
   }
 
   @Test

@@ -13,7 +13,8 @@ record Comparison(Query query, Outcome cairn, Outcome unistore, Outcome tidb) {
     /// The stores agree with each other but not with TiDB's own evaluation, as they must when the
     /// plan that TiDB sends does not say what the query says.
     BOTH_STORES_DIFFER,
-    /// TiDB reports a bug of its own with either plan, so there is nothing to compare with.
+    /// TiDB reports a bug of its own with either plan, or fails to size a `BIT` result, so there is
+    /// nothing to compare with.
     REFERENCE_BUG,
     /// Cairn agrees with neither.
     MISMATCH
@@ -34,7 +35,15 @@ record Comparison(Query query, Outcome cairn, Outcome unistore, Outcome tidb) {
     if (cairn.matches(tidb)) {
       return Verdict.UNISTORE_DIFFERS;
     }
-    return isBugReport(unistore) && isBugReport(tidb) ? Verdict.REFERENCE_BUG : Verdict.MISMATCH;
+    return (isBugReport(unistore) && isBugReport(tidb)) || onlyTidbFailsToSizeBits()
+        ? Verdict.REFERENCE_BUG
+        : Verdict.MISMATCH;
+  }
+
+  /// TiDB panics on some `CASE` expressions of `BIT` columns, and unistore's `MAX` of them is
+  /// empty.
+  private boolean onlyTidbFailsToSizeBits() {
+    return tidb.message().equals("Invalid byteSize") && !cairn.failed() && !unistore.failed();
   }
 
   private static boolean isBugReport(Outcome outcome) {
