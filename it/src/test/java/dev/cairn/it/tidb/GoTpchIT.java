@@ -17,6 +17,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class GoTpchIT {
   private static final int QUERIES = 22;
 
+  /// No order at this scale meets this condition of query 18, so it also runs with a lower one.
+  private static final String LARGE_ORDERS = "sum(l_quantity) > 314";
+
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 
   @Test
@@ -40,14 +43,25 @@ final class GoTpchIT {
 
       var softly = new SoftAssertions();
       for (var query : queries) {
-        // Sorted, because some queries leave ties in their order.
-        var expected = reference.run(query).stream().sorted().toList();
-        var actual = cairn.attempt(query).sorted();
+        var expected = compare(query, cairn, reference, softly);
+        if (query.contains(LARGE_ORDERS)) {
+          var lower = query.replace(LARGE_ORDERS, "sum(l_quantity) > 250");
+          expected = compare(lower, cairn, reference, softly);
+        }
         softly.assertThat(expected).as(query).isNotEmpty().doesNotContain("NULL");
-        softly.assertThat(actual.rows()).as("%s %s", query, actual.message()).isEqualTo(expected);
       }
       softly.assertAll();
     }
+  }
+
+  /// Returns the reference's rows. They are sorted, because some queries leave ties in their order.
+  private static List<String> compare(
+      String query, SqlSession cairn, SqlSession reference, SoftAssertions softly) {
+    var expected = reference.run(query).stream().sorted().toList();
+    var actual = cairn.attempt(query).sorted();
+    softly.assertThat(actual.failed()).as("%s %s", query, actual.message()).isFalse();
+    softly.assertThat(actual.rows()).as(query).isEqualTo(expected);
+    return expected;
   }
 
   /// go-tpc prints neither queries nor results, so it runs once on the empty tables, and the
