@@ -4,7 +4,10 @@ import dev.cairn.it.tidb.sql.Outcome;
 import dev.cairn.it.tidb.sql.SqlSession;
 
 /// One query's outcomes on Cairn, on unistore, and with TiDB evaluating it without pushdown.
-record Comparison(Query query, Outcome cairn, Outcome unistore, Outcome tidb) {
+///
+/// @param groupKeysLost whether TiDB's own evaluation warned that it could not encode a group key
+record Comparison(
+    Query query, Outcome cairn, Outcome unistore, Outcome tidb, boolean groupKeysLost) {
   enum Verdict {
     /// All three agree.
     SAME,
@@ -21,11 +24,14 @@ record Comparison(Query query, Outcome cairn, Outcome unistore, Outcome tidb) {
   }
 
   static Comparison of(Query query, SqlSession cairn, SqlSession reference) {
-    return new Comparison(
-        query,
-        query.run(cairn),
-        query.run(reference),
-        query.run(reference, query.sqlWithoutPushdown()));
+    var unistore = query.run(reference);
+    var tidb = query.run(reference, query.sqlWithoutPushdown());
+    boolean groupKeysLost =
+        query.shape().endsWith("GROUP BY $e")
+            && !tidb.failed()
+            && !unistore.matches(tidb)
+            && reference.run("SHOW WARNINGS").toString().contains("Data truncated for column '%s'");
+    return new Comparison(query, query.run(cairn), unistore, tidb, groupKeysLost);
   }
 
   Verdict verdict() {
@@ -35,7 +41,9 @@ record Comparison(Query query, Outcome cairn, Outcome unistore, Outcome tidb) {
     if (cairn.matches(tidb)) {
       return Verdict.UNISTORE_DIFFERS;
     }
-    return (isBugReport(unistore) && isBugReport(tidb)) || onlyTidbFailsToSizeBits()
+    return (isBugReport(unistore) && isBugReport(tidb))
+            || onlyTidbFailsToSizeBits()
+            || groupKeysLost
         ? Verdict.REFERENCE_BUG
         : Verdict.MISMATCH;
   }
