@@ -15,6 +15,7 @@ import dev.cairn.coprocessor.task.Task;
 import dev.cairn.coprocessor.task.TaskInput;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -55,7 +56,7 @@ final class ReplayTest {
       var sql = StringValue.parseDelimitedFrom(in).getValue();
       var result = run(Request.parseDelimitedFrom(in));
       var expected = Response.parseDelimitedFrom(in);
-      assertThat(withoutTimes(result.data())).as(sql).isEqualTo(withoutTimes(expected.getData()));
+      assertThat(comparable(result.data())).as(sql).isEqualTo(comparable(expected.getData()));
       assertThat(result.scanned())
           .as(sql)
           .isEqualTo(expected.hasRange() ? range(expected.getRange()) : null);
@@ -83,12 +84,17 @@ final class ReplayTest {
     }
   }
 
-  private static SelectResponse withoutTimes(ByteString data) throws IOException {
+  /// Without the times and the order of warnings, which the reference does not confirm.
+  private static SelectResponse comparable(ByteString data) throws IOException {
     var response = SelectResponse.parseFrom(data).toBuilder();
     response
         .getExecutionSummariesBuilderList()
         .forEach(summary -> summary.clearTimeProcessedNs().clearNumIterations());
-    return response.build();
+    var warnings =
+        response.getWarningsList().stream()
+            .sorted(Comparator.comparing(warning -> warning.getMsg()))
+            .toList();
+    return response.clearWarnings().addAllWarnings(warnings).build();
   }
 
   private KvCursor open(KeyRange range, KvSource.Order order, boolean keysOnly) {
