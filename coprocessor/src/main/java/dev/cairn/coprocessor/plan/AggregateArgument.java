@@ -9,8 +9,8 @@ import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.type.SqlType;
 import java.util.function.Supplier;
 
-/// An aggregate's argument. If it fails for several rows of a batch, it reports the error of the
-/// first one, as unistore does.
+/// An aggregate's argument or a group key. If it fails for several rows of a batch, it reports the
+/// error of the first one, as unistore does.
 ///
 /// @param rowByRow compiles the same expression as TiDB evaluates it without its vectorized code
 record AggregateArgument(Expression vectorized, Supplier<Expression> rowByRow, EvalContext context)

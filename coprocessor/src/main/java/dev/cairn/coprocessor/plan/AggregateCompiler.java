@@ -33,7 +33,9 @@ final class AggregateCompiler {
     return switch (expr.getTp()) {
       case Count ->
           Accumulator.count(
-              integerResult(expr), expressions.compileAggregateArguments(expr), memory);
+              integerResult(expr),
+              expressions.compileAggregateArguments(expr.getChildrenList()),
+              memory);
       case Sum -> Accumulator.sum(type, summand(expr, type), memory);
       case SumInt -> Accumulator.sum(integerResult(expr), argumentAs(type, expr), memory);
       case Min -> Accumulator.min(type, argumentAs(type, expr), memory);
@@ -63,7 +65,7 @@ final class AggregateCompiler {
           "aggregate function %s cannot take %d arguments"
               .formatted(expr.getTp(), expr.getChildrenCount()));
     }
-    return expressions.compileAggregateArguments(expr).getFirst();
+    return expressions.compileAggregateArguments(expr.getChildrenList()).getFirst();
   }
 
   private Expression argumentAs(SqlType type, Expr expr) {

@@ -169,7 +169,7 @@ public final class ExecutorCompiler {
     UnknownFields.refuse(aggregation, PRE_AGGREGATION_FIELD);
     var aggregates = new AggregateCompiler(expressions, context);
     var accumulators = aggregation.getAggFuncList().stream().map(aggregates::compile).toList();
-    var keys = expressions.compileAll(aggregation.getGroupByList());
+    var keys = expressions.compileAggregateArguments(aggregation.getGroupByList());
     return executor.getTp() == ExecType.TypeStreamAgg
         ? AggregationExecutor.stream(input, accumulators, keys, context.memory())
         : AggregationExecutor.hash(

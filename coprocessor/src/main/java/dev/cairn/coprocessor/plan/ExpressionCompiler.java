@@ -48,8 +48,9 @@ public final class ExpressionCompiler {
     return compileRoot(expr, false);
   }
 
-  List<Expression> compileAggregateArguments(Expr aggregate) {
-    return aggregate.getChildrenList().stream().map(this::aggregateArgument).toList();
+  /// The arguments of an aggregate, or the group keys.
+  List<Expression> compileAggregateArguments(List<Expr> exprs) {
+    return exprs.stream().map(this::aggregateArgument).toList();
   }
 
   List<Expression> compileAll(List<Expr> exprs) {

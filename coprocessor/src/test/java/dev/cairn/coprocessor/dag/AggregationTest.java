@@ -16,6 +16,8 @@ import static dev.cairn.coprocessor.dag.Plans.topN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.coprocessor.type.SqlType;
+import dev.cairn.coprocessor.type.TypeCode;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
 import kvproto.tipb.Expr;
@@ -149,6 +151,16 @@ class AggregationTest {
             .returning(BIGINT)
             .rows();
     assertThat(rows).containsExactly("2", "1");
+  }
+
+  @Test
+  void theWeekOfAZeroDayIsNullAsAGroupKey() {
+    long packed = ((2024L * 13 + 2) << 5) << 41;
+    var bytes = ByteBuffer.allocate(Long.BYTES).putLong(packed).array();
+    var zeroDay = Plans.constant(ExprType.MysqlTime, SqlType.of(TypeCode.DATE), bytes);
+    var week = Plans.call(ScalarFuncSig.WeekWithMode, zeroDay, column(1));
+    var query = new Table(BIGINT).add("0").query(hashAggregation(List.of(week), COUNT_ALL));
+    assertThat(query.returning(BIGINT, BIGINT).rows()).containsExactly("1,NULL");
   }
 
   @Test
