@@ -120,7 +120,7 @@ public sealed interface GroupMessage {
 
     @Override
     public MessageEpoch epoch() {
-      return MessageEpoch.ZERO;
+      return new MessageEpoch(0, 0, status.diskUsage());
     }
   }
 

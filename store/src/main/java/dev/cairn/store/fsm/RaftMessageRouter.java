@@ -62,7 +62,8 @@ public final class RaftMessageRouter implements TransportListener {
       return;
     }
     liveness.onMessage(sender);
-    if (message.group() != 0) {
+    if (message.group() != 0
+        || (message instanceof GroupMessage.StoreAlive alive && alive.status().isKnown())) {
       services.disk().updateRemoteUsage(sender, message.epoch().disk());
     }
     switch (message) {

@@ -155,7 +155,10 @@ public final class StoreLiveness implements AutoCloseable {
     public StoreStatus ownStatus() {
       var disk = services.health().state();
       return new StoreStatus(
-          disk.latencyMillis(), disk.hung(), services.semiSync().config().zone());
+          disk.latencyMillis(),
+          disk.hung(),
+          services.semiSync().config().zone(),
+          services.disk().localUsage());
     }
 
     @Override

@@ -106,7 +106,8 @@ final class MessageCodec {
     }
     if (group == 0 && !proto.hasMessage()) {
       return proto.getExtraCtx().isEmpty()
-          ? new GroupMessage.StoreAlive(from, to, StoreStatusCodec.decode(proto.getUnknownFields()))
+          ? new GroupMessage.StoreAlive(
+              from, to, StoreStatusCodec.decode(proto.getUnknownFields()).with(disk))
           : ReadCodec.decodeResolvedTs(from, to, proto.getExtraCtx());
     }
     if (proto.hasExtraMsg()) {

@@ -185,7 +185,9 @@ final class MessageCodecTest {
               number(), peer(), peer(), randomEpoch(), kind, number(), number());
       assertThat(roundTrip(message)).isEqualTo(message);
     }
-    var alive = new GroupMessage.StoreAlive(peer(), peer(), new StoreStatus(1_200, true, "zürich"));
+    var alive =
+        new GroupMessage.StoreAlive(
+            peer(), peer(), new StoreStatus(1_200, true, "zürich", DiskUsage.ALREADY_FULL));
     assertThat(roundTrip(alive)).isEqualTo(alive);
   }
 
