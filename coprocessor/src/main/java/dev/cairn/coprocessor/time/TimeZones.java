@@ -1,5 +1,6 @@
 package dev.cairn.coprocessor.time;
 
+import dev.cairn.base.env.SystemZone;
 import dev.cairn.coprocessor.context.RequestException;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -34,7 +35,7 @@ public final class TimeZones {
         return ZoneOffset.ofTotalSeconds(Math.toIntExact(offsetSeconds));
       }
       var zone =
-          name.equalsIgnoreCase("System") ? ZoneId.systemDefault() : ZoneId.of(name, ALIASES);
+          name.equalsIgnoreCase("System") ? SystemZone.get() : ZoneId.of(name, ALIASES);
       return zone.normalized();
     } catch (DateTimeException | ArithmeticException e) {
       throw RequestException.malformed(
