@@ -34,8 +34,7 @@ public final class TimeZones {
       if (name.isEmpty()) {
         return ZoneOffset.ofTotalSeconds(Math.toIntExact(offsetSeconds));
       }
-      var zone =
-          name.equalsIgnoreCase("System") ? SystemZone.get() : ZoneId.of(name, ALIASES);
+      var zone = name.equalsIgnoreCase("System") ? SystemZone.get() : ZoneId.of(name, ALIASES);
       return zone.normalized();
     } catch (DateTimeException | ArithmeticException e) {
       throw RequestException.malformed(
