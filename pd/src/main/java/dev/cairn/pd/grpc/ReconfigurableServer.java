@@ -24,6 +24,7 @@ import io.netty.handler.ssl.ClientAuth;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -168,7 +169,8 @@ final class ReconfigurableServer implements AutoCloseable {
   }
 
   int portNumber() {
-    return server.activeLocalPort();
+    // activeLocalPort() finds only a port on a loopback or wildcard address.
+    return Objects.requireNonNull(server.activePort()).localAddress().getPort();
   }
 
   /// The event loops, which outgoing calls may share.
