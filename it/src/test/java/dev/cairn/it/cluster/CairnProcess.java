@@ -42,6 +42,7 @@ public final class CairnProcess implements AutoCloseable {
   private final List<String> jvmOptions;
   private final Map<String, String> environment = new HashMap<>();
   private String classPath = classPath();
+  private List<String> launcher = List.of();
   private @Nullable Process process;
 
   /// Creates the process without starting it.
@@ -78,6 +79,12 @@ public final class CairnProcess implements AutoCloseable {
   /// Adds environment variables from the next start on.
   public void addEnvironment(Map<String, String> variables) {
     environment.putAll(variables);
+  }
+
+  /// Starts the JVM through this command from the next start on. The command must replace itself
+  /// with the JVM, so that signals reach it.
+  public void launchWith(List<String> command) {
+    launcher = List.copyOf(command);
   }
 
   /// Runs this build again from the next start on.
@@ -216,7 +223,7 @@ public final class CairnProcess implements AutoCloseable {
   }
 
   private List<String> commandLine() {
-    var line = new ArrayList<String>();
+    var line = new ArrayList<>(launcher);
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     line.add("--enable-native-access=ALL-UNNAMED");
     line.add("--sun-misc-unsafe-memory-access=allow");

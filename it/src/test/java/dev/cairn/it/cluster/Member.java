@@ -167,7 +167,8 @@ public record Member(
     deleteTree(dataDir);
   }
 
-  static void deleteTree(Path root) {
+  /// Deletes a directory and its contents, if it exists.
+  public static void deleteTree(Path root) {
     if (!Files.exists(root)) {
       return;
     }

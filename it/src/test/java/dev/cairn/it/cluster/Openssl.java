@@ -2,6 +2,8 @@ package dev.cairn.it.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.cairn.net.tls.Tls;
+import dev.cairn.net.tls.TlsConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -9,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.SSLSocketFactory;
 
 /// Uses the installed openssl as a CA for localhost certificates and as a TLS client.
 ///
@@ -36,6 +39,17 @@ public record Openssl(Path dir) {
   /// The path of a file in the CA's directory.
   public String file(String name) {
     return dir.resolve(name).toString();
+  }
+
+  /// Makes later certificates valid for these names, such as `IP:10.0.0.1`, instead of localhost.
+  public void useAlternativeNames(List<String> names) {
+    write(dir.resolve("extensions"), "subjectAltName=" + String.join(",", names) + "\n");
+  }
+
+  /// Sockets that trust the CA and present the certificate `name`.
+  public SSLSocketFactory socketFactory(String name) {
+    var files = new TlsConfig(file("ca.pem"), file(name + ".pem"), file(name + ".key"), List.of());
+    return Tls.once(files).forHttp().getSocketFactory();
   }
 
   /// Issues the certificate `name` with this common name, replacing any existing files.
