@@ -51,8 +51,12 @@ final class LogFold {
   }
 
   static LogFold of(
-      FullBackupReader full, ExternalStorage log, long ts, Engine scratch, long partBytes) {
-    var index = LogIndex.read(log);
+      FullBackupReader full,
+      ExternalStorage log,
+      LogIndex index,
+      long ts,
+      Engine scratch,
+      long partBytes) {
     var manifest = full.manifest();
     var window = RestoreWindow.of(manifest, index);
     window.require(ts);

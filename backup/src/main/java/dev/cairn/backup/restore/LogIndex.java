@@ -10,14 +10,16 @@ import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.bytes.RangeMax;
 import dev.cairn.mvcc.record.Timestamps;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /// The header and the flush manifests of a log backup, as of one moment. Immutable.
@@ -51,21 +53,36 @@ public final class LogIndex {
   /// Reads the index, also while stores flush. Throws [StorageException] if there is no log backup
   /// or a manifest is invalid. A lost manifest is not an error here; see [#gaps].
   public static LogIndex read(ExternalStorage log) {
+    return read(log, List::forEach);
+  }
+
+  /// The same, with `forEach` to fetch the manifests. It may run its action on several threads, and
+  /// returns once all names are done.
+  public static LogIndex read(
+      ExternalStorage log, BiConsumer<List<String>, Consumer<String>> forEach) {
     long taskStartTs = readHeader(log).startTs();
-    var byName = new TreeMap<String, FlushManifest>();
-    var pending = new ArrayDeque<>(log.list(FlushManifest.DIRECTORY));
+    var byName = new ConcurrentSkipListMap<String, FlushManifest>();
+    var pending = log.list(FlushManifest.DIRECTORY);
     var seen = new HashSet<>(pending);
     while (!pending.isEmpty()) {
-      var name = pending.remove();
-      var flush = JsonFile.read(log, name, FlushManifest.class);
-      if (flush != null) {
-        validate(flush, name, taskStartTs, log);
-        byName.put(name, flush);
-        // A listing is not atomic, so it may have a flush without the previous one.
-        if (!flush.previous().isEmpty() && seen.add(flush.previous())) {
-          pending.add(flush.previous());
+      forEach.accept(
+          pending,
+          name -> {
+            var flush = JsonFile.read(log, name, FlushManifest.class);
+            if (flush != null) {
+              validate(flush, name, taskStartTs, log);
+              byName.put(name, flush);
+            }
+          });
+      // A listing is not atomic, so it may have a flush without the previous one.
+      var missed = new ArrayList<String>();
+      for (var name : pending) {
+        var flush = byName.get(name);
+        if (flush != null && !flush.previous().isEmpty() && seen.add(flush.previous())) {
+          missed.add(flush.previous());
         }
       }
+      pending = missed;
     }
     // A truncation writes the header first, so this one accounts for all that it has deleted.
     return new LogIndex(readHeader(log), byName);

@@ -42,7 +42,11 @@ public final class LogTruncation {
   /// log continues only full backups from `untilTs` on. Throws [StorageException], with nothing
   /// changed, if `untilTs` is after the log's checkpoint.
   public static Result truncate(ExternalStorage log, long untilTs, boolean dryRun) {
-    var index = LogIndex.read(log);
+    return truncate(log, LogIndex.read(log), untilTs, dryRun);
+  }
+
+  /// The same, for a caller that has just read the `index` of `log`.
+  public static Result truncate(ExternalStorage log, LogIndex index, long untilTs, boolean dryRun) {
     long checkpoint = index.checkpoint();
     if (Timestamps.isAfter(untilTs, checkpoint)) {
       throw new StorageException(
@@ -79,8 +83,10 @@ public final class LogTruncation {
     index.flushes().forEach(flush -> newest.put(flush.store(), flush.flushTs()));
     return index.flushes().stream()
         .filter(flush -> LogIndex.endsBy(flush, untilTs))
-        .filter(flush ->
-            flush.images().isEmpty() || newest.getOrDefault(flush.store(), 0L) != flush.flushTs())
+        .filter(
+            flush ->
+                flush.images().isEmpty()
+                    || newest.getOrDefault(flush.store(), 0L) != flush.flushTs())
         .toList();
   }
 

@@ -58,10 +58,25 @@ public final class RestoreSource {
     return point(full, log, ts, scratch, PART_BYTES);
   }
 
+  /// The same, for a caller that has read the `index` of `log`.
+  public static RestoreSource point(
+      ExternalStorage full, ExternalStorage log, LogIndex index, long ts, Engine scratch) {
+    return fold(new FullBackupReader(full), log, index, ts, scratch, PART_BYTES);
+  }
+
   static RestoreSource point(
       ExternalStorage full, ExternalStorage log, long ts, Engine scratch, long partBytes) {
-    var reader = new FullBackupReader(full);
-    var fold = LogFold.of(reader, log, ts, scratch, partBytes);
+    return fold(new FullBackupReader(full), log, LogIndex.read(log), ts, scratch, partBytes);
+  }
+
+  private static RestoreSource fold(
+      FullBackupReader reader,
+      ExternalStorage log,
+      LogIndex index,
+      long ts,
+      Engine scratch,
+      long partBytes) {
+    var fold = LogFold.of(reader, log, index, ts, scratch, partBytes);
     return new RestoreSource(reader, ts, fold, fold.parts());
   }
 

@@ -2,8 +2,10 @@ package dev.cairn.backup.restore;
 
 import static dev.cairn.backup.restore.BackupFixture.range;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.backup.cluster.LogIndexReader;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
@@ -12,6 +14,9 @@ import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.KeyRange;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class LogIndexTest {
@@ -41,6 +46,31 @@ final class LogIndexTest {
   }
 
   @Test
+  void aRestoreFetchesManifestsAtTheSameTimeAndEachOnce() {
+    backup.fullBackup();
+    var flushes = LongStream.range(200, 208).mapToObj(ts -> backup.flush(1, ts)).toList();
+    var names = flushes.stream().map(FlushManifest::objectName).toList();
+    var requested = new CountDownLatch(names.size());
+    backup.log.onRead =
+        name -> {
+          if (names.contains(name)) {
+            requested.countDown();
+            assertThatCode(() -> assertThat(requested.await(1, TimeUnit.MINUTES)).isTrue())
+                .doesNotThrowAnyException();
+          }
+        };
+
+    var index = LogIndexReader.read(backup.log);
+    try (var scratch = BackupFixture.scratch()) {
+      var source = RestoreSource.point(backup.full, backup.log, index, index.checkpoint(), scratch);
+      assertThat(source.timestamp()).isEqualTo(207);
+    }
+
+    assertThat(index.flushes()).isEqualTo(flushes);
+    assertThat(backup.log.reads).containsOnlyOnceElementsOf(names);
+  }
+
+  @Test
   void aLocationWithoutAHeaderHasNoLog() {
     assertThatThrownBy(() -> LogIndex.read(new MemoryStorage()))
         .hasMessageContaining("there is no log backup");
@@ -57,13 +87,17 @@ final class LogIndexTest {
             "does not name an earlier flush", manifest(10, "log/data/1/a", name),
             "as its previous one", manifest(10, "log/data/1/a", "backup.meta"),
             "was written as", moved)
-        .forEach((message, manifest) -> {
-          JsonFile.write(backup.log, name, manifest);
+        .forEach(
+            (message, manifest) -> {
+              JsonFile.write(backup.log, name, manifest);
 
-          assertThatThrownBy(() -> LogIndex.read(backup.log))
-              .isInstanceOf(StorageException.class)
-              .hasMessageContainingAll(name, message);
-        });
+              assertThatThrownBy(() -> LogIndex.read(backup.log))
+                  .isInstanceOf(StorageException.class)
+                  .hasMessageContainingAll(name, message);
+              assertThatThrownBy(() -> LogIndexReader.read(backup.log))
+                  .isInstanceOf(StorageException.class)
+                  .hasMessageContainingAll(name, message);
+            });
   }
 
   private static FlushManifest manifest(long task, String file, String previous) {

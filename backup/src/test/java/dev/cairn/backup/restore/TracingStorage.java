@@ -4,17 +4,21 @@ import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.MemoryStorage;
 import dev.cairn.backup.storage.StorageException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Storage in memory that records reads and can fail after a number of changes.
 final class TracingStorage implements ExternalStorage {
-  final List<String> reads = new ArrayList<>();
+  final List<String> reads = Collections.synchronizedList(new ArrayList<>());
   final Set<String> hiddenFromListings = new HashSet<>();
   private final MemoryStorage objects = new MemoryStorage();
   private int changesLeft = Integer.MAX_VALUE;
+
+  volatile Consumer<String> onRead = _ -> {};
 
   void failAfter(int changes) {
     changesLeft = changes;
@@ -36,6 +40,7 @@ final class TracingStorage implements ExternalStorage {
   @Override
   public byte @Nullable [] read(String name) {
     reads.add(name);
+    onRead.accept(name);
     return objects.read(name);
   }
 

@@ -1,6 +1,7 @@
 package dev.cairn.cli.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.cairn.backup.cluster.LogIndexReader;
 import dev.cairn.backup.cluster.LogTaskAdmin;
 import dev.cairn.backup.restore.LogIndex;
 import dev.cairn.backup.storage.Storages;
@@ -53,7 +54,7 @@ final class LogStatusCommand implements Callable<Integer> {
   public Integer call() {
     if (url != null) {
       try (var storage = Storages.open(storageFlags.config(url), SystemEnv.create())) {
-        return showLog(LogIndex.read(storage), storage.location());
+        return showLog(LogIndexReader.read(storage), storage.location());
       }
     }
     try (var connection = cluster.connect(1)) {

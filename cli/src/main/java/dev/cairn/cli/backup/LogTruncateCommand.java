@@ -1,5 +1,6 @@
 package dev.cairn.cli.backup;
 
+import dev.cairn.backup.cluster.LogIndexReader;
 import dev.cairn.backup.restore.LogTruncation;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.SystemEnv;
@@ -49,7 +50,8 @@ final class LogTruncateCommand implements Callable<Integer> {
   public Integer call() {
     var time = TimeArgument.parse(until, ZoneId.systemDefault());
     try (var storage = Storages.open(storageFlags.config(url), SystemEnv.create())) {
-      var deleted = LogTruncation.truncate(storage, time.tso(), dryRun);
+      var deleted =
+          LogTruncation.truncate(storage, LogIndexReader.read(storage), time.tso(), dryRun);
       var result =
           LogOutput.object()
               .put("dry_run", dryRun)

@@ -1,9 +1,9 @@
 package dev.cairn.cli.backup;
 
+import dev.cairn.backup.cluster.LogIndexReader;
 import dev.cairn.backup.cluster.RestoreJob;
 import dev.cairn.backup.restore.LogIndex;
 import dev.cairn.backup.restore.RestoreSource;
-import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CommandGroup;
@@ -105,7 +105,8 @@ public final class RestoreCommand extends CommandGroup {
         names = "--temp-dir",
         paramLabel = "DIR",
         description =
-            "Where to keep the log's changes, unencrypted, during the restore. Default: the system's temporary directory.")
+            "Where to keep the log's changes, unencrypted, during the restore. Default: the"
+                + " system's temporary directory.")
     private Path tempDir = Path.of(System.getProperty("java.io.tmpdir"));
 
     @Mixin private final RestoreFlags flags = new RestoreFlags();
@@ -127,19 +128,20 @@ public final class RestoreCommand extends CommandGroup {
             env,
             zone,
             job -> {
-              var time = given == null ? new TimeArgument(latest(job, log), zone) : given;
+              var index = LogIndexReader.read(log);
+              var time = given == null ? new TimeArgument(latest(job, index), zone) : given;
               console.note("Reading the log up to " + time.describe());
-              return RestoreSource.point(full, log, time.tso(), scratch.engine());
+              return RestoreSource.point(full, log, index, time.tso(), scratch.engine());
             });
       }
     }
 
     /// A rerun keeps the time of the first run, although the checkpoint may have advanced since.
-    private static long latest(RestoreJob job, ExternalStorage log) {
+    private static long latest(RestoreJob job, LogIndex index) {
       var unfinished = job.unfinished();
       return unfinished != null && unfinished.restoredTs() != unfinished.backupTs()
           ? unfinished.restoredTs()
-          : LogIndex.read(log).checkpoint();
+          : index.checkpoint();
     }
   }
 
@@ -148,7 +150,8 @@ public final class RestoreCommand extends CommandGroup {
       name = "abort",
       mixinStandardHelpOptions = true,
       description =
-          "Gives up an unfinished restore, so that another can start. The keys that it has written stay.")
+          "Gives up an unfinished restore, so that another can start. The keys that it has written"
+              + " stay.")
   static final class Abort implements Callable<Integer> {
     private final Console console;
     @Mixin private final ClusterFlags cluster = new ClusterFlags();
