@@ -239,6 +239,7 @@ final class GrpcComponent implements AutoCloseable {
                 txn.maxTsLimit(),
                 format,
                 env,
+                context.memory().heap() / FullBackupWorker.HEAP_SHARES,
                 context.onRequestFailure(),
                 context.onFatal()));
     opened.push("backup worker", worker::close);

@@ -26,8 +26,13 @@ import org.jspecify.annotations.Nullable;
 /// family  = 0 default, 1 lock, 2 write
 /// ```
 public final class DataFile {
-  /// Writers start a new file at this many bytes of keys and values, which bounds their memory.
+  /// Writers start a new file at this many bytes of keys and values, or at [#targetBytes].
   public static final int TARGET_BYTES = 8 << 20;
+
+  private static final int TARGET_BYTES_MIN = 1 << 20;
+
+  /// Up to four writers share memory, and each holds a file's data four times while it encodes.
+  private static final int FILES_IN_MEMORY = 16;
 
   private static final byte VERSION = 1;
   private static final byte VERSIONS_DELETED = 2;
@@ -39,6 +44,11 @@ public final class DataFile {
       List.of(ColumnFamily.DEFAULT, ColumnFamily.LOCK, ColumnFamily.WRITE);
 
   private DataFile() {}
+
+  /// The size at which writers that share `memoryBytes` start a new file.
+  public static int targetBytes(long memoryBytes) {
+    return Math.clamp(memoryBytes / FILES_IN_MEMORY, TARGET_BYTES_MIN, TARGET_BYTES);
+  }
 
   public static FileRef write(ExternalStorage storage, String name, List<RecordBatch> batches) {
     long records = 0;

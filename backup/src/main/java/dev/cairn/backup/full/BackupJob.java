@@ -1,5 +1,6 @@
 package dev.cairn.backup.full;
 
+import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.KeyRange;
@@ -62,21 +63,25 @@ final class BackupJob {
     var _ =
         limit
             .refresh()
-            .whenComplete((_, failure) ->
-                loop.execute(() -> {
-                  if (failure != null) {
-                    finishWith(
-                        busy(KeyRange.ALL, "PD is unavailable to validate the backup timestamp"));
-                  } else if (limit.allows(spec.backupTs())) {
-                    open(opener);
-                  } else {
-                    finishWith(
-                        new RangeOutcome.Failed(
-                            "backup timestamp "
-                                + Long.toUnsignedString(spec.backupTs())
-                                + " is ahead of PD; use a timestamp from PD"));
-                  }
-                }));
+            .whenComplete(
+                (_, failure) ->
+                    loop.execute(
+                        () -> {
+                          if (failure != null) {
+                            finishWith(
+                                busy(
+                                    KeyRange.ALL,
+                                    "PD is unavailable to validate the backup timestamp"));
+                          } else if (limit.allows(spec.backupTs())) {
+                            open(opener);
+                          } else {
+                            finishWith(
+                                new RangeOutcome.Failed(
+                                    "backup timestamp "
+                                        + Long.toUnsignedString(spec.backupTs())
+                                        + " is ahead of PD; use a timestamp from PD"));
+                          }
+                        }));
   }
 
   private void open(Supplier<ExternalStorage> opener) {
@@ -128,11 +133,12 @@ final class BackupJob {
   private void startPart(Part part, ExternalStorage storage) {
     Consumer<RangeOutcome> done =
         outcome ->
-            loop.execute(() -> {
-              running--;
-              report(outcome);
-              startParts(storage);
-            });
+            loop.execute(
+                () -> {
+                  running--;
+                  report(outcome);
+                  startParts(storage);
+                });
     var request =
         new SnapshotRequest(
             store,
@@ -158,7 +164,7 @@ final class BackupJob {
               .formatted(
                   store.id(), snapshot.view().region().id(), dependencies.env().dice().nextLong());
       return new SegmentWriter(snapshot, spec, dependencies.format(), throttle)
-          .write(storage, prefix);
+          .write(storage, prefix, DataFile.targetBytes(dependencies.memoryBytes()));
     } catch (CancellationException _) {
       return busy(snapshot.range(), "the backup was cancelled");
     } catch (RuntimeException e) {

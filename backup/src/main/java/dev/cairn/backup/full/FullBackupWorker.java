@@ -24,16 +24,21 @@ public final class FullBackupWorker implements AutoCloseable {
   /// The most Regions that a store reads at once, over all jobs.
   public static final int THREADS = 4;
 
+  /// A store gives the worker one of this many shares of its heap.
+  public static final int HEAP_SHARES = 8;
+
   private static final int JOBS_MAX = 8;
 
   /// What the worker uses from its store.
   ///
+  /// @param memoryBytes the heap for the files that are being written
   /// @param onFailure receives unexpected exceptions, such as those of a corrupt engine
   public record Dependencies(
       ConcurrencyManager locks,
       MaxTsLimit maxTsLimit,
       RawFormat format,
       Env env,
+      long memoryBytes,
       Consumer<RuntimeException> onFailure,
       Consumer<Throwable> onFatal) {}
 

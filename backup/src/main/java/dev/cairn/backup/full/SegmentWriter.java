@@ -49,7 +49,7 @@ final class SegmentWriter {
   }
 
   /// Looks for locks first, so that an attempt that must be repeated writes no files.
-  RangeOutcome write(ExternalStorage storage, String namePrefix) {
+  RangeOutcome write(ExternalStorage storage, String namePrefix, int fileBytes) {
     var range = snapshot.range();
     var invalid = validate();
     if (invalid != null) {
@@ -59,7 +59,8 @@ final class SegmentWriter {
     if (!locks.isEmpty()) {
       return new RangeOutcome.Locked(range, locks);
     }
-    var files = new SnapshotWriter(storage, namePrefix, snapshot.position(), spec.backupTs());
+    var files =
+        new SnapshotWriter(storage, namePrefix, snapshot.position(), spec.backupTs(), fileBytes);
     Consumer<BackupRecord> sink =
         record -> {
           meter.add(record.size());
@@ -115,15 +116,16 @@ final class SegmentWriter {
     var scanner =
         new MvccScanner(
             snapshot.data(), snapshot.range(), snapshot.memoryLocks(), noCache, options, false);
-    scanner.scanForward((key, result) -> {
-      if (!(result instanceof GetResult.Value(var value, var commitTs))) {
-        throw new IllegalStateException("key " + key + " is blocked after the check for locks");
-      }
-      sink.accept(
-          new BackupRecord.Version(
-              key, commitTs == 0 ? commitTsOfLock(key) : commitTs, value, false));
-      return true;
-    });
+    scanner.scanForward(
+        (key, result) -> {
+          if (!(result instanceof GetResult.Value(var value, var commitTs))) {
+            throw new IllegalStateException("key " + key + " is blocked after the check for locks");
+          }
+          sink.accept(
+              new BackupRecord.Version(
+                  key, commitTs == 0 ? commitTsOfLock(key) : commitTs, value, false));
+          return true;
+        });
   }
 
   /// The commit ts of a value that was read from the lock of a committed transaction.

@@ -13,6 +13,7 @@ import dev.cairn.mvcc.record.WriteRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// Turns the mutations of applied writes into backup records. Locks, rollbacks and the deletions of
 /// GC are left out.
@@ -23,10 +24,11 @@ final class ChangeDecoder {
     this.classifier = new PairClassifier(format);
   }
 
-  /// Adds the records of one write to `out`. Throws `RecordException` if it cannot be decoded.
+  /// Passes the records of one write to `out`, each before the next long value is read, so that
+  /// `out` can end the decoding by throwing. Throws `RecordException` if it cannot be decoded.
   ///
   /// @param reads has the long values that earlier prewrites stored
-  void decode(List<Mutation> write, Reads reads, List<BackupRecord> out) {
+  void decode(List<Mutation> write, Reads reads, Consumer<BackupRecord> out) {
     // A transaction never changes `default` without a lock or a write record in the same write.
     boolean isTxn =
         classifier.format() != RawFormat.V1 || write.stream().anyMatch(this::isLockOrWriteRecord);
@@ -36,7 +38,7 @@ final class ChangeDecoder {
       switch (mutation) {
         case Mutation.Put put -> {
           if (!isTxn || !classifier.hasTxnShape(put.family(), put.key())) {
-            out.add(new BackupRecord.Raw(put.family(), Key.of(put.key()), put.value()));
+            out.accept(new BackupRecord.Raw(put.family(), Key.of(put.key()), put.value()));
           } else if (put.family() == ColumnFamily.DEFAULT) {
             longValues.put(Key.of(put.key()), put.value());
           } else if (put.family() == ColumnFamily.WRITE) {
@@ -45,14 +47,14 @@ final class ChangeDecoder {
         }
         case Mutation.Delete(var family, var key) -> {
           if (!isTxn || !classifier.hasTxnShape(family, key)) {
-            out.add(new BackupRecord.Raw(family, Key.of(key), null));
+            out.accept(new BackupRecord.Raw(family, Key.of(key), null));
           }
         }
         case Mutation.DeleteRange(var family, var start, var end) -> {
           var range = new KeyRange(Key.of(start), Key.of(end));
-          out.add(new BackupRecord.RawDeleted(family, range));
+          out.accept(new BackupRecord.RawDeleted(family, range));
           if (family == ColumnFamily.WRITE) {
-            out.add(new BackupRecord.VersionsDeleted(range));
+            out.accept(new BackupRecord.VersionsDeleted(range));
           }
         }
       }
@@ -61,7 +63,7 @@ final class ChangeDecoder {
       var record = WriteRecord.decode(put.key(), put.value());
       // A GC fence marks an old commit that a rollback has rewritten; its value may be gone.
       if (record.kind().isChange() && record.gcFence() == null) {
-        out.add(
+        out.accept(
             Versions.of(
                 put.key(),
                 record,

@@ -6,6 +6,7 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.ReadOutcome;
+import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.read.ConcurrencyManager;
@@ -14,10 +15,12 @@ import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.store.Store;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
-/// Computes the resolved ts of subscribed Regions for a flush.
+/// Computes the resolved ts of Regions.
 ///
 /// This is a transactional read at a new timestamp: update max_ts, confirm leadership, then check
 /// the in-memory locks and the engine's. Every transaction without a lock by then has either been
@@ -33,6 +36,9 @@ final class CheckpointResolver {
   private final PairClassifier classifier;
   private final Executor pool;
 
+  /// @param isComplete whether a checkpoint holds, given the Region as it was read
+  private record Target(Region region, Predicate<Region> isComplete) {}
+
   /// @param pool reads the engine
   CheckpointResolver(Store store, ConcurrencyManager locks, RawFormat format, Executor pool) {
     this.store = store;
@@ -45,19 +51,32 @@ final class CheckpointResolver {
   ///
   /// @param now a new timestamp from PD
   CompletableFuture<List<RegionCheckpoint>> resolve(List<Subscription> subscriptions, long now) {
+    return resolveAll(
+        subscriptions.stream()
+            .map(subscription -> new Target(subscription.region(), subscription::isComplete))
+            .toList(),
+        now);
+  }
+
+  /// The checkpoint that any later snapshot of `region` reaches; empty if it cannot be read now.
+  CompletableFuture<Optional<RegionCheckpoint>> resolve(Region region, long now) {
+    return resolveAll(List.of(new Target(region, _ -> true)), now)
+        .thenApply(checkpoints -> checkpoints.stream().findFirst());
+  }
+
+  private CompletableFuture<List<RegionCheckpoint>> resolveAll(List<Target> targets, long now) {
     locks.updateMaxTs(now);
     var checkpoints = new ArrayList<RegionCheckpoint>();
     var done = CompletableFuture.<List<RegionCheckpoint>>completedFuture(checkpoints);
-    for (int from = 0; from < subscriptions.size(); from += REGIONS_AT_ONCE) {
-      var some =
-          subscriptions.subList(from, Math.min(subscriptions.size(), from + REGIONS_AT_ONCE));
+    for (int from = 0; from < targets.size(); from += REGIONS_AT_ONCE) {
+      var some = targets.subList(from, Math.min(targets.size(), from + REGIONS_AT_ONCE));
       done = done.thenCompose(_ -> resolveInto(checkpoints, some, now));
     }
     return done;
   }
 
   private CompletableFuture<List<RegionCheckpoint>> resolveInto(
-      List<RegionCheckpoint> checkpoints, List<Subscription> some, long now) {
+      List<RegionCheckpoint> checkpoints, List<Target> some, long now) {
     var reads = some.stream().map(this::readAsLeader).toList();
     return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
         .thenApplyAsync(
@@ -65,7 +84,9 @@ final class CheckpointResolver {
               for (int i = 0; i < some.size(); i++) {
                 if (reads.get(i).resultNow() instanceof ReadOutcome.Granted(var view)) {
                   long ts = oldestLockOr(now, view);
-                  if (ts != 0 && view.confirm() == null && some.get(i).isComplete(view.region())) {
+                  if (ts != 0
+                      && view.confirm() == null
+                      && some.get(i).isComplete().test(view.region())) {
                     checkpoints.add(new RegionCheckpoint(view.region(), ts));
                   }
                 }
@@ -75,8 +96,8 @@ final class CheckpointResolver {
             pool);
   }
 
-  private CompletableFuture<ReadOutcome> readAsLeader(Subscription subscription) {
-    var region = subscription.region();
+  private CompletableFuture<ReadOutcome> readAsLeader(Target target) {
+    var region = target.region();
     var outcome = new CompletableFuture<ReadOutcome>();
     store.read(
         new RegionContext(region.id(), store.id(), 0, region.epoch(), 0, false), outcome::complete);

@@ -7,6 +7,7 @@ import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.format.RecordBatch;
+import dev.cairn.backup.scan.SnapshotWriter;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.bytes.RangeMax;
 import dev.cairn.mvcc.record.Timestamps;
@@ -51,9 +52,10 @@ final class FlushWriter {
   /// Returns the bytes written.
   ///
   /// @param flushTs a timestamp that no other flush of this store has; at least every stamp
-  long write(Content content, long flushTs) {
+  /// @param fileBytes a data file exceeds this by less than one record
+  long write(Content content, long flushTs, int fileBytes) {
     checkHeader();
-    var files = writeChanges(content.changes(), flushTs);
+    var files = writeChanges(content.changes(), flushTs, fileBytes);
     var images = new ArrayList<FlushManifest.Image>();
     long maxTs = Timestamps.max(flushTs, maxCommitTs(content.changes()));
     long scannedFromTs = 0;
@@ -79,23 +81,41 @@ final class FlushWriter {
     return files.stream().mapToLong(FileRef::size).sum();
   }
 
-  private List<FileRef> writeChanges(List<Subscription.Change> changes, long flushTs) {
+  /// A change may span files. Each of its batches has the position of its first record.
+  private List<FileRef> writeChanges(
+      List<Subscription.Change> changes, long flushTs, int fileBytes) {
     var files = new ArrayList<FileRef>();
     var batches = new ArrayList<RecordBatch>();
     long bytes = 0;
-    for (int i = 0; i < changes.size(); i++) {
-      var change = changes.get(i);
-      batches.add(new RecordBatch(change.position(), change.stamp().value(), change.records()));
-      bytes += change.bytes();
-      if (bytes >= DataFile.TARGET_BYTES || i == changes.size() - 1) {
-        files.add(
-            DataFile.write(
-                storage, "log/data/%d/%016x-%d".formatted(store, flushTs, files.size()), batches));
-        batches.clear();
-        bytes = 0;
+    for (var change : changes) {
+      var records = change.records();
+      int end = 0;
+      while (end < records.size()) {
+        int start = end;
+        while (end < records.size() && bytes < fileBytes) {
+          bytes += SnapshotWriter.heapBytes(records.get(end++));
+        }
+        batches.add(
+            new RecordBatch(
+                change.position().plus(start),
+                change.stamp().value(),
+                records.subList(start, end)));
+        if (bytes >= fileBytes) {
+          files.add(writeFile(batches, flushTs, files.size()));
+          batches.clear();
+          bytes = 0;
+        }
       }
     }
+    if (!batches.isEmpty()) {
+      files.add(writeFile(batches, flushTs, files.size()));
+    }
     return files;
+  }
+
+  private FileRef writeFile(List<RecordBatch> batches, long flushTs, int number) {
+    return DataFile.write(
+        storage, "log/data/%d/%016x-%d".formatted(store, flushTs, number), batches);
   }
 
   private static long maxCommitTs(List<Subscription.Change> changes) {

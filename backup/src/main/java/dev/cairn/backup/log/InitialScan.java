@@ -26,6 +26,8 @@ import java.util.Optional;
 /// Copies what a new subscription cannot know to be in external storage: the versions after the
 /// task's checkpoint, and all data that no timestamp dates, which is raw pairs and imports.
 ///
+/// It holds one data file at a time and needs no quota, so it also copies a change of any size.
+///
 /// Thread: the scan pool.
 final class InitialScan {
   private final ExternalStorage storage;
@@ -40,7 +42,7 @@ final class InitialScan {
   /// @param fromTs the checkpoint that the scan started from
   record Result(FlushManifest.Image image, List<FileRef> files, long maxTs, long fromTs) {}
 
-  /// Unwinds a scan whose subscription has ended.
+  /// Unwinds a scan whose subscription was cancelled.
   private static final class Aborted extends RuntimeException {
     private static final long serialVersionUID = 1;
   }
@@ -52,8 +54,8 @@ final class InitialScan {
     this.store = store;
   }
 
-  /// Returns empty if the subscription ended, or its data is corrupt or was removed meanwhile.
-  Optional<Result> run(Subscription subscription, Subscription.Start start) {
+  /// Returns empty if the subscription was cancelled, or its data is corrupt or was removed.
+  Optional<Result> run(Subscription subscription, Subscription.Start start, int fileBytes) {
     var view = start.view();
     var range = view.region().range();
     long stamp = start.stamp().value();
@@ -61,10 +63,10 @@ final class InitialScan {
     var name =
         "log/data/%d/%016x-scan-%d-%d"
             .formatted(store, stamp, view.region().id(), start.position().index());
-    var writer = new SnapshotWriter(storage, name, start.position(), stamp);
+    var writer = new SnapshotWriter(storage, name, start.position(), stamp, fileBytes);
     Runnable checkActive =
         () -> {
-          if (!subscription.isActive()) {
+          if (subscription.isCancelled()) {
             throw new Aborted();
           }
         };

@@ -1,7 +1,9 @@
 package dev.cairn.backup.log;
 
+import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.env.Loop;
+import dev.cairn.engine.replicated.Region;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -179,7 +181,9 @@ final class LogSession implements Subscriptions.Scanner {
   private void flushIfDue() {
     boolean isDue =
         now() - retryNanos >= 0
-            && (now() - nextFlushNanos >= 0 || quota.needsFlush(subscriptions.scanningBytes()));
+            && (now() - nextFlushNanos >= 0
+                || subscriptions.hasScanWithCheckpoint()
+                || quota.needsFlush(subscriptions.scanningBytes()));
     if (state == State.IDLE && (isDue || (waiters.needFlush() && unreadyRegions == 0))) {
       flush();
     }
@@ -211,7 +215,7 @@ final class LogSession implements Subscriptions.Scanner {
         .tick()
         .thenApplyAsync(
             flushTs -> {
-              stats.flushedBytes.addAndGet(writer.write(frozen.content(), flushTs));
+              stats.flushedBytes.addAndGet(writer.write(frozen.content(), flushTs, fileBytes()));
               return frozen;
             },
             threads.flush());
@@ -272,7 +276,30 @@ final class LogSession implements Subscriptions.Scanner {
   private CompletableFuture<Optional<InitialScan.Result>> scan(
       Subscription subscription, Subscription.Start start) {
     var scan = new InitialScan(storage, deps.format(), task, deps.store().id());
-    return stamps.tick().thenApplyAsync(_ -> scan.run(subscription, start), threads.scan());
+    return stamps
+        .tick()
+        .thenApplyAsync(_ -> scan.run(subscription, start, fileBytes()), threads.scan());
+  }
+
+  /// Files are encoded outside the quota, since a flush must run when it is used up.
+  private int fileBytes() {
+    return DataFile.targetBytes(deps.limits().get().memoryBytes());
+  }
+
+  @Override
+  public CompletableFuture<Optional<RegionCheckpoint>> resolve(Region region) {
+    return stamps
+        .tick()
+        .thenCompose(now -> resolver.resolve(region, now))
+        .handleAsync(
+            (resolved, failure) -> {
+              if (failure != null) {
+                onFailure(failure);
+                return Optional.empty();
+              }
+              return resolved;
+            },
+            threads.loop()::execute);
   }
 
   @Override

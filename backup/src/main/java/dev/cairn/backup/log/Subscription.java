@@ -24,11 +24,16 @@ import org.jspecify.annotations.Nullable;
 /// It never blocks apply. If a change cannot be buffered, the subscription ends; what it has is
 /// still a valid prefix, and the initial scan of its successor copies the rest.
 ///
+/// A commit has only keys, so the size of a log entry does not bound the values that it commits.
+/// Each record is therefore charged to the quota before the next one is read.
+///
 /// Thread-safe.
 final class Subscription implements ApplyObserver {
   private final Context context;
   private final CompletableFuture<Optional<Start>> started = new CompletableFuture<>();
   private volatile boolean active = true;
+  private volatile boolean cancelled;
+  private volatile boolean overflowed;
   private volatile @Nullable RegionView view;
   private @Nullable Snapshot snapshot;
   private List<Change> changes = new ArrayList<>();
@@ -48,6 +53,27 @@ final class Subscription implements ApplyObserver {
   /// @param bytes what they take of the quota
   record Change(
       Position position, StampClock.Stamp stamp, List<BackupRecord> records, long bytes) {}
+
+  /// Unwinds the decoding of an entry.
+  private static final class QuotaExceeded extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  /// Collects the records of one entry and charges them to the quota.
+  private final class ChargedRecords implements Consumer<BackupRecord> {
+    private final List<BackupRecord> records = new ArrayList<>();
+    private long bytes;
+
+    @Override
+    public void accept(BackupRecord record) {
+      long size = SnapshotWriter.heapBytes(record);
+      if (!context.quota().tryAcquire(size)) {
+        throw new QuotaExceeded();
+      }
+      bytes += size;
+      records.add(record);
+    }
+  }
 
   Subscription(Context context) {
     this.context = context;
@@ -79,34 +105,31 @@ final class Subscription implements ApplyObserver {
 
   @Override
   public void onEntry(long index, List<List<Mutation>> writes, Reads reads) {
-    var records = new ArrayList<BackupRecord>();
+    var entry = new ChargedRecords();
+    boolean buffered = false;
     try {
-      writes.forEach(write -> context.decoder().decode(write, reads, records));
+      writes.forEach(write -> context.decoder().decode(write, reads, entry));
+      buffered = !entry.records.isEmpty() && append(index, entry);
+    } catch (QuotaExceeded _) {
+      overflowed = true;
+      drop("the memory quota (log-backup.memory-quota) is used up");
     } catch (RecordException | CorruptDataException e) {
       drop(String.valueOf(e.getMessage()));
-      return;
-    }
-    if (!records.isEmpty()
-        && !append(new Position(region().epoch().version(), index, 0), records)) {
-      drop("the memory quota (log-backup.memory-quota) is used up");
+    } finally {
+      if (!buffered) {
+        context.quota().release(entry.bytes);
+      }
     }
   }
 
   /// The stamp is taken under the lock, so a [#drain] after a tick sees every change that it dates.
-  private synchronized boolean append(Position position, List<BackupRecord> records) {
-    if (!active) {
-      return true;
+  private synchronized boolean append(long index, ChargedRecords entry) {
+    if (active) {
+      var position = new Position(region().epoch().version(), index, 0);
+      changes.add(new Change(position, context.stamps().current(), entry.records, entry.bytes));
+      bufferedBytes += entry.bytes;
     }
-    long bytes = 0;
-    for (var record : records) {
-      bytes += record.size() + SnapshotWriter.RECORD_OVERHEAD_BYTES;
-    }
-    if (!context.quota().tryAcquire(bytes)) {
-      return false;
-    }
-    changes.add(new Change(position, context.stamps().current(), records, bytes));
-    bufferedBytes += bytes;
-    return true;
+    return active;
   }
 
   private void drop(String reason) {
@@ -117,6 +140,16 @@ final class Subscription implements ApplyObserver {
   @Override
   public boolean isActive() {
     return active;
+  }
+
+  /// Whether [#cancel] was called. A subscription that ended otherwise still needs its scan.
+  boolean isCancelled() {
+    return cancelled;
+  }
+
+  /// Whether it ended because a change exceeded the quota.
+  boolean hasOverflowed() {
+    return overflowed;
   }
 
   /// The Region as of the start.
@@ -153,9 +186,10 @@ final class Subscription implements ApplyObserver {
     return drained;
   }
 
-  /// Stops buffering.
+  /// Stops buffering, and aborts the initial scan.
   void cancel() {
     synchronized (this) {
+      cancelled = true;
       active = false;
     }
     var unused = takeSnapshot();

@@ -4,6 +4,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.Store;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,12 +12,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps one subscription for each Region that this store leads, and collects what is ready to
 /// flush.
 ///
 /// A subscription's changes are flushed only after its initial scan has finished, since they mean
 /// nothing without it.
+///
+/// A Region that keeps exceeding the quota never has a complete subscription at a flush. So after
+/// an overflow, its resolved ts is computed before the next snapshot is taken. That snapshot has
+/// every commit up to it, which makes it a checkpoint once the scan is flushed.
 ///
 /// Thread: the worker's loop.
 final class Subscriptions {
@@ -29,14 +35,21 @@ final class Subscriptions {
   private final Map<Long, Subscription> scanning = new TreeMap<>();
   private final Map<Long, Subscription> ready = new TreeMap<>();
   private final Set<Long> unready = new TreeSet<>();
-  private final ArrayDeque<Long> unsubscribed = new ArrayDeque<>();
+  private final ArrayDeque<Region> unsubscribed = new ArrayDeque<>();
   private final List<Subscription.Change> changes = new ArrayList<>();
-  private final List<InitialScan.Result> scans = new ArrayList<>();
+  private final List<FinishedScan> scans = new ArrayList<>();
+  private final Set<Long> overflowed = new TreeSet<>();
+
+  /// @param checkpoint what the scan reaches without its subscription's changes, if known
+  private record FinishedScan(InitialScan.Result result, @Nullable RegionCheckpoint checkpoint) {}
 
   /// Runs initial scans.
   interface Scanner {
     /// Completes normally, on the loop; with empty if the scan did not finish.
     CompletableFuture<Optional<InitialScan.Result>> scan(Subscription subscription);
+
+    /// Computes a Region's resolved ts. Completes normally, on the loop; with empty on failure.
+    CompletableFuture<Optional<RegionCheckpoint>> resolve(Region region);
 
     /// Called when the store no longer leads a Region whose changes it has not all recorded.
     void onAbandoned(long region);
@@ -56,32 +69,41 @@ final class Subscriptions {
   int refresh() {
     var led = new TreeMap<Long, Region>();
     store.leaderRegions().forEach(view -> led.put(view.region().id(), view.region()));
-    ready.forEach((region, subscription) -> {
-      if (!subscription.isActive()) {
-        unready.add(region);
-      }
-    });
+    ready.forEach(
+        (region, subscription) -> {
+          if (!subscription.isActive()) {
+            unready.add(region);
+          }
+        });
     ready
         .entrySet()
-        .removeIf(entry -> {
-          var region = led.get(entry.getKey());
-          if (region != null && entry.getValue().isComplete(region)) {
-            return false;
+        .removeIf(
+            entry -> {
+              var region = led.get(entry.getKey());
+              if (region != null && entry.getValue().isComplete(region)) {
+                return false;
+              }
+              end(entry.getKey(), entry.getValue());
+              changes.addAll(entry.getValue().drain());
+              return true;
+            });
+    scanning.forEach(
+        (region, subscription) -> {
+          if (!led.containsKey(region)) {
+            subscription.cancel();
+          } else if (subscription.hasOverflowed()) {
+            // The next scan copies these changes, and other Regions need their quota now.
+            release(subscription.drain());
           }
-          entry.getValue().cancel();
-          changes.addAll(entry.getValue().drain());
-          return true;
         });
-    scanning.forEach((region, subscription) -> {
-      if (!led.containsKey(region)) {
-        subscription.cancel();
-      }
-    });
+    overflowed.retainAll(led.keySet());
     var abandoned = unready.stream().filter(id -> !led.containsKey(id)).findFirst();
     unready.clear();
     led.keySet().stream().filter(id -> !ready.containsKey(id)).forEach(unready::add);
     unsubscribed.clear();
-    unready.stream().filter(id -> !scanning.containsKey(id)).forEach(unsubscribed::add);
+    led.values().stream()
+        .filter(region -> unready.contains(region.id()) && !scanning.containsKey(region.id()))
+        .forEach(unsubscribed::add);
     abandoned.ifPresent(scanner::onAbandoned);
     return unready.size();
   }
@@ -89,28 +111,57 @@ final class Subscriptions {
   /// Subscribes to the Regions that [#refresh] has found, a few at a time.
   void subscribe() {
     while (scanning.size() < SCANS_MAX && !unsubscribed.isEmpty()) {
-      long region = unsubscribed.remove();
+      var region = unsubscribed.remove();
       var subscription = new Subscription(context);
-      scanning.put(region, subscription);
+      scanning.put(region.id(), subscription);
+      if (overflowed.contains(region.id())) {
+        var _ =
+            scanner
+                .resolve(region)
+                .thenAccept(resolved -> start(region.id(), subscription, resolved.orElse(null)));
+      } else {
+        start(region.id(), subscription, null);
+      }
+    }
+  }
+
+  private void start(long region, Subscription subscription, @Nullable RegionCheckpoint resolved) {
+    if (!subscription.isCancelled()) {
       store.observe(region, subscription);
-      var _ =
-          scanner.scan(subscription).thenAccept(result -> onScanned(region, subscription, result));
+    }
+    var _ =
+        scanner
+            .scan(subscription)
+            .thenAccept(result -> onScanned(region, subscription, result, resolved));
+  }
+
+  private void end(long region, Subscription subscription) {
+    subscription.cancel();
+    if (subscription.hasOverflowed()) {
+      overflowed.add(region);
     }
   }
 
   private void onScanned(
-      long region, Subscription subscription, Optional<InitialScan.Result> result) {
+      long region,
+      Subscription subscription,
+      Optional<InitialScan.Result> result,
+      @Nullable RegionCheckpoint resolved) {
     if (!scanning.remove(region, subscription)) {
       return;
     }
     if (result.isPresent()) {
-      scans.add(result.get());
+      boolean isSameRange =
+          resolved != null
+              && resolved.region().epoch().version() == subscription.region().epoch().version();
+      scans.add(new FinishedScan(result.get(), isSameRange ? resolved : null));
+      overflowed.remove(region);
       ready.put(region, subscription);
       unready.remove(region);
       subscribe();
     } else {
       // The next refresh tries again, which spaces the attempts out.
-      subscription.cancel();
+      end(region, subscription);
       release(subscription.drain());
     }
     if (scanning.isEmpty()) {
@@ -121,6 +172,11 @@ final class Subscriptions {
   /// Whether a flush has included the initial scan of every Region that this store leads now.
   boolean allScansAreDurable() {
     return refresh() == 0 && scans.isEmpty();
+  }
+
+  /// Whether a scan after an overflow waits for a flush. Until then, further scans repeat its work.
+  boolean hasScanWithCheckpoint() {
+    return scans.stream().anyMatch(scan -> scan.checkpoint() != null);
   }
 
   /// The bytes of changes that cannot be flushed before their scan has finished.
@@ -135,7 +191,18 @@ final class Subscriptions {
   /// Returns all that is not durable yet. It is returned again until [#onFlushed] is called.
   FlushWriter.Content freeze(List<RegionCheckpoint> checkpoints) {
     ready.values().forEach(subscription -> changes.addAll(subscription.drain()));
-    return new FlushWriter.Content(List.copyOf(changes), List.copyOf(scans), checkpoints);
+    var byRegion = new LinkedHashMap<Long, RegionCheckpoint>();
+    for (var scan : scans) {
+      var reached = scan.checkpoint();
+      if (reached != null) {
+        byRegion.put(reached.region().id(), reached);
+      }
+    }
+    checkpoints.forEach(reached -> byRegion.put(reached.region().id(), reached));
+    return new FlushWriter.Content(
+        List.copyOf(changes),
+        scans.stream().map(FinishedScan::result).toList(),
+        List.copyOf(byRegion.values()));
   }
 
   void onFlushed(FlushWriter.Content content) {

@@ -35,9 +35,13 @@ final class WinnerTable {
   private static final int DELETED = 1;
   private static final int IMPORTED = 2;
 
+  /// Limits the stored rows that are read at once. They can be much larger than the pending ones.
+  private static final int READ_BYTES_MAX = 16 << 20;
+
   private final Engine scratch;
   private final Map<Key, byte[]> pending = new LinkedHashMap<>();
   private long pendingBytes;
+  private int rowBytesMax = 1;
 
   WinnerTable(Engine scratch) {
     this.scratch = scratch;
@@ -79,15 +83,20 @@ final class WinnerTable {
     if (pending.isEmpty()) {
       return;
     }
-    var keys = pending.keySet().stream().map(Key::bytes).toList();
-    var stored = scratch.getAll(TABLE, keys);
+    var rows = List.copyOf(pending.entrySet());
+    int rowsAtOnce = Math.max(1, READ_BYTES_MAX / rowBytesMax);
     try (var batch = scratch.batch()) {
-      int i = 0;
-      for (byte[] row : pending.values()) {
-        if (stored[i] == null || outranks(row, stored[i])) {
-          batch.put(TABLE, keys.get(i), row);
+      for (int from = 0; from < rows.size(); from += rowsAtOnce) {
+        var some = rows.subList(from, Math.min(rows.size(), from + rowsAtOnce));
+        var keys = some.stream().map(row -> row.getKey().bytes()).toList();
+        var stored = scratch.getAll(TABLE, keys);
+        for (int i = 0; i < some.size(); i++) {
+          byte[] row = some.get(i).getValue();
+          if (stored[i] == null || outranks(row, stored[i])) {
+            batch.put(TABLE, keys.get(i), row);
+            rowBytesMax = Math.max(rowBytesMax, row.length);
+          }
         }
-        i++;
       }
       scratch.write(batch);
     }

@@ -19,23 +19,32 @@ public final class SnapshotWriter implements Consumer<BackupRecord> {
   private final String namePrefix;
   private final Position position;
   private final long stamp;
+  private final int fileBytes;
   private final List<FileRef> files = new ArrayList<>();
   private List<BackupRecord> records = new ArrayList<>();
   private long bytes;
 
   /// @param namePrefix unique to this snapshot; a file's number is appended
-  public SnapshotWriter(ExternalStorage storage, String namePrefix, Position position, long stamp) {
+  /// @param fileBytes a file exceeds this by less than one record
+  public SnapshotWriter(
+      ExternalStorage storage, String namePrefix, Position position, long stamp, int fileBytes) {
     this.storage = storage;
     this.namePrefix = namePrefix;
     this.position = position;
     this.stamp = stamp;
+    this.fileBytes = fileBytes;
+  }
+
+  /// The heap that a record takes.
+  public static long heapBytes(BackupRecord record) {
+    return (long) record.size() + RECORD_OVERHEAD_BYTES;
   }
 
   @Override
   public void accept(BackupRecord record) {
     records.add(record);
-    bytes += record.size() + RECORD_OVERHEAD_BYTES;
-    if (bytes >= DataFile.TARGET_BYTES) {
+    bytes += heapBytes(record);
+    if (bytes >= fileBytes) {
       writeFile();
     }
   }

@@ -16,7 +16,8 @@ final class SnapshotWriterTest {
   private static final Position POSITION = Position.ofSnapshot(2, 9);
 
   private final MemoryStorage storage = new MemoryStorage();
-  private final SnapshotWriter writer = new SnapshotWriter(storage, "data/s", POSITION, 77);
+  private final SnapshotWriter writer =
+      new SnapshotWriter(storage, "data/s", POSITION, 77, DataFile.TARGET_BYTES);
 
   @Test
   void anEmptySnapshotHasNoFiles() {

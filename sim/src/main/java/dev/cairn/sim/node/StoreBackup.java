@@ -55,6 +55,7 @@ public final class StoreBackup {
                 txn.maxTsLimit(),
                 RawFormat.V1,
                 process.env(),
+                backup.limits().memoryBytes(),
                 onFatal::accept,
                 onFatal));
   }

@@ -45,6 +45,7 @@ final class LogBackupFixture implements LogTaskGateway, ExternalStorage {
   volatile LogBackupLimits limits = new LogBackupLimits(1 << 20, Duration.ofMinutes(1), true);
   volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
   volatile CompletableFuture<Void> scanGate = CompletableFuture.completedFuture(null);
+  volatile Runnable duringScan = () -> {};
   volatile boolean storageFails;
   volatile boolean tsoFails;
 
@@ -123,6 +124,7 @@ final class LogBackupFixture implements LogTaskGateway, ExternalStorage {
     } else if (Thread.currentThread().getName().contains("backup-scan")) {
       scanWrites.incrementAndGet();
       scanGate.join();
+      duringScan.run();
     }
     objects.write(name, data);
   }

@@ -5,14 +5,18 @@ import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.backup.format.BackupRecord;
+import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.format.RecordBatch;
 import dev.cairn.backup.log.FlushResult;
 import dev.cairn.backup.log.LogBackupLimits;
 import dev.cairn.backup.log.LogReport;
 import dev.cairn.backup.log.RangeDeletionGuard;
 import dev.cairn.backup.log.RegionCheckpoint;
+import dev.cairn.backup.restore.LogIndex;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RegionError;
@@ -20,13 +24,16 @@ import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.mvcc.record.WriteRecord;
 import dev.cairn.store.message.SplitOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -232,6 +239,102 @@ final class LogBackupTest {
     assertThat(backup.flushes()).flatMap(FlushManifest::images).hasSize(2);
   }
 
+  /// Stores long values one by one, as prewrites do, and commits them all in one entry.
+  private void commitLongValues(int count, int valueBytes) {
+    long startTs = backup.tso.incrementAndGet();
+    var versions = new ArrayList<Mutation>();
+    var keys = IntStream.range(0, count).mapToObj(i -> StoredKeys.of(bytes("k" + i))).toList();
+    for (var key : keys) {
+      var lock = Lock.of(Lock.Kind.PUT, key, startTs).build();
+      write(
+          List.of(
+              new Mutation.Put(ColumnFamily.LOCK, key.bytes(), lock.encode()),
+              new Mutation.Put(
+                  ColumnFamily.DEFAULT, StoredKeys.version(key, startTs), new byte[valueBytes])));
+    }
+    long commitTs = backup.tso.incrementAndGet();
+    byte[] record = WriteRecord.of(WriteRecord.Kind.PUT, startTs, null).encode();
+    for (var key : keys) {
+      versions.add(new Mutation.Put(ColumnFamily.WRITE, StoredKeys.version(key, commitTs), record));
+      versions.add(new Mutation.Delete(ColumnFamily.LOCK, key.bytes()));
+    }
+    write(versions);
+  }
+
+  private void write(List<Mutation> mutations) {
+    until(
+        () -> cluster.write(1, new WriteCommand.Mutate(mutations)) instanceof WriteOutcome.Applied);
+  }
+
+  @Test
+  void aLargeCommitSpansFilesAndItsRecordsKeepTheirPositions() {
+    backup.limits = new LogBackupLimits(16 << 20, Duration.ofMinutes(1), true);
+    assertThat(flush()).isEqualTo(SUCCESS);
+
+    commitLongValues(7, 512 << 10);
+    assertThat(flush()).isEqualTo(SUCCESS);
+
+    var files = backup.flushes().getLast().files();
+    assertThat(files).extracting(FileRef::records).containsExactly(2L, 2L, 2L, 1L);
+    var batches = files.stream().flatMap(file -> DataFile.read(backup, file).stream()).toList();
+    var first = batches.getFirst().position();
+    assertThat(batches)
+        .extracting(RecordBatch::position)
+        .containsExactly(first, first.plus(2), first.plus(4), first.plus(6));
+  }
+
+  @Test
+  void aCommitBeyondTheQuotaIsScannedIntoSmallFiles() {
+    assertThat(flush()).isEqualTo(SUCCESS);
+
+    commitLongValues(7, 512 << 10);
+    long committed = backup.tso.get();
+    assertThat(flush()).isEqualTo(SUCCESS);
+
+    assertThat(backup.flushes().stream().skip(1).flatMap(flush -> flush.files().stream()))
+        .allMatch(file -> file.dataBytes() < 2 << 20)
+        .flatMap(file -> DataFile.read(backup, file))
+        .flatMap(RecordBatch::records)
+        .filteredOn(BackupRecord.Version.class::isInstance)
+        .hasSize(7);
+    assertThat(LogIndex.read(backup).checkpoint()).isGreaterThan(committed);
+    until(() -> backup.worker.stats().bufferedBytes() == 0);
+  }
+
+  @Test
+  void theCheckpointAdvancesAlthoughTheQuotaIsExceededDuringEveryScan() {
+    backup.limits = new LogBackupLimits(1000, Duration.ofMinutes(1), true);
+    assertThat(flush()).isEqualTo(SUCCESS);
+    var large = "x".repeat(2000);
+    backup.duringScan = () -> put("later", large);
+
+    put("first", large);
+    long written = backup.tso.get();
+
+    until(() -> LogIndex.read(backup).checkpoint() > written);
+    assertThat(backup.rawRecords()).contains("first=" + large);
+    backup.duringScan = () -> {};
+    assertThat(flush()).isEqualTo(SUCCESS);
+    assertThat(backup.rawRecords()).contains("later=" + large);
+  }
+
+  @Test
+  void theCheckpointOfAScanStaysBehindAnOpenTransaction() {
+    backup.limits = new LogBackupLimits(1000, Duration.ofMinutes(1), true);
+    assertThat(flush()).isEqualTo(SUCCESS);
+    var key = StoredKeys.of(bytes("z"));
+    long startTs = backup.tso.incrementAndGet();
+    var lock = Lock.of(Lock.Kind.DELETE, key, startTs).build();
+    write(List.of(new Mutation.Put(ColumnFamily.LOCK, key.bytes(), lock.encode())));
+    backup.duringScan = () -> put("later", "x".repeat(2000));
+
+    backup.duringScan.run();
+
+    until(() -> backup.flushes().size() > 2);
+    assertThat(LogIndex.read(backup).checkpoint()).isEqualTo(startTs);
+    backup.duringScan = () -> {};
+  }
+
   @Test
   void aLockHoldsBackTheCheckpointOfItsRegionOnly() {
     var key = StoredKeys.of(bytes("z"));
@@ -308,10 +411,11 @@ final class LogBackupTest {
     growToThree(cluster);
     var held = holdScan();
 
-    until(() -> {
-      cluster.requestLeaderTransfer(2);
-      return cluster.leaderStore().orElse(0) == 2;
-    });
+    until(
+        () -> {
+          cluster.requestLeaderTransfer(2);
+          return cluster.leaderStore().orElse(0) == 2;
+        });
 
     assertThat(errorOf(held.join())).contains("its new leader");
   }
