@@ -36,8 +36,13 @@ import javassist.bytecode.ClassFile;
 final class ApiRecorder {
   private static final Pattern PUBLIC =
       Pattern.compile(
-          "dev\\.cairn\\.((client(?!\\.internal)|raft|net\\.ready)\\..*|cli\\.raw\\.(Cluster|RawClient)"
+          "dev\\.cairn\\.((client|embedded|raft|net\\.ready)\\..*|cli\\.raw\\.(Cluster|RawClient)"
               + "|cli\\.txn\\.GrpcTxnCluster|server\\.StoreServer|pd\\.PdServer)");
+  /// The packages and types that are marked "Not a public API". Members that name one are left out.
+  private static final Pattern INTERNAL =
+      Pattern.compile(
+          "dev\\.cairn\\.(.*\\.internal\\..*|client\\.routing\\..*|client\\.txn\\.ScanOverlay)");
+
   private static final Pattern KEEPS_NAME = Pattern.compile("dev\\.cairn\\.(base|engine|net)\\..*");
   private static final Pattern TYPE_IN_SIGNATURE = Pattern.compile("L(dev/cairn/[^;<]+)");
 
@@ -108,26 +113,42 @@ final class ApiRecorder {
 
   private void add(String name) throws NotFoundException {
     var type = pool.get(name);
-    if (!name.startsWith("dev.cairn.") || api.containsKey(name) || !isVisible(type)) {
+    if (!name.startsWith("dev.cairn.")
+        || isInternal(name)
+        || api.containsKey(name)
+        || !isVisible(type)) {
       return;
     }
     api.put(name, type);
     var file = type.getClassFile();
+    for (var member : type.getDeclaredBehaviors()) {
+      if (typesInSignature(member).anyMatch(ApiRecorder::isInternal)) {
+        member.setModifiers(Modifier.setPrivate(member.getModifiers()));
+      }
+    }
     var used = new ArrayList<>(List.of(file.getInterfaces()));
     used.add(file.getSuperclass());
     Stream.of(type.getDeclaredClasses()).map(CtClass::getName).forEach(used::add);
     Stream.<CtMember>concat(
             Stream.of(type.getDeclaredBehaviors()), Stream.of(type.getDeclaredFields()))
         .filter(member -> isExported(member.getModifiers()))
-        .flatMap(member ->
-            TYPE_IN_SIGNATURE
-                .matcher(member.getSignature() + member.getGenericSignature())
-                .results())
-        .forEach(found -> used.add(found.group(1).replace('/', '.')));
+        .flatMap(ApiRecorder::typesInSignature)
+        .forEach(used::add);
     stripImplementation(file);
     for (var other : used) {
       add(other);
     }
+  }
+
+  private static boolean isInternal(String name) {
+    return INTERNAL.matcher(name).matches();
+  }
+
+  private static Stream<String> typesInSignature(CtMember member) {
+    return TYPE_IN_SIGNATURE
+        .matcher(member.getSignature() + member.getGenericSignature())
+        .results()
+        .map(found -> found.group(1).replace('/', '.'));
   }
 
   private static void stripImplementation(ClassFile file) {

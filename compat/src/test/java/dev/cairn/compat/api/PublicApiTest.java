@@ -2,6 +2,7 @@ package dev.cairn.compat.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.compat.data.Releases;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -17,16 +18,20 @@ import javassist.ClassPool;
 import javassist.CtNewMethod;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.FieldSource;
 
-/// Programs written against the release 78ff326 still compile and link. See [ApiRecorder].
+/// Programs written against a release still compile and link. See [ApiRecorder].
+@ParameterizedClass
+@FieldSource("dev.cairn.compat.data.Releases#ALL")
 final class PublicApiTest {
-  private static final Path RELEASE = Path.of("releases/78ff326");
-
   private final ClassPool current = new ClassPool(true);
-  private final Path temp;
+  private final Path release;
 
-  PublicApiTest(@TempDir Path temp) {
-    this.temp = temp;
+  @TempDir private Path temp;
+
+  PublicApiTest(String release) {
+    this.release = Releases.directory(release);
   }
 
   @Test
@@ -53,7 +58,7 @@ final class PublicApiTest {
 
   @Test
   void publicTypesOfBaseEngineAndNetKeepTheirNames() throws Exception {
-    var names = Files.readAllLines(RELEASE.resolve("type-names.txt"));
+    var names = Files.readAllLines(release.resolve("type-names.txt"));
     assertThat(names).isNotEmpty();
     for (var name : names) {
       assertThat(ApiRecorder.isVisible(current.get(name))).as("%s is public", name).isTrue();
@@ -62,7 +67,7 @@ final class PublicApiTest {
 
   @Test
   void kvprotoKeepsItsClassesFieldsValuesAndMethods() throws Exception {
-    var lines = Files.readAllLines(RELEASE.resolve("kvproto.txt"));
+    var lines = Files.readAllLines(release.resolve("kvproto.txt"));
     assertThat(lines).isNotEmpty();
     for (var line : lines) {
       var words = List.of(line.split(" ", -1));
@@ -74,7 +79,7 @@ final class PublicApiTest {
 
   /// japicmp's report of incompatible changes; empty if there are none.
   private String incompatibilities() throws IOException {
-    var released = RELEASE.resolve("api.jar");
+    var released = release.resolve("api.jar");
     var types =
         ApiRecorder.classNames(List.of(released.toString())).stream()
             .map(current::getOrNull)

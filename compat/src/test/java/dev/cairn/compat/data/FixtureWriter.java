@@ -45,10 +45,11 @@ final class FixtureWriter {
 
   /// Writes into the working directory, by relative paths.
   static void main() throws IOException {
-    Thread.setDefaultUncaughtExceptionHandler((_, failure) -> {
-      Console.system().note("cannot write the fixture: " + failure);
-      Runtime.getRuntime().halt(1);
-    });
+    Thread.setDefaultUncaughtExceptionHandler(
+        (_, failure) -> {
+          Console.system().note("cannot write the fixture: " + failure);
+          Runtime.getRuntime().halt(1);
+        });
     for (var format : RawFormat.values()) {
       var root = Path.of(format.name());
       try (var cluster = new FixtureCluster(root, format, WRITTEN, WRITTEN)) {
@@ -220,7 +221,7 @@ final class FixtureWriter {
                     .build()));
   }
 
-  private static void check(Message response) {
+  static void check(Message response) {
     if (response.getAllFields().keySet().stream()
         .anyMatch(field -> field.getName().contains("error"))) {
       throw new IllegalStateException("request failed: " + response);

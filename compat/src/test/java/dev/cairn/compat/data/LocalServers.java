@@ -69,11 +69,16 @@ final class LocalServers {
     }
   }
 
-  /// The output of `cairn ctl`. Throws [IllegalStateException] with the output if it fails.
+  /// The output of `cairn ctl`; see [#cairn].
   static String ctl(PdServer pd, String arguments) {
+    return cairn(pd, "ctl " + arguments);
+  }
+
+  /// The output of a `cairn` command. Throws [IllegalStateException] with the output if it fails.
+  static String cairn(PdServer pd, String arguments) {
     var output = new StringWriter();
     var writer = new PrintWriter(output, true);
-    var line = "ctl " + arguments + " --pd " + pd.clientAddress();
+    var line = arguments + " --pd " + pd.clientAddress();
     if (Main.run(new Console(writer, writer), line.split(" ", -1)) != 0) {
       throw new IllegalStateException(line + ": " + output);
     }

@@ -23,7 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.ZipInputStream;
+import java.util.stream.Stream;
 import kvproto.etcdserverpb.RangeRequest;
 import kvproto.kvrpcpb.CommitRequest;
 import kvproto.kvrpcpb.GetRequest;
@@ -35,16 +35,22 @@ import kvproto.metapb.StoreLabel;
 import kvproto.pdpb.GetGCStateRequest;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// Opens the data directories that [FixtureWriter] wrote with the release 78ff326.
+/// Opens the data directories that [FixtureWriter] wrote with each release.
 final class ReleasedDataTest {
   private static final List<String> PHASES = List.of("flushed", "tail");
 
+  static Stream<Arguments> fixtures() {
+    return Releases.withFormats(Releases.ALL);
+  }
+
   @ParameterizedTest
-  @EnumSource(names = {"V1", "V1TTL", "V2"})
-  void allDataIsReadableAndTheLevelRises(RawFormat format, @TempDir Path temp) throws IOException {
-    var root = unpack(format, temp);
+  @MethodSource("fixtures")
+  void allDataIsReadableAndTheLevelRises(String release, RawFormat format, @TempDir Path temp)
+      throws IOException {
+    var root = Releases.unpack(release, "data.zip", format, temp);
     assertThat(sstContents(root.resolve("store")))
         .contains("value of a/flushed")
         .doesNotContain("value of a/tail");
@@ -184,21 +190,5 @@ final class ReleasedDataTest {
       }
     }
     return text.toString();
-  }
-
-  private static Path unpack(RawFormat format, Path into) throws IOException {
-    try (var zip = new ZipInputStream(Files.newInputStream(Path.of("releases/78ff326/data.zip")))) {
-      for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        if (entry.getName().startsWith(format.name() + "/")) {
-          var target = into.resolve(entry.getName());
-          if (entry.isDirectory()) {
-            Files.createDirectories(target);
-          } else {
-            Files.copy(zip, target);
-          }
-        }
-      }
-    }
-    return into.resolve(format.name());
   }
 }

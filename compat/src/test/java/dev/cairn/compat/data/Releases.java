@@ -1,0 +1,50 @@
+package dev.cairn.compat.data;
+
+import dev.cairn.engine.replicated.RawFormat;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.params.provider.Arguments;
+
+/// The recorded releases, each a directory in `compat/releases`.
+public final class Releases {
+  /// All releases, oldest first.
+  public static final List<String> ALL = List.of("78ff326", "850bf2a7");
+
+  /// The releases that have backups, exports and sagas.
+  static final List<String> WITH_APPLICATION = ALL.subList(1, ALL.size());
+
+  private Releases() {}
+
+  /// The directory of a release's recorded files.
+  public static Path directory(String release) {
+    return Path.of("releases", release);
+  }
+
+  /// Each of these releases with each raw format.
+  static Stream<Arguments> withFormats(List<String> releases) {
+    return releases.stream()
+        .flatMap(release -> Stream.of(RawFormat.values()).map(f -> Arguments.of(release, f)));
+  }
+
+  /// Unpacks the directory of one raw format from a release's archive, and returns it.
+  static Path unpack(String release, String archive, RawFormat format, Path into)
+      throws IOException {
+    try (var zip = new ZipInputStream(Files.newInputStream(directory(release).resolve(archive)))) {
+      for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        if (entry.getName().startsWith(format.name() + "/")) {
+          var target = into.resolve(entry.getName());
+          if (entry.isDirectory()) {
+            Files.createDirectories(target);
+          } else {
+            Files.copy(zip, target);
+          }
+        }
+      }
+    }
+    return into.resolve(format.name());
+  }
+}
