@@ -3,23 +3,33 @@ package dev.cairn.it.upgrade;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.format.FormatLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The jars of the released version.
+/// The jars of a release.
 final class ReleasedBuild {
-  private static final String COMMIT = "78ff326";
-  private static final String PROPERTY = "cairn.released";
+  private final String commit;
+  private final FormatLevel level;
+  private final String property;
+  private String classPath = "";
 
-  private static String classPath = "";
+  ReleasedBuild(String commit, FormatLevel level) {
+    this.commit = commit;
+    this.level = level;
+    this.property = "cairn.released." + commit;
+  }
 
-  private ReleasedBuild() {}
+  /// The highest format level that the release supports.
+  FormatLevel level() {
+    return level;
+  }
 
-  /// The class path of the built checkout that `-Dcairn.released` names. Without that property the
-  /// release is built from git history, in `target`.
-  static synchronized String classPath() {
+  /// The class path of the built checkout that `-Dcairn.released.COMMIT` names. Without that
+  /// property the release is built from git history, in `target`.
+  synchronized String classPath() {
     try {
       if (classPath.isEmpty()) {
         classPath = locate();
@@ -29,29 +39,28 @@ final class ReleasedBuild {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while building " + COMMIT, e);
+      throw new IllegalStateException("interrupted while building " + commit, e);
     }
   }
 
-  private static String locate() throws IOException, InterruptedException {
-    var named = System.getProperty(PROPERTY, "");
+  private String locate() throws IOException, InterruptedException {
+    var named = System.getProperty(property, "");
     var lib = (named.isEmpty() ? build() : Path.of(named)).resolve("cli/target/cairn/lib");
-    assertThat(lib).as("the jars of %s; run ./cairn build in its checkout", COMMIT).isDirectory();
+    assertThat(lib).as("the jars of %s; run ./cairn build in its checkout", commit).isDirectory();
     return lib.toAbsolutePath().resolve("*").toString();
   }
 
-  private static Path build() throws IOException, InterruptedException {
-    var checkout = Files.createDirectories(Path.of("target", "release-" + COMMIT)).toAbsolutePath();
+  private Path build() throws IOException, InterruptedException {
+    var checkout = Files.createDirectories(Path.of("target", "release-" + commit)).toAbsolutePath();
     var archive = checkout + ".tar";
-    run(Path.of(".."), "git", "archive", "--output", archive, COMMIT);
+    run(Path.of(".."), "git", "archive", "--output", archive, commit);
     // The files get the commit's time, so the launcher reuses an earlier build.
     run(checkout, "tar", "-xf", archive);
     run(checkout, checkout.resolve("cairn").toString(), "build");
     return checkout;
   }
 
-  private static void run(Path directory, String... command)
-      throws IOException, InterruptedException {
+  private void run(Path directory, String... command) throws IOException, InterruptedException {
     var builder =
         new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
@@ -60,7 +69,7 @@ final class ReleasedBuild {
     assertThat(process.waitFor())
         .as(
             "%s (needs the full git history and mvn; or name a built checkout with -D%s=DIR):%n%s",
-            String.join(" ", command), PROPERTY, output)
+            String.join(" ", command), property, output)
         .isZero();
   }
 }

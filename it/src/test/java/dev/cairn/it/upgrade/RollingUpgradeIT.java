@@ -3,180 +3,62 @@ package dev.cairn.it.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.cli.Main;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ClusterExtension;
-import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.port.FreePorts;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.util.HashSet;
 import java.util.List;
-import kvproto.pdpb.GetGCSafePointRequest;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Upgrades three PDs and three stores from the released version, one at a time and under load.
+/// The rolling upgrade from 850bf2a7, with a log backup that both versions write.
 @Tag("soak")
-final class RollingUpgradeIT {
+final class RollingUpgradeIT extends RollingUpgradeScenario {
+  private static final ReleasedBuild RELEASE = new ReleasedBuild("850bf2a7", FormatLevel.LEVEL_2);
+
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(RollingUpgradeIT::releasedCluster);
+  static final ClusterExtension CLUSTER = new ClusterExtension(() -> releasedCluster(RELEASE));
 
-  private static final String MARK = "format-level=" + FormatLevel.SUPPORTED;
-
-  private final RealCluster cluster = CLUSTER.cluster();
-
-  private static RealCluster releasedCluster() {
-    var classPath = ReleasedBuild.classPath();
-    var cluster = RealCluster.withPds(3, 3);
-    cluster.members().forEach(member -> member.process().useClassPath(classPath));
-    startPds(cluster);
-    return cluster;
+  RollingUpgradeIT() {
+    super(RELEASE, CLUSTER.cluster());
   }
 
-  /// Before the stores: a store exits if it finds no PD in time, and six JVMs start slowly on a
-  /// small machine.
-  private static void startPds(RealCluster cluster) {
-    cluster.pds().forEach(pd -> pd.process().start());
-    RealCluster.awaiting("a PD leader")
-        .until(() -> {
-          cluster.channels().retryNow();
-          return !cluster.pdView().leader().isEmpty();
-        });
+  @Override
+  void beforeUpgrade() {
+    runReleased("log start --flush-interval 5s --storage " + location("log"));
+    runReleased("backup full --storage " + location("full"));
   }
 
-  @Test
-  void noAcknowledgedWriteIsLost(TestReporter reporter) {
-    // GC runs at both levels, since level 2 changes what it writes.
-    ctl("config set gc-life-time 30s");
-    ctl("config set merge-schedule-limit 0");
-    var stores = cluster.stores();
-    try (var load = new UpgradeLoad(cluster)) {
-      load.awaitProgress();
-      upgrade(stores.get(0), load);
-      cluster.pds().forEach(pd -> upgrade(pd, load));
-      upgrade(stores.get(1), load);
-      awaitGcRounds();
-      assertLevelOne();
-
-      ctl("format-level hold 1");
-      upgrade(stores.get(2), load);
-      assertLevelOne();
-      var pd = cluster.pdLeader();
-      downgrade(stores.get(0), load);
-      downgrade(pd, load);
-      ctl("format-level release");
-      upgrade(stores.get(0), load);
-      assertLevelOne();
-
-      upgrade(pd, load);
-      RealCluster.awaiting("the format level to rise")
-          .until(() -> ctl("format-level").contains("active " + FormatLevel.SUPPORTED));
-      awaitGcRounds();
-      load.awaitProgress();
-      load.stop();
-      load.verify();
-
-      assertReleasedBinaryCannotJoin();
-      assertReleasedBinaryRefusesTheDirectories();
-      startPds(cluster);
-      cluster.start();
-      load.verify();
-      ctl("region --check");
-      reporter.publishEntry("load", load.toString());
+  @Override
+  void afterLoad(UpgradeLoad load) {
+    run(CLUSTER.cluster(), "log flush --timeout " + RealCluster.DEADLINE.toSeconds(), false);
+    try (var target =
+        new RealCluster(1, List.of(), List.of("--set", "replication.max-replicas=1"))) {
+      target.start();
+      run(
+          target,
+          "restore point --to latest --full " + location("full") + " --log " + location("log"),
+          false);
+      load.verify(target);
     }
   }
 
-  private void upgrade(Member member, UpgradeLoad load) {
-    member.process().useCurrentBuild();
-    restart(member, load);
+  private static String location(String name) {
+    return CLUSTER.cluster().home().resolve(name).toString();
   }
 
-  private void downgrade(Member member, UpgradeLoad load) {
-    member.process().useClassPath(ReleasedBuild.classPath());
-    restart(member, load);
+  private static void runReleased(String command) {
+    run(CLUSTER.cluster(), command, true);
   }
 
-  private void restart(Member member, UpgradeLoad load) {
-    assertAllAlive();
-    member.process().stop(RealCluster.DEADLINE);
-    cluster.start();
-    RealCluster.awaiting(member.name() + " is ready")
-        .until(() -> member.status("/ready?level=full") == 200);
-    load.awaitProgress();
-  }
-
-  private void assertAllAlive() {
-    assertThat(cluster.members()).allMatch(member -> member.process().isAlive(), "alive");
-  }
-
-  /// Waits for two safe point advances: stores run GC for the first during the wait for the second.
-  private void awaitGcRounds() {
-    var seen = new HashSet<Long>();
-    RealCluster.awaiting("two GC rounds")
-        .until(() -> {
-          var request = GetGCSafePointRequest.newBuilder().setHeader(cluster.pdView().header());
-          seen.add(cluster.pdView().stub().getGCSafePoint(request.build()).getSafePoint());
-          return seen.size() > 2;
-        });
-  }
-
-  private void assertLevelOne() {
-    RealCluster.awaiting("every member's report")
-        .until(() -> !ctl("format-level").contains("unknown"));
-    assertThat(ctl("format-level")).contains("active 1, required 1");
-    for (var member : cluster.members()) {
-      assertThat(member.dataDir().resolve("CAIRN")).content().doesNotContain(MARK);
-    }
-  }
-
-  private void assertReleasedBinaryCannotJoin() {
-    var store = Member.store(cluster.home(), "old-store", cluster.pdAddresses(), List.of());
-    assertReleasedBinaryFails(store, "supports format level 1, but the cluster requires");
-    var join =
-        List.of(
-            "--peer-urls",
-            "http://127.0.0.1:" + FreePorts.next(),
-            "--join",
-            "http://" + cluster.pd().address());
-    assertReleasedBinaryFails(
-        Member.pd(cluster.home(), "old-pd", join), "PD 'old-pd' supports format level 1");
-  }
-
-  private void assertReleasedBinaryRefusesTheDirectories() {
-    assertAllAlive();
-    cluster.members().forEach(member -> member.process().kill());
-    for (var member : cluster.members()) {
-      assertReleasedBinaryFails(member, "data directory " + member.dataDir(), MARK);
-      member.process().useCurrentBuild();
-    }
-  }
-
-  private static void assertReleasedBinaryFails(Member member, String... messages) {
-    try (var process = member.process()) {
-      int before = process.output().length();
-      process.useClassPath(ReleasedBuild.classPath());
+  private static void run(RealCluster cluster, String command, boolean released) {
+    var arguments = List.of((command + " --pd " + cluster.pdAddresses()).split(" ", -1));
+    try (var process =
+        new CairnProcess(command, cluster.home().resolve("commands.log"), arguments)) {
+      if (released) {
+        process.useClassPath(RELEASE.classPath());
+      }
       process.start();
-      assertThat(process.awaitExit(RealCluster.DEADLINE)).isEqualTo(1);
-      assertThat(process.output().substring(before)).contains(messages);
+      assertThat(process.awaitExit(RealCluster.DEADLINE)).as("%s", process.output()).isZero();
     }
-  }
-
-  /// The output of `cairn ctl`, retried while PD has no leader.
-  private String ctl(String arguments) {
-    var output = new StringWriter();
-    var writer = new PrintWriter(output, true);
-    var line = "ctl " + arguments + " --pd " + cluster.pdAddresses();
-    RealCluster.awaiting(line)
-        .untilAsserted(() -> {
-          output.getBuffer().setLength(0);
-          assertThat(Main.run(new Console(writer, writer), line.split(" ", -1)))
-              .as("%s", output)
-              .isZero();
-        });
-    return output.toString();
   }
 }

@@ -17,7 +17,6 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 final class UpgradeLoad implements AutoCloseable {
   private static final long LOCK_TTL_MILLIS = 3_000;
 
-  private final RealCluster cluster;
   private final OfficialClient rawClient;
   private final OfficialClient txnClient;
   private final OfficialBank bank;
@@ -25,7 +24,6 @@ final class UpgradeLoad implements AutoCloseable {
   private final AcknowledgedWrites transactions;
 
   UpgradeLoad(RealCluster cluster) {
-    this.cluster = cluster;
     txnClient = OfficialClient.connectTransactional(cluster.pdAddresses());
     txnClient
         .session()
@@ -38,11 +36,12 @@ final class UpgradeLoad implements AutoCloseable {
         new AcknowledgedWrites(
             number -> rawClient.raw().put(rawKey(number), ByteString.copyFromUtf8(value(number))));
     transactions =
-        new AcknowledgedWrites(number ->
-            new OfficialTransaction(
-                    txnClient, txnClient.timestamp(), txnPairs(number), LOCK_TTL_MILLIS)
-                .prewrite()
-                .commit());
+        new AcknowledgedWrites(
+            number ->
+                new OfficialTransaction(
+                        txnClient, txnClient.timestamp(), txnPairs(number), LOCK_TTL_MILLIS)
+                    .prewrite()
+                    .commit());
   }
 
   private static ByteString rawKey(int number) {
@@ -70,8 +69,8 @@ final class UpgradeLoad implements AutoCloseable {
     bank.check();
   }
 
-  /// Reads every acknowledged write with new clients.
-  void verify() {
+  /// Reads every acknowledged write from a cluster, with new clients.
+  void verify(RealCluster cluster) {
     try (var raw = OfficialClient.connect(cluster.pdAddresses());
         var txn = OfficialClient.connectTransactional(cluster.pdAddresses());
         var reader = txn.session().createKVClient()) {
@@ -82,10 +81,11 @@ final class UpgradeLoad implements AutoCloseable {
       for (int number : transactions.acknowledged()) {
         long now = txn.timestamp();
         txnPairs(number)
-            .forEach((key, value) ->
-                assertThat(reader.get(ByteString.copyFromUtf8(key), now).toStringUtf8())
-                    .as(key)
-                    .isEqualTo(value));
+            .forEach(
+                (key, value) ->
+                    assertThat(reader.get(ByteString.copyFromUtf8(key), now).toStringUtf8())
+                        .as(key)
+                        .isEqualTo(value));
       }
     }
   }

@@ -1,4 +1,4 @@
-/// Clusters of real processes in which the released version and this one run together.
+/// Clusters of real processes in which a release and this version run together.
 @NullMarked
 package dev.cairn.it.upgrade;
 
