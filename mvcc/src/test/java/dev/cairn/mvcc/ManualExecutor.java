@@ -11,7 +11,7 @@ import java.util.Deque;
 import java.util.List;
 
 /// A loop, pool and clock that the test advances manually.
-final class ManualExecutor implements Clock, Loop, Loops.Pool {
+public final class ManualExecutor implements Clock, Loop, Loops.Pool {
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private final List<ScheduledTask> alarms = new ArrayList<>();
   private long nanos;

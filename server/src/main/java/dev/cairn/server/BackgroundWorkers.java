@@ -10,15 +10,14 @@ import dev.cairn.net.placement.PdClient;
 import dev.cairn.server.ttl.TtlChecker;
 import dev.cairn.store.Store;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
-/// Runs a store's TTL checker and, if its API version allows transactions, its resolved ts and GC
-/// workers.
+/// Runs a store's TTL checker, its resolved ts worker and, if its API version allows transactions,
+/// GC.
 final class BackgroundWorkers implements AutoCloseable {
   private static final Duration SAFE_POINT_POLL_INTERVAL = Duration.ofSeconds(10);
 
   private final Store store;
-  private final @Nullable ResolvedTsAdvancer resolvedTs;
+  private final ResolvedTsAdvancer resolvedTs;
   private final Teardown teardown;
 
   /// What the workers use from other components.
@@ -29,10 +28,9 @@ final class BackgroundWorkers implements AutoCloseable {
     store = dependencies.store();
     try (var opened = new Teardown()) {
       startTtlChecker(context, dependencies, opened);
-      if (context.config().storage().rawFormat() == RawFormat.V1TTL) {
-        resolvedTs = null;
-      } else {
-        resolvedTs = startResolvedTs(context, dependencies, opened);
+      store.health().setPdProbe(dependencies.txn().maxTsLimit()::probe);
+      resolvedTs = startResolvedTs(context, dependencies, opened);
+      if (context.config().storage().rawFormat() != RawFormat.V1TTL) {
         startGc(context, dependencies, opened);
       }
       teardown = opened.transfer();
@@ -68,6 +66,7 @@ final class BackgroundWorkers implements AutoCloseable {
         new ResolvedTsAdvancer(
             new ResolvedTsAdvancer.Dependencies(
                 store::leaderRegions,
+                store::replicaSafeTs,
                 txn.locks(),
                 txn.transactions().pessimisticLocks(),
                 txn.maxTsLimit()::refresh,
@@ -108,7 +107,7 @@ final class BackgroundWorkers implements AutoCloseable {
 
   /// The timestamp up to which every Region on this store can serve stale reads; 0 if none.
   long safeTimestamp() {
-    return resolvedTs == null ? 0 : store.minSafeTs(resolvedTs.resolvedTs());
+    return store.minSafeTs(resolvedTs.resolvedTs());
   }
 
   @Override

@@ -16,11 +16,15 @@ import dev.cairn.server.pd.PdAddressBook;
 import dev.cairn.server.pd.StorePdClient;
 import dev.cairn.store.Store;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /// Owns the Raft store and the transport that connects it to other stores.
 final class RaftstoreComponent implements AutoCloseable {
+  /// After this long without a timestamp, connections to other stores no longer wait for PD.
+  private static final Duration PD_SILENCE = Duration.ofSeconds(3);
+
   private final Store store;
   private final Teardown teardown;
 
@@ -47,7 +51,8 @@ final class RaftstoreComponent implements AutoCloseable {
       var transport =
           new GrpcTransport(
               () -> clusterId,
-              new PdAddressBook(pd, env.clock()),
+              new PdAddressBook(
+                  pd, env.clock(), () -> dependencies.txn().maxTsLimit().isOlderThan(PD_SILENCE)),
               dependencies.cluster().channels(),
               snapshots.rateLimiter(),
               env,
@@ -108,11 +113,12 @@ final class RaftstoreComponent implements AutoCloseable {
   private static void abortRequestsOnDiskHang(Store store, InFlightRequests inFlight) {
     store
         .health()
-        .onSample(disk -> {
-          if (disk.hung()) {
-            inFlight.abort(region -> store.redirect(region) instanceof RegionError.NotLeader);
-          }
-        });
+        .onSample(
+            disk -> {
+              if (disk.hung()) {
+                inFlight.abort(region -> store.redirect(region) instanceof RegionError.NotLeader);
+              }
+            });
   }
 
   /// Fetches the GC safe points from PD and advances those of `store`.

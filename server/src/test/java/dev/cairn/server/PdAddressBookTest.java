@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import kvproto.metapb.Store;
 import org.junit.jupiter.api.AfterEach;
@@ -34,6 +35,7 @@ final class PdAddressBookTest {
           channels,
           PdClientConfig.of(List.of(pd.address())).withCallTimeout(Duration.ofSeconds(3)));
   private final AtomicLong nanos = new AtomicLong();
+  private final AtomicBoolean isPdSilent = new AtomicBoolean();
   private final PdAddressBook book =
       new PdAddressBook(
           client,
@@ -47,7 +49,8 @@ final class PdAddressBookTest {
             public long wallMillis() {
               return 0;
             }
-          });
+          },
+          isPdSilent::get);
 
   PdAddressBookTest() throws IOException {}
 
@@ -93,6 +96,23 @@ final class PdAddressBookTest {
     advanceOneMinute();
     assertThat(find(4)).isEqualTo(new StoreAddress.At("h5:1"));
     assertThat(find(5)).isInstanceOf(StoreAddress.Unknown.class);
+  }
+
+  @Test
+  void aKnownAddressDoesNotWaitForASilentPdButIsStillRefreshed() {
+    put(4, "h4:1");
+    assertThat(find(4)).isEqualTo(new StoreAddress.At("h4:1"));
+    put(4, "h5:1");
+    isPdSilent.set(true);
+    advanceOneMinute();
+    assertThat(find(4)).isEqualTo(new StoreAddress.At("h4:1"));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () -> {
+              advanceOneMinute();
+              return find(4).equals(new StoreAddress.At("h5:1"));
+            });
   }
 
   @Test

@@ -51,6 +51,7 @@ import dev.cairn.store.snapshot.SnapshotInstaller;
 import dev.cairn.store.snapshot.SnapshotManager;
 import dev.cairn.store.split.LoadSplitter;
 import dev.cairn.store.transfer.LeaderEvictor;
+import dev.cairn.store.transfer.PdLossEvictor;
 import dev.cairn.store.write.WriteSubmitter;
 import java.io.IOException;
 import java.time.Duration;
@@ -246,6 +247,8 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     multiRaft.start();
     ticker.start();
     health.onSample(evictor::onSample);
+    var pdLossEvictor = new PdLossEvictor(services);
+    health.onSample(_ -> pdLossEvictor.onSample());
     liveness.start();
     health.start();
   }
@@ -340,7 +343,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     return kv.redirect(region);
   }
 
-  /// The health of the disks.
+  /// The health of the disks and of the connection to PD.
   public StoreHealth health() {
     return health;
   }
@@ -377,6 +380,11 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   /// (unknown) are ignored.
   public long minSafeTs(long leaderResolvedTs) {
     return replicaReads.minSafeTs(leaderResolvedTs);
+  }
+
+  /// The lowest safe ts of all replicas here: 0 if one is unknown, 2^64-1 if there are none.
+  public long replicaSafeTs() {
+    return replicaReads.replicaSafeTs();
   }
 
   /// The term in which this store leads the first Region of the key space, or 0 if it does not.

@@ -2,14 +2,23 @@ package dev.cairn.multiraft.transport;
 
 import dev.cairn.engine.replicated.DiskUsage;
 
-/// The disk health and zone that a store reports to other stores.
+/// The health and zone that a store reports to other stores.
 ///
 /// @param diskLatencyMillis of its slower disk, negative if unknown
 /// @param diskHung whether an operation has been blocked beyond the hang threshold
 /// @param zone its zone label, empty if it has none
 /// @param diskUsage how full its disk is; hibernated Regions send no other message that tells
+/// @param pd whether it reaches PD
 public record StoreStatus(
-    long diskLatencyMillis, boolean diskHung, String zone, DiskUsage diskUsage) {
+    long diskLatencyMillis, boolean diskHung, String zone, DiskUsage diskUsage, PdConnection pd) {
+  /// The state of a store's connection to PD.
+  public enum PdConnection {
+    /// Recently changed, or not reported by the store's release.
+    UNKNOWN,
+    STABLE,
+    LOST
+  }
+
   /// Of a store from a release that sends no status.
   public static final StoreStatus UNKNOWN = new StoreStatus(-1, false, "");
 
@@ -18,8 +27,17 @@ public record StoreStatus(
     this(diskLatencyMillis, diskHung, zone, DiskUsage.NORMAL);
   }
 
+  /// Of a store that says nothing about PD.
+  public StoreStatus(long diskLatencyMillis, boolean diskHung, String zone, DiskUsage diskUsage) {
+    this(diskLatencyMillis, diskHung, zone, diskUsage, PdConnection.UNKNOWN);
+  }
+
   public StoreStatus with(DiskUsage usage) {
-    return new StoreStatus(diskLatencyMillis, diskHung, zone, usage);
+    return new StoreStatus(diskLatencyMillis, diskHung, zone, usage, pd);
+  }
+
+  public StoreStatus with(PdConnection connection) {
+    return new StoreStatus(diskLatencyMillis, diskHung, zone, diskUsage, connection);
   }
 
   /// Whether the store has reported its disks.

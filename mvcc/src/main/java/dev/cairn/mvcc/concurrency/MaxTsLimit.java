@@ -2,6 +2,8 @@ package dev.cairn.mvcc.concurrency;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.mvcc.record.Timestamps;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -13,6 +15,10 @@ public final class MaxTsLimit {
   /// PD's physical time advances in steps; within this much no request waits for PD.
   private static final long TOLERANCE_MILLIS = 100;
 
+  /// Covers clock drift, and the jumps of a few seconds when PD's leader changes.
+  private static final long TOLERANCE_WITHOUT_PD_MILLIS = 10_000;
+
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private record Sample(long timestamp, long receivedNanos) {}
@@ -31,12 +37,26 @@ public final class MaxTsLimit {
   /// Gets a new timestamp from PD and bases the limit on it.
   public CompletionStage<Long> refresh() {
     return tso.get()
-        .thenApply(timestamp -> {
-          var sample = new Sample(timestamp, clock.monotonicNanos());
-          latest.updateAndGet(
-              known -> Timestamps.isAfter(known.timestamp(), timestamp) ? known : sample);
-          return timestamp;
-        });
+        .thenApply(
+            timestamp -> {
+              var sample = new Sample(timestamp, clock.monotonicNanos());
+              latest.updateAndGet(
+                  known -> Timestamps.isAfter(known.timestamp(), timestamp) ? known : sample);
+              return timestamp;
+            });
+  }
+
+  /// Succeeds if PD responds. It is not asked if it has done so within the last second.
+  public CompletionStage<Long> probe() {
+    long known = latest.get().timestamp();
+    return known == 0 || isOlderThan(PROBE_INTERVAL)
+        ? refresh()
+        : CompletableFuture.completedFuture(known);
+  }
+
+  /// Whether PD has returned no timestamp for longer than `age`.
+  public boolean isOlderThan(Duration age) {
+    return clock.monotonicNanos() - latest.get().receivedNanos() > age.toNanos();
   }
 
   /// PD's last known time plus the time elapsed since, or 0 if PD has never answered.
@@ -49,10 +69,19 @@ public final class MaxTsLimit {
   /// Whether `timestamp` is within the limit. PD's time can jump, so refuse only after a
   /// [#refresh].
   public boolean allows(long timestamp) {
+    return isWithin(timestamp, TOLERANCE_MILLIS);
+  }
+
+  /// Whether `timestamp` is plausible although PD cannot be asked about it.
+  public boolean allowsWithoutPd(long timestamp) {
+    return isWithin(timestamp, TOLERANCE_WITHOUT_PD_MILLIS);
+  }
+
+  private boolean isWithin(long timestamp, long toleranceMillis) {
     var sample = latest.get();
     long elapsed = (clock.monotonicNanos() - sample.receivedNanos()) / NANOS_PER_MILLI;
     return !Timestamps.isConcrete(timestamp)
         || Timestamps.physicalMillis(timestamp)
-            <= Timestamps.physicalMillis(sample.timestamp()) + elapsed + TOLERANCE_MILLIS;
+            <= Timestamps.physicalMillis(sample.timestamp()) + elapsed + toleranceMillis;
   }
 }

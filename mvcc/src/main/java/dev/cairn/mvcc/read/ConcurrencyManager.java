@@ -33,6 +33,9 @@ public final class ConcurrencyManager {
   private final LockedKeyFilter lockedKeyFilter;
   private final AtomicLong maxTs = new AtomicLong();
 
+  /// The highest request timestamp that may be ahead of PD, or 0.
+  private final AtomicLong unconfirmedTs = new AtomicLong();
+
   /// The first few locks of each command. Most commands have no more, and a hash table is cheapest
   /// for them; but it never shrinks, and range reads iterate over all of it.
   private final ConcurrentHashMap<Key, Entry> hashedLocks = new ConcurrentHashMap<>();
@@ -78,6 +81,23 @@ public final class ConcurrencyManager {
     }
   }
 
+  /// Records that a request may raise max_ts to a timestamp that PD could not be asked about. Call
+  /// it before serving the request.
+  public void markUnconfirmed(long timestamp) {
+    unconfirmedTs.accumulateAndGet(timestamp, Timestamps::max);
+  }
+
+  /// Raises max_ts to a new timestamp from PD, which confirms all timestamps up to it.
+  public void syncMaxTs(long pdTs) {
+    updateMaxTs(pdTs);
+    unconfirmedTs.updateAndGet(highest -> Timestamps.isAfter(highest, pdTs) ? highest : 0);
+  }
+
+  /// Whether no unconfirmed timestamp has reached max_ts. Call it after reading max_ts.
+  public boolean isMaxTsConfirmed() {
+    return unconfirmedTs.get() == 0;
+  }
+
   /// Updates max_ts and returns the in-memory locks in `range`. Call it before taking the snapshot,
   /// because a lock leaves the table as soon as it is in the engine.
   public NavigableMap<Key, Lock> prepareSnapshotRead(long timestamp, KeyRange range) {
@@ -101,11 +121,12 @@ public final class ConcurrencyManager {
   public NavigableMap<Key, Lock> scanLocks(KeyRange range) {
     var found = new TreeMap<Key, Lock>();
     if (!hashedLocks.isEmpty()) {
-      hashedLocks.forEach((key, entry) -> {
-        if (range.contains(key)) {
-          entry.addTo(found, key);
-        }
-      });
+      hashedLocks.forEach(
+          (key, entry) -> {
+            if (range.contains(key)) {
+              entry.addTo(found, key);
+            }
+          });
     }
     if (!sortedLocks.isEmpty()) {
       var from = sortedLocks.tailMap(range.start(), true);

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +45,8 @@ import org.slf4j.LoggerFactory;
 /// store's value is only a hint for choosing a timestamp, and the receiver of a Region's value must
 /// confirm leadership before serving reads at it.
 ///
-/// A store without transactional data reports nothing.
+/// A store that leads no Region reports the safe ts of its replicas instead, which stays valid when
+/// it becomes their leader.
 ///
 /// Runs on its loop, except [#start], [#close] and [#resolvedTs].
 public final class ResolvedTsAdvancer implements AutoCloseable {
@@ -56,6 +58,12 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
   /// there are many locks.
   private static final int PAUSE_FACTOR = 50;
 
+  /// A round costs time per Region, so a store that has many Regions but no transactional data
+  /// waits one interval for each this many.
+  private static final int IDLE_REGIONS_PER_INTERVAL = 100;
+
+  private static final int IDLE_INTERVALS_MAX = 10;
+
   private final Dependencies dependencies;
   private final AtomicLong resolvedTs = new AtomicLong();
   private boolean corruptionLogged;
@@ -63,6 +71,8 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
   /// The advancer's dependencies.
   ///
   /// @param leaderViews returns the Regions that this store currently leads
+  /// @param replicaSafeTs returns the lowest safe ts of this store's replicas: 0 if one is unknown,
+  ///   the maximum if there are none
   /// @param concurrencyManager shared with all reads and writes
   /// @param pessimisticLocks cleared of Regions that this store no longer leads
   /// @param tso gets a new timestamp from PD on each call
@@ -71,6 +81,7 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
   /// @param loop owned and closed by the advancer
   public record Dependencies(
       Supplier<List<RegionView>> leaderViews,
+      LongSupplier replicaSafeTs,
       ConcurrencyManager concurrencyManager,
       PessimisticLockTable pessimisticLocks,
       Supplier<? extends CompletionStage<Long>> tso,
@@ -98,46 +109,61 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
         dependencies
             .tso()
             .get()
-            .whenComplete((pdTs, failure) ->
-                dependencies
-                    .loop()
-                    .execute(() -> {
-                      long startNanos = dependencies.clock().monotonicNanos();
-                      if (failure == null) {
-                        advance(pdTs);
-                      }
-                      long elapsedNanos = dependencies.clock().monotonicNanos() - startNanos;
-                      var pause = Duration.ofNanos(elapsedNanos * PAUSE_FACTOR);
-                      boolean isLong = pause.compareTo(INTERVAL) > 0;
-                      dependencies.loop().schedule(isLong ? pause : INTERVAL, this::fetchTimestamp);
-                    }));
+            .whenComplete((pdTs, _) -> dependencies.loop().execute(() -> runRound(pdTs)));
   }
 
-  private void advance(long pdTs) {
+  /// @param pdTs null if PD did not respond
+  private void runRound(@Nullable Long pdTs) {
+    long startNanos = dependencies.clock().monotonicNanos();
+    var interval = pdTs == null ? INTERVAL : advance(pdTs);
+    var pause =
+        Duration.ofNanos((dependencies.clock().monotonicNanos() - startNanos) * PAUSE_FACTOR);
+    dependencies
+        .loop()
+        .schedule(pause.compareTo(interval) > 0 ? pause : interval, this::fetchTimestamp);
+  }
+
+  /// Returns the least time until the next round.
+  private Duration advance(long pdTs) {
     var leaderViews = dependencies.leaderViews().get();
     dependencies.pessimisticLocks().retainRegions(leaderViews);
+    if (leaderViews.isEmpty()) {
+      report(min(pdTs, dependencies.replicaSafeTs().getAsLong()));
+      return INTERVAL;
+    }
     try {
-      if (leaderViews.isEmpty() || !hasTransactions(leaderViews.getFirst().reads())) {
-        return;
-      }
-      dependencies.concurrencyManager().updateMaxTs(pdTs);
+      dependencies.concurrencyManager().syncMaxTs(pdTs);
       var byRegion = computeResolvedTs(leaderViews, pdTs);
-      corruptionLogged = false;
       dependencies.regionListener().accept(byRegion);
-      long next = byRegion.values().stream().reduce(pdTs, ResolvedTsAdvancer::min);
-      if (Timestamps.isAfter(next, resolvedTs.get())) {
-        resolvedTs.set(next);
-        dependencies.storeListener().accept(next);
-      }
+      report(byRegion.values().stream().reduce(pdTs, ResolvedTsAdvancer::min));
+      var interval = interval(leaderViews);
+      corruptionLogged = false;
+      return interval;
     } catch (RecordException | CorruptDataException unreadable) {
       if (!corruptionLogged) {
         log.atWarn()
             .setCause(unreadable)
             .log(
-                "corrupt lock record or data file; resolved ts cannot advance until it is repaired");
+                "corrupt lock record or data file; resolved ts cannot advance until it is"
+                    + " repaired");
       }
       corruptionLogged = true;
+      return INTERVAL;
     }
+  }
+
+  private void report(long next) {
+    if (Timestamps.isAfter(next, resolvedTs.get())) {
+      resolvedTs.set(next);
+      dependencies.storeListener().accept(next);
+    }
+  }
+
+  private static Duration interval(List<RegionView> leaderViews) {
+    int intervals = Math.min(leaderViews.size() / IDLE_REGIONS_PER_INTERVAL, IDLE_INTERVALS_MAX);
+    return intervals <= 1 || hasTransactions(leaderViews.getFirst().reads())
+        ? INTERVAL
+        : INTERVAL.multipliedBy(intervals);
   }
 
   /// The reads of any view cover the whole store.
@@ -151,12 +177,13 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
   private Map<RegionView, Long> computeResolvedTs(List<RegionView> leaderViews, long pdTs) {
     var minTs = new HashMap<RegionView, Long>();
     var byStart = new TreeMap<Key, RegionView>();
-    leaderViews.forEach(view -> {
-      // A flashback in progress commits after its start ts.
-      long flashback = view.region().flashback();
-      minTs.put(view, flashback == 0 ? pdTs : min(pdTs, flashback));
-      byStart.put(view.region().range().start(), view);
-    });
+    leaderViews.forEach(
+        view -> {
+          // A flashback in progress commits after its start ts.
+          long flashback = view.region().flashback();
+          minTs.put(view, flashback == 0 ? pdTs : min(pdTs, flashback));
+          byStart.put(view.region().range().start(), view);
+        });
     dependencies
         .concurrencyManager()
         .scanLocks(KeyRange.ALL)

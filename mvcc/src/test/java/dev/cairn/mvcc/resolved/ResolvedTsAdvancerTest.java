@@ -15,17 +15,22 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.mvcc.ManualExecutor;
 import dev.cairn.mvcc.concurrency.PessimisticLockTable;
 import dev.cairn.mvcc.gc.SteppedLoop;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.SharedLock;
 import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.mvcc.record.Timestamps;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,20 +44,24 @@ final class ResolvedTsAdvancerTest {
   private final Map<Key, Long> told = new HashMap<>();
   private long now = 100;
   private long flashback;
+  private long replicaSafeTs;
+  private Supplier<List<RegionView>> leaders =
+      () ->
+          List.of(
+              new View(engine, new KeyRange(Key.EMPTY, stored("m")), 0),
+              new View(engine, new KeyRange(stored("t"), Key.EMPTY), flashback));
   private final ResolvedTsAdvancer watch =
       new ResolvedTsAdvancer(
           new ResolvedTsAdvancer.Dependencies(
-              () ->
-                  List.of(
-                      new View(engine, new KeyRange(Key.EMPTY, stored("m")), 0),
-                      new View(engine, new KeyRange(stored("t"), Key.EMPTY), flashback)),
+              () -> leaders.get(),
+              () -> replicaSafeTs,
               memory,
               new PessimisticLockTable(
                   SystemEnv.create().clock(), PessimisticLockTable.Limits.DEFAULT),
               () -> CompletableFuture.completedFuture(now),
               regions -> regions.forEach((view, at) -> told.put(view.region().range().start(), at)),
               reported::add,
-              SystemEnv.create().clock(),
+              new ManualExecutor(),
               loop));
 
   ResolvedTsAdvancerTest() {
@@ -118,14 +127,52 @@ final class ResolvedTsAdvancerTest {
     return watch.resolvedTs();
   }
 
-  @Test
-  void storeWithoutTransactionsReportsNothing() {
+  private void removeTransactionalData() {
     try (var batch = engine.batch()) {
       batch.delete(ColumnFamily.WRITE, Key.of("committed long ago").bytes());
       engine.write(batch);
     }
+  }
+
+  @Test
+  void storeWithoutTransactionsAdvancesAndStaysBelowItsFirstCommit() {
+    removeTransactionalData();
+    assertThat(advance()).isEqualTo(100);
+    assertThat(told).isEqualTo(Map.of(Key.EMPTY, 100L, stored("t"), 100L));
+    assertThat(memory.maxTs()).isEqualTo(100);
+    now = 120;
+    try (var held = memory.newLockGuard()) {
+      held.put(stored("a"), 110, _ -> lock(Lock.Kind.PUT, 110));
+      assertThat(advance()).isEqualTo(110);
+    }
+    assertThat(reported).containsExactly(100L, 110L);
+  }
+
+  @Test
+  void storeWithManyRegionsAndNoTransactionsAdvancesLessOften() {
+    removeTransactionalData();
+    leaders =
+        () ->
+            IntStream.range(1_000, 1_500)
+                .mapToObj(i -> new KeyRange(stored("k" + i), stored("k" + (i + 1))))
+                .<RegionView>map(range -> new View(engine, range, 0))
+                .toList();
+    assertThat(advance()).isEqualTo(100);
+    assertThat(loop.delay()).isEqualTo(Duration.ofSeconds(5));
+    put(stored("k1000"), lock(Lock.Kind.PUT, 110).encode());
+    advance();
+    assertThat(loop.delay()).isEqualTo(Duration.ofSeconds(1));
+  }
+
+  @Test
+  void storeWithoutLeadersFollowsTheSafeTsOfItsReplicas() {
+    leaders = List::of;
     assertThat(advance()).isZero();
-    assertThat(reported).isEmpty();
+    replicaSafeTs = 70;
+    assertThat(advance()).isEqualTo(70);
+    replicaSafeTs = Timestamps.MAX;
+    assertThat(advance()).isEqualTo(100);
+    assertThat(reported).containsExactly(70L, 100L);
   }
 
   @Test

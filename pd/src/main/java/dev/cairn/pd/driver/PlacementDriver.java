@@ -132,10 +132,11 @@ public final class PlacementDriver {
 
   /// Sets the required number of voters per Region.
   public void setMaxReplicas(int count) {
-    runDurably(() -> {
-      cluster.setMaxReplicas(count);
-      return count;
-    });
+    runDurably(
+        () -> {
+          cluster.setMaxReplicas(count);
+          return count;
+        });
   }
 
   /// The store with that id, or null.
@@ -186,6 +187,18 @@ public final class PlacementDriver {
         out.put(store.id(), minResolvedTsByStore.getOrDefault(store.id(), 0L));
       }
     }
+    return out;
+  }
+
+  /// The last min resolved ts of each store that has reported one, whether or not it leads Regions.
+  public synchronized Map<Long, Long> reportedMinResolvedTs() {
+    var out = new TreeMap<>(minResolvedTsByStore);
+    out.keySet()
+        .removeIf(
+            id -> {
+              var store = cluster.stores().get(id);
+              return store == null || store.condition() == StoreInfo.Condition.TOMBSTONE;
+            });
     return out;
   }
 
@@ -281,9 +294,11 @@ public final class PlacementDriver {
     // Filter outside the lock, because this visits every Region.
     var unreachable = new HashMap<Long, Boolean>();
     return scan(KeyRange.ALL, 0).stream()
-        .filter(info ->
-            !info.region()
-                .hasQuorumWithout(store -> unreachable.computeIfAbsent(store, this::isUnreachable)))
+        .filter(
+            info ->
+                !info.region()
+                    .hasQuorumWithout(
+                        store -> unreachable.computeIfAbsent(store, this::isUnreachable)))
         .map(this::withCurrentLiveness)
         .toList();
   }

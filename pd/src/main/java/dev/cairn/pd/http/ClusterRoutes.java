@@ -63,15 +63,19 @@ final class ClusterRoutes {
   }
 
   /// The min resolved ts of the comma-separated stores in `scope`, or of all stores if it is absent
-  /// or `cluster`. With a scope, the response also lists each store's value.
+  /// or `cluster`. With a scope, the response also lists each store's value. Stores without
+  /// leaders may be down, so they are listed only if named, and count only if no other is.
   private JsonResponse minResolved(@Nullable String scope) {
     boolean hasScope = scope != null && !scope.isEmpty();
     var requested = scope == null ? List.<String>of() : List.of(scope.split(","));
     boolean allStores = !hasScope || requested.contains("cluster");
     var resolved = new TreeMap<>(driver.minResolvedTs());
     resolved.keySet().removeIf(store -> !allStores && !requested.contains(Long.toString(store)));
+    var named = new TreeMap<>(driver.reportedMinResolvedTs());
+    named.keySet().removeIf(store -> !requested.contains(Long.toString(store)));
     long min =
-        resolved.values().stream().mapToLong(timestampValue -> timestampValue).min().orElse(0);
+        (resolved.isEmpty() ? named : resolved).values().stream().min(Long::compare).orElse(0L);
+    named.forEach(resolved::putIfAbsent);
     var out =
         NODES
             .objectNode()

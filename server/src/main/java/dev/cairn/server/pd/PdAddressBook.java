@@ -6,6 +6,7 @@ import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.StoreLookup;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import kvproto.metapb.Store;
 import org.jspecify.annotations.Nullable;
@@ -22,11 +23,19 @@ public final class PdAddressBook implements AddressBook {
 
   private final PdClient pd;
   private final Clock clock;
+  private final BooleanSupplier isPdSilent;
   private final ConcurrentHashMap<Long, CachedAddress> cache = new ConcurrentHashMap<>();
 
   private record CachedAddress(StoreAddress address, long atNanos) {}
 
+  /// Always waits for PD's response or the call's timeout.
   public PdAddressBook(PdClient pd, Clock clock) {
+    this(pd, clock, () -> false);
+  }
+
+  /// While `isPdSilent`, a known address is returned at once and refreshed in the background.
+  public PdAddressBook(PdClient pd, Clock clock, BooleanSupplier isPdSilent) {
+    this.isPdSilent = isPdSilent;
     this.pd = pd;
     this.clock = clock;
   }
@@ -36,16 +45,27 @@ public final class PdAddressBook implements AddressBook {
     var cached = cache.get(store);
     if (cached != null && isFresh(cached)) {
       found.accept(cached.address());
-      return;
+    } else if (cached != null
+        && cached.address() instanceof StoreAddress.At
+        && isPdSilent.getAsBoolean()) {
+      putInCache(store, cached.address());
+      found.accept(cached.address());
+      askPd(store, cached, _ -> {});
+    } else {
+      askPd(store, cached, found);
     }
+  }
+
+  private void askPd(long store, @Nullable CachedAddress cached, Consumer<StoreAddress> found) {
     var _ =
         pd.store(store)
-            .handle((lookup, failure) -> {
-              var address = lookup == null ? lastKnown(cached, failure) : address(lookup);
-              putInCache(store, address);
-              found.accept(address);
-              return address;
-            });
+            .handle(
+                (lookup, failure) -> {
+                  var address = lookup == null ? lastKnown(cached, failure) : address(lookup);
+                  putInCache(store, address);
+                  found.accept(address);
+                  return address;
+                });
   }
 
   private boolean isFresh(CachedAddress entry) {

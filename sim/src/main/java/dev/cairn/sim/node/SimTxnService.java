@@ -113,9 +113,11 @@ public final class SimTxnService {
     if (mutant != Mutant.GUARD_NOT_ASKED) {
       store.setReadGuard(new ReplicaReadLockChecker(readerLocks));
     }
+    store.health().setPdProbe(maxTsLimit::probe);
     new ResolvedTsAdvancer(
             new ResolvedTsAdvancer.Dependencies(
                 store::leaderRegions,
+                store::replicaSafeTs,
                 readerLocks,
                 transactions.pessimisticLocks(),
                 maxTsLimit::refresh,

@@ -4,23 +4,28 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
+import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.multiraft.transport.StoreStatus.PdConnection;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// The health of this store's disks, compared with that of other stores. Thread-safe; no query
-/// blocks.
+/// The health of this store's disks and connection to PD, compared with that of other stores.
+/// Thread-safe; no query blocks.
 public final class StoreHealth implements AutoCloseable {
   /// The interval between samples.
   public static final long SAMPLE_MILLIS = 100;
 
   /// Leaders move only to a store whose disk is at least this many times faster.
   private static final int LATENCY_RATIO = 4;
+
+  private static final long SAMPLES_PER_PD_PROBE = 1_000 / SAMPLE_MILLIS;
 
   private final long store;
   private final Supplier<DiskThresholds> thresholds;
@@ -31,7 +36,9 @@ public final class StoreHealth implements AutoCloseable {
   private final List<Consumer<DiskState>> listeners = new CopyOnWriteArrayList<>();
   private final LongAdder plainEvictions = new LongAdder();
   private final LongAdder confChangeEvictions = new LongAdder();
+  private final PdConnectionMonitor pd = new PdConnectionMonitor();
   private volatile DiskState state = DiskState.HEALTHY;
+  private long samples;
 
   /// Takes no samples before [#start].
   public StoreHealth(
@@ -75,6 +82,9 @@ public final class StoreHealth implements AutoCloseable {
     var limits = thresholds.get();
     var now = logDisk.sample(limits).worst(dataDisk.sample(limits));
     state = now;
+    if (samples++ % SAMPLES_PER_PD_PROBE == 0) {
+      pd.runRound();
+    }
     listeners.forEach(listener -> listener.accept(now));
     loop.schedule(Duration.ofMillis(SAMPLE_MILLIS), this::sample);
   }
@@ -112,8 +122,12 @@ public final class StoreHealth implements AutoCloseable {
 
   /// Whether the peer is a voter that could lead in place of this degraded store.
   public boolean isTransferTarget(Peer peer) {
+    return isOtherVoter(peer) && isFaster(peer.store());
+  }
+
+  private boolean isOtherVoter(Peer peer) {
     boolean staysVoter = peer.role() == Peer.Role.VOTER || peer.role() == Peer.Role.INCOMING_VOTER;
-    return staysVoter && peer.store() != store && isFaster(peer.store());
+    return staysVoter && peer.store() != store;
   }
 
   private boolean isFaster(long other) {
@@ -135,6 +149,34 @@ public final class StoreHealth implements AutoCloseable {
         && limits.evictLeaders()
         && status.diskLatencyMillis()
             >= Math.max(limits.slow().toMillis(), state.latencyMillis() * LATENCY_RATIO);
+  }
+
+  /// Starts monitoring the connection to PD. `probe` is called once a second, must not block, and
+  /// succeeds if PD responds.
+  public void setPdProbe(Supplier<? extends CompletionStage<?>> probe) {
+    pd.setProbe(probe);
+  }
+
+  public PdConnection pdConnection() {
+    return pd.state();
+  }
+
+  /// Whether that store has lost PD while this one has not, and should get no leader from it.
+  public boolean isCutOffFromPd(long other) {
+    var status = remotes.current(other);
+    return status != null && status.pd() == PdConnection.LOST && pd.state() == PdConnection.STABLE;
+  }
+
+  /// Whether the peer is a voter that could lead in place of this store after it has lost PD. A bad
+  /// disk is worse than a leader without PD.
+  public boolean isTargetAfterPdLoss(Peer peer) {
+    var status = remotes.current(peer.store());
+    return isOtherVoter(peer)
+        && status != null
+        && status.pd() == PdConnection.STABLE
+        && status.diskUsage() == DiskUsage.NORMAL
+        && !status.diskHung()
+        && !isSlower(peer.store());
   }
 
   /// Counts a leader transfer started because of a degraded disk.

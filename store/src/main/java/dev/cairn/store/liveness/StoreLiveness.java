@@ -158,7 +158,8 @@ public final class StoreLiveness implements AutoCloseable {
           disk.latencyMillis(),
           disk.hung(),
           services.semiSync().config().zone(),
-          services.disk().localUsage());
+          services.disk().localUsage(),
+          services.health().pdConnection());
     }
 
     @Override

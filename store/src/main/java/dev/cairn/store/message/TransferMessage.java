@@ -7,4 +7,7 @@ public sealed interface TransferMessage extends PeerMessage {
 
   /// The store's disk is degraded: transfer to a healthier store.
   record EvictLeader() implements TransferMessage {}
+
+  /// The store is cut off from PD: transfer to a store that is not.
+  record PdLost() implements TransferMessage {}
 }

@@ -105,16 +105,17 @@ public final class ReplicaReads {
     var before = leaderTerms;
     var now = new HashMap<Long, Long>();
     var updatesByStore = new TreeMap<Long, List<GroupResolvedTs>>();
-    resolved.forEach((view, resolvedTs) -> {
-      var delegate = currentIfStillLeader(view);
-      if (delegate != null) {
-        long region = view.region().id();
-        now.put(region, view.term());
-        if (before.getOrDefault(region, 0L) == view.term()) {
-          publishResolvedTs(delegate, resolvedTs, updatesByStore);
-        }
-      }
-    });
+    resolved.forEach(
+        (view, resolvedTs) -> {
+          var delegate = currentIfStillLeader(view);
+          if (delegate != null) {
+            long region = view.region().id();
+            now.put(region, view.term());
+            if (before.getOrDefault(region, 0L) == view.term()) {
+              publishResolvedTs(delegate, resolvedTs, updatesByStore);
+            }
+          }
+        });
     leaderTerms = now;
     updatesByStore.forEach(this::send);
     transport.flush();
@@ -196,6 +197,16 @@ public final class ReplicaReads {
       if (safeTs != 0 && (earliest == 0 || Long.compareUnsigned(safeTs, earliest) < 0)) {
         earliest = safeTs;
       }
+    }
+    return earliest;
+  }
+
+  /// The lowest safe ts of all replicas here: 0 if one is unknown, 2^64-1 if there are none.
+  public long replicaSafeTs() {
+    long earliest = -1;
+    for (var delegate : regions.all()) {
+      long safeTs = delegate.safeTs();
+      earliest = Long.compareUnsigned(safeTs, earliest) < 0 ? safeTs : earliest;
     }
     return earliest;
   }

@@ -15,8 +15,10 @@ import dev.cairn.store.write.WriteQueue;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
-/// Starts leader transfers: on PD's command, before a shutdown, and away from a degraded disk.
+/// Starts leader transfers: on PD's command, before a shutdown, and away from a degraded disk or
+/// a store that is cut off from PD.
 /// Nothing here waits for the disk.
 ///
 /// Thread: the peer's poller.
@@ -52,6 +54,15 @@ public final class LeaderTransfer {
     switch (message) {
       case TransferMessage.BeforeShutdown _ -> transferBeforeShutdown(local.region());
       case TransferMessage.EvictLeader _ -> onEvictLeader();
+      case TransferMessage.PdLost _ -> transferAfterPdLoss();
+    }
+  }
+
+  private void transferAfterPdLoss() {
+    if (!local.isStopped() && group.isLeader()) {
+      candidates(local.region(), false, health::isTargetAfterPdLoss).stream()
+          .findFirst()
+          .ifPresent(this::transfer);
     }
   }
 
@@ -63,11 +74,13 @@ public final class LeaderTransfer {
     }
   }
 
-  /// Transfers to `target`, unless its disk is slow. PD may not know that yet.
+  /// Transfers to `target`, unless its disk is slow or it is cut off from PD. PD may not know that
+  /// yet.
   public void transfer(Peer target) {
     if (target.id() != group.self().id()
         && local.region().peer(target.id()) != null
-        && !health.isSlower(target.store())) {
+        && !health.isSlower(target.store())
+        && !health.isCutOffFromPd(target.store())) {
       lease.expire();
       group.transferLeader(target.id());
     }
@@ -82,11 +95,12 @@ public final class LeaderTransfer {
         .filter(peer -> peer.role() == Peer.Role.VOTER && peer.id() != group.self().id())
         .min(
             Comparator.comparing((Peer peer) -> health.isSlower(peer.store()))
-                .thenComparing(longestLogFirst()))
-        .ifPresent(best -> {
-          lease.expire();
-          group.transferLeader(best.id());
-        });
+                .thenComparing(bestFirst()))
+        .ifPresent(
+            best -> {
+              lease.expire();
+              group.transferLeader(best.id());
+            });
   }
 
   /// Tries to move the leadership to a healthier store; returns whether an attempt has started. If
@@ -102,7 +116,7 @@ public final class LeaderTransfer {
         || (attempts > 0 && now - lastAttemptNanos < (hung ? HUNG_RETRY : SLOW_RETRY).toNanos())) {
       return false;
     }
-    var candidates = candidates(region, hung);
+    var candidates = candidates(region, hung, health::isTransferTarget);
     if (candidates.isEmpty()) {
       return false;
     }
@@ -120,15 +134,19 @@ public final class LeaderTransfer {
     return true;
   }
 
-  private List<Peer> candidates(Region region, boolean hung) {
+  private List<Peer> candidates(Region region, boolean hung, Predicate<Peer> isTarget) {
     var status = group.status();
     long matchMin = hung ? 0 : Math.max(1, status.commit() - TARGET_LAG_ENTRIES_MAX);
     return region.peers().stream()
-        .filter(peer ->
-            health.isTransferTarget(peer)
-                && ConfChangeValidator.matchIndex(status, peer) >= matchMin)
-        .sorted(longestLogFirst())
+        .filter(
+            peer -> isTarget.test(peer) && ConfChangeValidator.matchIndex(status, peer) >= matchMin)
+        .sorted(bestFirst())
         .toList();
+  }
+
+  private Comparator<Peer> bestFirst() {
+    return Comparator.comparing((Peer peer) -> health.isCutOffFromPd(peer.store()))
+        .thenComparing(longestLogFirst());
   }
 
   /// Ties are broken by a hash, which spreads the leaders over the other stores.

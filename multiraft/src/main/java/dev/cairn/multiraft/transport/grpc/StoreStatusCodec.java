@@ -4,17 +4,22 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
 import dev.cairn.multiraft.transport.StoreStatus;
+import dev.cairn.multiraft.transport.StoreStatus.PdConnection;
 
 /// Encodes a [StoreStatus] in fields that kvproto's RaftMessage does not declare. Older releases
 /// skip them, so they need no format level.
 ///
 /// ```
-/// 50011 disk latency in ms (varint), 50012 disk hung (varint), 50013 zone (UTF-8)
+/// 50011 disk latency in ms (varint), 50012 disk hung (varint), 50013 zone (UTF-8),
+/// 50021 connection to PD (varint: 1 stable, 2 lost, otherwise unknown)
 /// ```
 final class StoreStatusCodec {
   private static final int LATENCY = 50_011;
   private static final int HUNG = 50_012;
   private static final int ZONE = 50_013;
+  private static final int PD = 50_021;
+  private static final int PD_STABLE = 1;
+  private static final int PD_LOST = 2;
 
   private StoreStatusCodec() {}
 
@@ -24,6 +29,7 @@ final class StoreStatusCodec {
         .addField(LATENCY, Field.newBuilder().addVarint(status.diskLatencyMillis()).build())
         .addField(HUNG, Field.newBuilder().addVarint(status.diskHung() ? 1 : 0).build())
         .addField(ZONE, Field.newBuilder().addLengthDelimited(zone).build())
+        .addField(PD, Field.newBuilder().addVarint(encodePd(status.pd())).build())
         .build();
   }
 
@@ -33,9 +39,25 @@ final class StoreStatusCodec {
     }
     var zones = fields.getField(ZONE).getLengthDelimitedList();
     return new StoreStatus(
-        varint(fields, LATENCY),
-        varint(fields, HUNG) != 0,
-        zones.isEmpty() ? "" : zones.getLast().toStringUtf8());
+            varint(fields, LATENCY),
+            varint(fields, HUNG) != 0,
+            zones.isEmpty() ? "" : zones.getLast().toStringUtf8())
+        .with(decodePd(varint(fields, PD)));
+  }
+
+  private static int encodePd(PdConnection connection) {
+    return switch (connection) {
+      case UNKNOWN -> 0;
+      case STABLE -> PD_STABLE;
+      case LOST -> PD_LOST;
+    };
+  }
+
+  private static PdConnection decodePd(long code) {
+    if (code == PD_STABLE) {
+      return PdConnection.STABLE;
+    }
+    return code == PD_LOST ? PdConnection.LOST : PdConnection.UNKNOWN;
   }
 
   private static long varint(UnknownFieldSet fields, int number) {

@@ -189,6 +189,10 @@ final class MessageCodecTest {
         new GroupMessage.StoreAlive(
             peer(), peer(), new StoreStatus(1_200, true, "zürich", DiskUsage.ALREADY_FULL));
     assertThat(roundTrip(alive)).isEqualTo(alive);
+    for (var pd : StoreStatus.PdConnection.values()) {
+      var message = new GroupMessage.StoreAlive(alive.from(), alive.to(), alive.status().with(pd));
+      assertThat(roundTrip(message)).isEqualTo(message);
+    }
   }
 
   @Test
