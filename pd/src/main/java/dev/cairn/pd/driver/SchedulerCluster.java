@@ -10,6 +10,7 @@ import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.hot.FlowRates;
 import dev.cairn.pd.meta.IdAllocator;
 import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.scheduler.RecentMoves;
 import dev.cairn.pd.scheduler.SchedulerClusterView;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +108,19 @@ sealed class SchedulerCluster implements SchedulerClusterView permits RangeClust
         && maySchedule(region)
         && region.pendingPeers().isEmpty()
         && region.downPeers().isEmpty()
+        && region.region().peers().stream().allMatch(peer -> isResponding(peer.store()))
         && (coordinator.placement().isReplicated(region) || isBestPossiblePlacement(region));
+  }
+
+  /// PD notices a dead store minutes before leaders report its peers as down.
+  private boolean isResponding(long id) {
+    var store = store(id);
+    return store != null && store.isLive() && coordinator.health().passesChecks(id);
+  }
+
+  @Override
+  public RecentMoves recentMoves() {
+    return coordinator.recentMoves();
   }
 
   /// Whether no repair is possible, as when there are fewer stores than required replicas.

@@ -33,6 +33,7 @@ import dev.cairn.pd.rule.RuleSet;
 import dev.cairn.pd.scatter.RegionScatterer;
 import dev.cairn.pd.scatter.ScatterResult;
 import dev.cairn.pd.scheduler.LeaderEvictionPlanner;
+import dev.cairn.pd.scheduler.RecentMoves;
 import dev.cairn.pd.scheduler.SchedulerClusterView;
 import dev.cairn.pd.scheduler.SchedulerController;
 import java.time.Duration;
@@ -75,6 +76,7 @@ public final class SchedulingCoordinator {
   private final SchedulingHold hold;
   private final RegionScatterer scatterer;
   private final SchedulerController schedulers;
+  private final RecentMoves recentMoves;
   private final StoreHealthTracker health = new StoreHealthTracker();
   private final LeaderEvictionPlanner offlineStoreEvictor =
       new LeaderEvictionPlanner("evict-offline-store");
@@ -118,6 +120,7 @@ public final class SchedulingCoordinator {
     this.hold = new SchedulingHold(meta);
     this.scatterer = new RegionScatterer(view, cluster::maxReplicas, ids, clock);
     this.schedulers = new SchedulerController(meta, clock);
+    this.recentMoves = new RecentMoves(clock);
     this.hotCache = new HotRegionCache(clock);
   }
 
@@ -158,15 +161,20 @@ public final class SchedulingCoordinator {
     var found = new ArrayList<HotRegion>();
     hotCache
         .hotRates(settings.schedule().hotRegionCacheHitsThreshold())
-        .forEach((id, rates) -> {
-          var region = cluster.regions().byId(id);
-          var hotRegion = region == null ? null : hotCache.describe(region, rates);
-          if (hotRegion != null) {
-            found.add(hotRegion);
-          }
-        });
+        .forEach(
+            (id, rates) -> {
+              var region = cluster.regions().byId(id);
+              var hotRegion = region == null ? null : hotCache.describe(region, rates);
+              if (hotRegion != null) {
+                found.add(hotRegion);
+              }
+            });
     found.sort(Comparator.comparingDouble(hotRegion -> -hotRegion.rates().totalBytes()));
     return found;
+  }
+
+  RecentMoves recentMoves() {
+    return recentMoves;
   }
 
   PlacementChecker placement() {
@@ -230,6 +238,7 @@ public final class SchedulingCoordinator {
   List<ScheduleCommand> tick() {
     settings.applyToStores();
     labels.expire();
+    recentMoves.expire(view.stores());
     patrolRegions();
     hotRates = hotCache.hotRates(settings.schedule().hotRegionCacheHitsThreshold());
     runSchedulers();
@@ -402,7 +411,8 @@ public final class SchedulingCoordinator {
     return startMerge(mergeChecker.createMergeOperators(region, target))
         ? new OperatorRequestResult.Accepted(operators.dispatch(region))
         : new OperatorRequestResult.Refused(
-            "one of the two regions is busy with another operator, or too many operators are running");
+            "one of the two regions is busy with another operator, or too many operators are"
+                + " running");
   }
 
   /// Scatters a Region as a member of `group`; see [RegionScatterer].

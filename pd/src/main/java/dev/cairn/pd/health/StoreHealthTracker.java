@@ -106,8 +106,8 @@ public final class StoreHealthTracker {
           .addKeyValue("store", store)
           .addKeyValue("missed_probes", consecutive)
           .log(
-              "store failed its health checks or sends no heartbeats; it gets no leaders until it recovers;"
-                  + " check its process and its network");
+              "store failed its health checks or sends no heartbeats; it gets no leaders until it"
+                  + " recovers; check its process and its network");
     }
   }
 
@@ -139,8 +139,13 @@ public final class StoreHealthTracker {
     }
     boolean loadAcceptable =
         !overloaded.contains(store) || overloaded.size() * 2 >= checkedStores.size();
-    return loadAcceptable
-        && states.getOrDefault(store, CheckState.HEALTHY).health == StoreHealthStatus.HEALTHY;
+    return loadAcceptable && passesChecks(store);
+  }
+
+  /// Whether the store responds, however loaded it is. True if health does not affect scheduling.
+  public boolean passesChecks(long store) {
+    return !config.enableFailover()
+        || states.getOrDefault(store, CheckState.HEALTHY).health == StoreHealthStatus.HEALTHY;
   }
 
   /// The stores whose leaders must be evicted.

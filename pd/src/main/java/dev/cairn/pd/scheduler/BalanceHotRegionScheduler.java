@@ -6,6 +6,8 @@ import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.config.OnlineConfig;
 import dev.cairn.pd.hot.FlowRates;
 import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.scheduler.RecentMoves.Goal;
+import dev.cairn.pd.scheduler.RecentMoves.Move;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A Region moves from a store above the average load to one below it, provided the source still
 /// has at least the target's byte rate afterwards and the key rate gets no worse. The Region
-/// therefore never moves back. One Region moves at a time, so that its effect is seen before the
-/// next is chosen. (Upstream ranks moves by more dimensions and also swaps Regions.)
+/// therefore does not move back under the same load, and [RecentMoves] covers a changing one. One
+/// Region moves at a time, so that its effect is seen before the next is chosen. (Upstream ranks
+/// moves by more dimensions and also swaps Regions.)
 final class BalanceHotRegionScheduler implements SchedulingStrategy {
   private static final int CANDIDATES_MAX = 1000;
 
@@ -111,18 +114,19 @@ final class BalanceHotRegionScheduler implements SchedulingStrategy {
           keys.put(store.id(), 0.0);
         }
       }
-      rates.forEach((id, rate) -> {
-        var region = view.region(id);
-        if (region != null) {
-          var leader = region.leader();
-          if (leader != null) {
-            others.merge(leader.store(), load.otherBytes(rate), Double::sum);
-          }
-          if (load.isHot(rate)) {
-            add(region, rate);
-          }
-        }
-      });
+      rates.forEach(
+          (id, rate) -> {
+            var region = view.region(id);
+            if (region != null) {
+              var leader = region.leader();
+              if (leader != null) {
+                others.merge(leader.store(), load.otherBytes(rate), Double::sum);
+              }
+              if (load.isHot(rate)) {
+                add(region, rate);
+              }
+            }
+          });
       candidates.sort(
           Comparator.comparingDouble((Candidate candidate) -> -candidate.bytes)
               .thenComparingLong(candidate -> candidate.region.id()));
@@ -198,14 +202,21 @@ final class BalanceHotRegionScheduler implements SchedulingStrategy {
               && store != null
               && view.acceptsReplicas(store)
               && !view.isEvicted(store)
+              && !view.recentMoves().undoesReplicaMove(region.id(), target, Goal.LOAD)
               && view.mayMove(region, source, target)
           : targetPeer != null
               && from != null
               && view.allowsLeaderTransferOut(from)
+              && !view.recentMoves().undoesTransfer(region.id(), source, target, Goal.LOAD)
               && OperatorFactory.canLead(view, region, targetPeer);
     }
 
     private Operator createOperator(RegionInfo region, Peer from, long target) {
+      var move =
+          load == LoadKind.WRITE_PEER
+              ? Move.ofReplica(region.id(), from.store())
+              : Move.ofLeader(region.id(), from.store(), target);
+      view.recentMoves().record(move, Goal.LOAD);
       return load == LoadKind.WRITE_PEER
           ? OperatorFactory.movePeer(
               view, region, from, target, Operator.Kind.HOT_REGION, load.description)

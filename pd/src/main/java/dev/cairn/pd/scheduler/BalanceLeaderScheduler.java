@@ -4,7 +4,10 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.scheduler.RecentMoves.Goal;
+import dev.cairn.pd.scheduler.RecentMoves.Move;
 import java.util.Comparator;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Balances leaders by [LeaderScorer]: first out of the stores with the highest scores, then into
@@ -32,7 +35,7 @@ final class BalanceLeaderScheduler implements SchedulingStrategy {
       return null;
     }
     for (StoreInfo source : storesByScore.reversed()) {
-      if (!scorer.shouldBalance(source, storesByScore.getFirst())) {
+      if (!scorer.shouldBalance(source, storesByScore.getFirst(), 0)) {
         break;
       }
       var operator =
@@ -42,7 +45,7 @@ final class BalanceLeaderScheduler implements SchedulingStrategy {
       }
     }
     for (StoreInfo target : storesByScore) {
-      if (!scorer.shouldBalance(storesByScore.getLast(), target)) {
+      if (!scorer.shouldBalance(storesByScore.getLast(), target, 0)) {
         break;
       }
       var operator =
@@ -65,10 +68,23 @@ final class BalanceLeaderScheduler implements SchedulingStrategy {
                 isSchedulableAndCold(candidate, view)
                     && pickTransferTarget(candidate, source, view, scorer) != null);
     var targetPeer = region == null ? null : pickTransferTarget(region, source, view, scorer);
-    return region == null || targetPeer == null
-        ? null
-        : OperatorFactory.transferLeader(
-            region, targetPeer.store(), Operator.Kind.LEADER, description);
+    return region == null || targetPeer == null ? null : transfer(region, targetPeer.store(), view);
+  }
+
+  private Operator transfer(RegionInfo region, long to, SchedulerClusterView view) {
+    long from = Objects.requireNonNull(region.leader()).store();
+    view.recentMoves().record(Move.ofLeader(region.id(), from, to), Goal.AMOUNT);
+    return OperatorFactory.transferLeader(region, to, Operator.Kind.LEADER, description);
+  }
+
+  private static boolean improvesBalance(
+      RegionInfo region,
+      StoreInfo source,
+      StoreInfo target,
+      SchedulerClusterView view,
+      LeaderScorer scorer) {
+    return scorer.shouldBalance(source, target, region.balanceSize())
+        && !view.recentMoves().undoesTransfer(region.id(), source.id(), target.id(), Goal.AMOUNT);
   }
 
   /// Hot Regions are left to [BalanceHotRegionScheduler].
@@ -80,7 +96,9 @@ final class BalanceLeaderScheduler implements SchedulingStrategy {
       RegionInfo region, StoreInfo source, SchedulerClusterView view, LeaderScorer scorer) {
     var targetPeer = OperatorFactory.pickTransferTarget(view, region);
     var target = targetPeer == null ? null : view.store(targetPeer.store());
-    return target != null && scorer.shouldBalance(source, target) ? targetPeer : null;
+    return target != null && improvesBalance(region, source, target, view, scorer)
+        ? targetPeer
+        : null;
   }
 
   private @Nullable Operator transferLeaderIn(
@@ -93,9 +111,7 @@ final class BalanceLeaderScheduler implements SchedulingStrategy {
             candidate ->
                 isSchedulableAndCold(candidate, view)
                     && shouldTransferTo(target, candidate, view, scorer));
-    return region == null
-        ? null
-        : OperatorFactory.transferLeader(region, target.id(), Operator.Kind.LEADER, description);
+    return region == null ? null : transfer(region, target.id(), view);
   }
 
   private static boolean shouldTransferTo(
@@ -107,6 +123,6 @@ final class BalanceLeaderScheduler implements SchedulingStrategy {
         && source != null
         && view.allowsLeaderTransferOut(source)
         && OperatorFactory.canLead(view, region, peer)
-        && scorer.shouldBalance(source, target);
+        && improvesBalance(region, source, target, view, scorer);
   }
 }

@@ -4,6 +4,8 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.scheduler.RecentMoves.Goal;
+import dev.cairn.pd.scheduler.RecentMoves.Move;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,7 @@ final class BalanceRegionScheduler implements SchedulingStrategy {
             .toList();
     var targets = storesByScore.stream().filter(view::acceptsReplicas).toList();
     for (StoreInfo source : storesByScore.reversed()) {
-      if (targets.stream().noneMatch(target -> scorer.shouldBalance(source, target))) {
+      if (targets.stream().noneMatch(target -> scorer.shouldBalance(source, target, 0))) {
         continue;
       }
       var solver = new MoveSolver(view, scorer, source, targets);
@@ -68,16 +70,19 @@ final class BalanceRegionScheduler implements SchedulingStrategy {
     @Nullable Operator move(RegionInfo region, String description) {
       var target = selectTarget(region);
       Peer from = region.region().peerOn(source.id());
-      return target == null || from == null
-          ? null
-          : OperatorFactory.movePeer(
-              view, region, from, target.id(), Operator.Kind.REGION, description);
+      if (target == null || from == null) {
+        return null;
+      }
+      view.recentMoves().record(Move.ofReplica(region.id(), source.id()), Goal.AMOUNT);
+      return OperatorFactory.movePeer(
+          view, region, from, target.id(), Operator.Kind.REGION, description);
     }
 
     private @Nullable StoreInfo selectTarget(RegionInfo region) {
       for (StoreInfo target : targets) {
         if (region.region().peerOn(target.id()) == null
-            && scorer.shouldBalance(source, target)
+            && scorer.shouldBalance(source, target, region.balanceSize())
+            && !view.recentMoves().undoesReplicaMove(region.id(), target.id(), Goal.AMOUNT)
             && view.mayMove(region, source.id(), target.id())) {
           return target;
         }

@@ -8,7 +8,8 @@ import dev.cairn.pd.cluster.StoreInfo;
 /// R is the size of the store's Regions in MiB, C and A are its disk's capacity and free space in
 /// GiB, and `F = max(50, C * (1 - low-space-ratio))`. The factor grows slowly as the disk fills, up
 /// to `1 + 256 * ln C / C` at A = F. A replica may move only if the source still scores higher than
-/// the target after allowing for running operators and a tolerance on both sides.
+/// the target after allowing for running operators and a tolerance on both sides. The tolerance is
+/// at least the replica's own size, so that the target does not become the source of the next move.
 ///
 /// If either store has less than F free, free space decides first: the replica moves if the target
 /// has clearly more, and never if it has clearly less. The gap between these two thresholds exceeds
@@ -60,19 +61,25 @@ final class RegionScorer {
     return weightedScore(store, view.influence(store.id()).peerBytes() / MEBIBYTE);
   }
 
-  boolean shouldBalance(StoreInfo source, StoreInfo target) {
+  /// Whether a replica of `bytes` should move. If false for 0, it is false for any size.
+  boolean shouldBalance(StoreInfo source, StoreInfo target, long bytes) {
     if (freeSpace(source) < lowSpaceThreshold(source)
         || freeSpace(target) < lowSpaceThreshold(target)) {
       double gap = freeSpace(target) - freeSpace(source);
       double significantGap = Math.max(1, 4 * tolerance / MEBIBYTES_PER_GIBIBYTE);
-      if (gap > 2 * significantGap || gap < -significantGap) {
-        return gap > 0;
+      double gapAfter = gap - 2 * (bytes / GIBIBYTE);
+      if (gap > 2 * significantGap) {
+        return gapAfter >= 0;
+      }
+      if (gap < -significantGap || gapAfter < -2 * significantGap) {
+        return false;
       }
     }
     double outgoing = Math.min(0, view.influence(source.id()).peerBytes()) / MEBIBYTE;
     double incoming = Math.max(0, view.influence(target.id()).peerBytes()) / MEBIBYTE;
-    return weightedScore(source, INFLUENCE_FACTOR * outgoing - tolerance)
-        > weightedScore(target, INFLUENCE_FACTOR * incoming + tolerance);
+    double margin = Math.max(tolerance, bytes / MEBIBYTE);
+    return weightedScore(source, INFLUENCE_FACTOR * outgoing - margin)
+        > weightedScore(target, INFLUENCE_FACTOR * incoming + margin);
   }
 
   /// In GiB. A store that reports no capacity is treated as never full.

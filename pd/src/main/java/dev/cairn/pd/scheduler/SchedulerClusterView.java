@@ -42,6 +42,9 @@ public interface SchedulerClusterView extends StoreSetInformer {
   /// it has no operator, and its labels allow scheduling.
   boolean isSchedulable(RegionInfo region);
 
+  /// The moves that balancing must not undo.
+  RecentMoves recentMoves();
+
   /// Whether the Region's labels allow scheduling.
   boolean maySchedule(RegionInfo region);
 

@@ -50,6 +50,9 @@ final class MultiRegionCluster {
   /// The number of replicas added to each Region.
   final Map<Long, Integer> moves = new TreeMap<>();
 
+  /// The number of leader transfers of each Region.
+  final Map<Long, Integer> transfers = new TreeMap<>();
+
   /// The requested split keys. Splits are recorded but not executed.
   final TreeSet<Key> splits = new TreeSet<>();
 
@@ -63,6 +66,7 @@ final class MultiRegionCluster {
   private final Map<Long, Long> untold = new TreeMap<>();
   private boolean replicasTakeSpace;
   private boolean snapshotsArrive = true;
+  private boolean reportsDownPeers = true;
   private PlacementDriver driver;
   private IdAllocator ids;
 
@@ -232,10 +236,11 @@ final class MultiRegionCluster {
   }
 
   MultiRegionCluster configure(Map<String, String> changes) {
-    driver.withCoordinator(scheduling -> {
-      scheduling.settings().update(changes);
-      return changes;
-    });
+    driver.withCoordinator(
+        scheduling -> {
+          scheduling.settings().update(changes);
+          return changes;
+        });
     return this;
   }
 
@@ -273,6 +278,22 @@ final class MultiRegionCluster {
     return this;
   }
 
+  /// Like [#kill], in the minutes before leaders report the store's peers as down.
+  MultiRegionCluster killUnnoticedByLeaders(long store) {
+    reportsDownPeers = false;
+    return kill(store);
+  }
+
+  /// Sets the Region's size, and reports it.
+  MultiRegionCluster resize(long id, int mebibytes) {
+    var old = Objects.requireNonNull(regions.get(id));
+    var size = new RegionInfo.Traffic(0, 0, 0, 0, (long) mebibytes * MIB, 1000);
+    regions.put(
+        id, new RegionInfo(old.region(), old.leader(), old.term(), List.of(), List.of(), size));
+    report(id);
+    return this;
+  }
+
   /// Replaces PD with a new one that loads the persisted state.
   MultiRegionCluster restartPd() {
     driver.save();
@@ -292,10 +313,11 @@ final class MultiRegionCluster {
       }
       if (second % 60 == 0) {
         List.copyOf(regions.keySet())
-            .forEach(id -> {
-              untold.put(id, written.getOrDefault(id, 0L));
-              report(id);
-            });
+            .forEach(
+                id -> {
+                  untold.put(id, written.getOrDefault(id, 0L));
+                  report(id);
+                });
       }
       var arrived = snapshotsArrive ? List.copyOf(snapshots) : List.<Long>of();
       snapshots.removeAll(arrived);
@@ -325,7 +347,7 @@ final class MultiRegionCluster {
     var pending = info.learners().stream().filter(_ -> snapshots.contains(info.id())).toList();
     var down =
         info.region().peers().stream()
-            .filter(peer -> dead.contains(peer.store()))
+            .filter(peer -> reportsDownPeers && dead.contains(peer.store()))
             .map(peer -> new RegionInfo.DownPeer(peer, 600))
             .toList();
     var said =
@@ -367,20 +389,24 @@ final class MultiRegionCluster {
         assertThat(learner.id()).isNotEqualTo(leader.id());
         var joint =
             info.region().peers().stream()
-                .map(peer ->
-                    peer.id() == voter.id()
-                        ? new Peer(peer.id(), peer.store(), Peer.Role.INCOMING_VOTER)
-                        : peer.id() == learner.id()
-                            ? new Peer(peer.id(), peer.store(), Peer.Role.DEMOTING_VOTER)
-                            : peer)
+                .map(
+                    peer ->
+                        peer.id() == voter.id()
+                            ? new Peer(peer.id(), peer.store(), Peer.Role.INCOMING_VOTER)
+                            : peer.id() == learner.id()
+                                ? new Peer(peer.id(), peer.store(), Peer.Role.DEMOTING_VOTER)
+                                : peer)
                 .toList();
         put(info, joint, leader, 2);
         report(info.id());
         var inside = Objects.requireNonNull(regions.get(info.id()));
         var settled =
             joint.stream()
-                .map(peer ->
-                    peer.id() == voter.id() ? voter : peer.id() == learner.id() ? learner : peer)
+                .map(
+                    peer ->
+                        peer.id() == voter.id()
+                            ? voter
+                            : peer.id() == learner.id() ? learner : peer)
                 .toList();
         put(inside, settled, leader, 2);
       }
@@ -388,8 +414,10 @@ final class MultiRegionCluster {
         assertThat(peer).isNotEqualTo(leader);
         put(info, without(info, peer), leader, 1);
       }
-      case ScheduleCommand.Action.TransferLeader(var peer) ->
-          put(info, info.region().peers(), peer, 0);
+      case ScheduleCommand.Action.TransferLeader(var peer) -> {
+        transfers.merge(info.id(), 1, Integer::sum);
+        put(info, info.region().peers(), peer, 0);
+      }
       case ScheduleCommand.Action.Split(_, var keys) -> splits.addAll(keys);
       case ScheduleCommand.Action.Merge _ -> throw new AssertionError("nothing is merged here");
     }
@@ -433,12 +461,13 @@ final class MultiRegionCluster {
   /// For each Region, the stores that have a peer in that role.
   List<List<Long>> stores(Peer.Role role) {
     return regions().stream()
-        .map(info ->
-            info.region().peers().stream()
-                .filter(peer -> peer.role() == role)
-                .map(Peer::store)
-                .sorted()
-                .toList())
+        .map(
+            info ->
+                info.region().peers().stream()
+                    .filter(peer -> peer.role() == role)
+                    .map(Peer::store)
+                    .sorted()
+                    .toList())
         .toList();
   }
 
