@@ -1,35 +1,45 @@
 package dev.cairn.pd.grpc;
 
+import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.pd.tso.Timestamp;
 import dev.cairn.pd.tso.TsoAllocator;
+import dev.cairn.pd.tso.TsoThrottle;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayDeque;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import kvproto.pdpb.TsoRequest;
 import kvproto.pdpb.TsoResponse;
-import org.jspecify.annotations.Nullable;
 
 /// Handles a TSO stream: one response per request, in order. An error ends the stream with a gRPC
 /// status, because clients ignore header errors here.
 ///
-/// Requests are served on the receiving thread. If the oracle must wait, that request and those
-/// behind it move to the commit pool.
+/// Requests are served on the receiving thread. A request waits, with those behind it, for a
+/// timer if [TsoThrottle] delays it, and on the commit pool if the oracle must save its bound.
 final class TsoStream implements StreamObserver<TsoRequest> {
   private static final int WAITING_MAX = 10_000;
 
   private final RpcDispatcher dispatcher;
   private final TsoAllocator oracle;
   private final ServerCallStreamObserver<TsoResponse> out;
-  private final ArrayDeque<TsoRequest> waiting = new ArrayDeque<>();
+  private final TsoThrottle throttle;
+  private final ScheduledExecutorService eventLoop;
+
+  /// The counts of the requests that have no response yet.
+  private final ArrayDeque<Integer> waiting = new ArrayDeque<>();
+
   private boolean halfClosed;
   private boolean ended;
 
   TsoStream(RpcDispatcher dispatcher, TsoAllocator oracle, StreamObserver<TsoResponse> out) {
     this.dispatcher = dispatcher;
     this.oracle = oracle;
+    this.throttle = new TsoThrottle(oracle);
+    this.eventLoop = ServiceRequestContext.current().eventLoop().withoutContext();
     this.out = (ServerCallStreamObserver<TsoResponse>) out;
     // With a cancel handler set, responding to a disconnected client does not throw.
     this.out.setOnCancelHandler(this::markEnded);
@@ -44,28 +54,40 @@ final class TsoStream implements StreamObserver<TsoRequest> {
       ended = true;
       return;
     }
-    if (!waiting.isEmpty()) {
-      if (waiting.size() >= WAITING_MAX) {
-        fail(
-            Status.UNAVAILABLE.withDescription(
-                "PD is busy: too many TSO requests are waiting for a metadata commit"));
-      } else {
-        waiting.addLast(request);
-      }
+    if (waiting.size() >= WAITING_MAX) {
+      fail(
+          Status.UNAVAILABLE.withDescription(
+              "PD is busy: more than " + WAITING_MAX + " TSO requests are waiting on this stream"));
       return;
     }
+    waiting.addLast(request.getCount());
+    if (waiting.size() == 1) {
+      serveWaiting();
+    }
+  }
+
+  /// Serves requests until one must wait, and arranges to continue afterwards.
+  private synchronized void serveWaiting() {
     try {
-      var last = oracle.tryNext(request.getCount());
-      if (last != null) {
-        respond(request, last);
-      } else {
-        waiting.addLast(request);
-        if (!dispatcher.trySubmitToCommitPool(this::drainWaiting)) {
-          fail(
-              Status.UNAVAILABLE.withDescription(
-                  "PD is busy: too many requests are waiting for metadata commits"));
+      while (!ended && !waiting.isEmpty()) {
+        int count = waiting.getFirst();
+        long delayMillis = throttle.delayMillis(count);
+        if (delayMillis > 0) {
+          var _ = eventLoop.schedule(this::serveWaiting, delayMillis, TimeUnit.MILLISECONDS);
+          return;
         }
+        var last = oracle.tryNext(count);
+        if (last == null) {
+          if (!dispatcher.trySubmitToCommitPool(() -> serveAfterCommit(count))) {
+            fail(
+                Status.UNAVAILABLE.withDescription(
+                    "PD is busy: too many requests are waiting for metadata commits"));
+          }
+          return;
+        }
+        respond(last);
       }
+      completeIfHalfClosed();
     } catch (IllegalArgumentException e) {
       fail(RpcDispatcher.invalidArgument(e));
     } catch (CairnException e) {
@@ -73,39 +95,30 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     }
   }
 
-  private void drainWaiting() {
-    for (var request = peekWaiting(); request != null; request = peekWaiting()) {
-      try {
-        var last = oracle.next(request.getCount());
-        synchronized (this) {
-          if (!ended) {
-            respond(request, last);
-          }
-          waiting.pollFirst();
-          if (waiting.isEmpty()) {
-            completeIfHalfClosed();
-            return;
-          }
+  private void serveAfterCommit(int count) {
+    try {
+      var last = oracle.next(count);
+      synchronized (this) {
+        if (!ended) {
+          respond(last);
+          serveWaiting();
         }
-      } catch (IllegalArgumentException e) {
-        fail(RpcDispatcher.invalidArgument(e));
-      } catch (CairnException e) {
-        fail(dispatcher.onFailure(e));
       }
+    } catch (CairnException e) {
+      fail(dispatcher.onFailure(e));
     }
   }
 
-  private synchronized @Nullable TsoRequest peekWaiting() {
-    return ended ? null : waiting.peekFirst();
-  }
-
-  private void respond(TsoRequest request, Timestamp last) {
+  /// Responds to the first waiting request. It stays in the queue meanwhile, because sending may
+  /// deliver the next request.
+  private void respond(Timestamp last) {
     out.onNext(
         TsoResponse.newBuilder()
             .setHeader(dispatcher.okHeader())
-            .setCount(request.getCount())
+            .setCount(waiting.getFirst())
             .setTimestamp(PdpbCodec.toProto(last))
             .build());
+    waiting.removeFirst();
   }
 
   private void fail(Status status) {

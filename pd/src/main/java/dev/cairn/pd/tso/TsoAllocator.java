@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The physical part follows a [TsoClock], and is used only while it is below a durable bound,
 /// which is kept a window ahead of that clock. When the logical part overflows, the physical part
-/// is incremented.
+/// is incremented; [TsoThrottle] limits how far clients can move it that way.
 ///
 /// A new allocator starts at the bound, but its clock starts a window earlier, where the previous
 /// one was when it saved the bound. The physical part stays fixed until the clock reaches it, so
@@ -38,7 +38,10 @@ public final class TsoAllocator {
   private final TsoClock clock;
   private final long windowMillis;
   private final BooleanSupplier isLeader;
+  private final long startMillis;
+  private final long startNanos;
 
+  private volatile long lastOverrunMillis;
   private long physical;
   private long nextLogical;
   private long bound;
@@ -53,6 +56,8 @@ public final class TsoAllocator {
     this.bound = MetaNumberCodec.read(meta, MetaKeys.TSO_BOUND, 0);
     this.physical = bound;
     this.clock = new TsoClock(clock, bound - windowMillis);
+    this.startMillis = bound;
+    this.startNanos = clock.monotonicNanos();
   }
 
   /// The clock that the timestamps follow. Expiry times that PD stores should use it too, because
@@ -109,7 +114,21 @@ public final class TsoAllocator {
     }
     physical = physicalMillis;
     nextLogical = first + count;
+    lastOverrunMillis = physicalMillis - Math.max(now, startMillis);
     return new Timestamp(physicalMillis, nextLogical - 1);
+  }
+
+  /// How far logical overflows have moved the physical part ahead of the clock. The lead that this
+  /// allocator started with does not count: until the clock has caught up, overflows may use half
+  /// of the elapsed time.
+  synchronized long overrunMillis() {
+    long elapsedMillis = Duration.ofNanos(clock.monotonicNanos() - startNanos).toMillis();
+    return physical - Math.max(clock.wallMillis(), startMillis + elapsedMillis / 2);
+  }
+
+  /// An upper bound of [#overrunMillis] as of the last allocation, which costs no lock.
+  long lastOverrunMillis() {
+    return lastOverrunMillis;
   }
 
   /// Durably ensures that all future timestamps, under any leader, are greater than `timestamp`.
