@@ -6,6 +6,7 @@ import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.rocks.DataFiles;
 import dev.cairn.engine.rocks.RepairableEngine;
 import dev.cairn.engine.rocks.SlowScanCompactor;
+import dev.cairn.net.limit.ConnectionLimit;
 import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.corruption.CorruptFileRepair;
 import dev.cairn.store.lifecycle.StoredData;
@@ -29,6 +30,9 @@ final class StorageComponent implements AutoCloseable {
     var config = context.config();
     var memory = context.memory();
     try (var opened = new Teardown()) {
+      var descriptors =
+          ConnectionLimit.ofProcess().reserveForStore(config.rocksdb().maxOpenFiles());
+      opened.push("file descriptors", descriptors::run);
       var repairable =
           RepairableEngine.open(
               context.env().disk(),

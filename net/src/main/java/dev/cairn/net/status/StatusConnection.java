@@ -49,6 +49,7 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
 
   private final StatusRouter router;
   private final Loops loops;
+  private final Runnable onRequest;
   private final Deque<Request> pending = new ArrayDeque<>();
 
   /// When the wait for the client began, on the clock of [#now].
@@ -59,7 +60,8 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
 
   private @Nullable Future<?> idleTimer;
 
-  StatusConnection(StatusRouter router, Loops loops) {
+  StatusConnection(StatusRouter router, Loops loops, Runnable onRequest) {
+    this.onRequest = onRequest;
     this.router = router;
     this.loops = loops;
   }
@@ -115,6 +117,7 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
       var _ = context.close();
       return;
     }
+    onRequest.run();
     pending.add(parsed);
     if (pending.size() == 1) {
       respond(context, parsed);
@@ -178,13 +181,14 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
       var response = response(parsed, router.handle(parsed));
       context
           .executor()
-          .execute(() -> {
-            handlerRunning = false;
-            waitingSince = now(context);
-            context
-                .writeAndFlush(response)
-                .addListener(sent -> onWritten(context, sent.isSuccess()));
-          });
+          .execute(
+              () -> {
+                handlerRunning = false;
+                waitingSince = now(context);
+                context
+                    .writeAndFlush(response)
+                    .addListener(sent -> onWritten(context, sent.isSuccess()));
+              });
       responded = true;
     } finally {
       if (!responded) {

@@ -5,17 +5,16 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.access.PlaintextWarning;
 import dev.cairn.net.channel.EventLoops;
+import dev.cairn.net.limit.ConnectionLimit;
+import dev.cairn.net.limit.LimitedPort;
 import dev.cairn.net.tls.Tls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 public final class StatusServer implements AutoCloseable {
+  /// Beyond this, a new connection displaces an old one, so a probe always gets through.
   private static final int CONNECTIONS_MAX = 1_000;
 
   /// Request bodies are small JSON documents.
@@ -37,8 +37,14 @@ public final class StatusServer implements AutoCloseable {
   private final StatusAddress address;
   private final Channel serverChannel;
   private final EventLoops eventLoops;
+  private final LimitedPort connections;
 
-  private StatusServer(StatusAddress address, Channel serverChannel, EventLoops eventLoops) {
+  private StatusServer(
+      StatusAddress address,
+      Channel serverChannel,
+      EventLoops eventLoops,
+      LimitedPort connections) {
+    this.connections = connections;
     this.address = address;
     this.serverChannel = serverChannel;
     this.eventLoops = eventLoops;
@@ -71,12 +77,15 @@ public final class StatusServer implements AutoCloseable {
     }
     PlaintextWarning.logIfExposed(address.flag(), socket, tls);
     var eventLoops = EventLoops.open("status", 1);
+    var connections = new LimitedPort(ConnectionLimit.ofProcess(), address.flag(), CONNECTIONS_MAX);
     var bound =
         new ServerBootstrap()
             .group(eventLoops.group())
             .channel(eventLoops.serverChannelType())
+            .handler(connections.acceptHandler())
             .childHandler(
-                new ConnectionInitializer(router, loops, tls.isOn() ? tls.forHttp() : null))
+                new ConnectionInitializer(
+                    router, loops, tls.isOn() ? tls.forHttp() : null, connections))
             .bind(socket)
             .awaitUninterruptibly();
     var bindFailure = bound.cause();
@@ -86,7 +95,7 @@ public final class StatusServer implements AutoCloseable {
     }
     var serverChannel = bound.channel();
     int port = ((InetSocketAddress) serverChannel.localAddress()).getPort();
-    return new StatusServer(address.withPort(port), serverChannel, eventLoops);
+    return new StatusServer(address.withPort(port), serverChannel, eventLoops, connections);
   }
 
   /// Only the exception's text distinguishes a port in use from a non-local address or a privileged
@@ -111,15 +120,21 @@ public final class StatusServer implements AutoCloseable {
   public void close() {
     var _ = serverChannel.close().awaitUninterruptibly();
     eventLoops.close();
+    connections.close();
   }
 
   private static final class ConnectionInitializer extends ChannelInitializer<Channel> {
     private final StatusRouter router;
     private final Loops loops;
     private final @Nullable SSLContext sslContext;
-    private final ChannelGroup open = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+    private final LimitedPort connections;
 
-    ConnectionInitializer(StatusRouter router, Loops loops, @Nullable SSLContext sslContext) {
+    ConnectionInitializer(
+        StatusRouter router,
+        Loops loops,
+        @Nullable SSLContext sslContext,
+        LimitedPort connections) {
+      this.connections = connections;
       this.router = router;
       this.loops = loops;
       this.sslContext = sslContext;
@@ -127,11 +142,6 @@ public final class StatusServer implements AutoCloseable {
 
     @Override
     protected void initChannel(Channel connection) {
-      if (open.size() >= CONNECTIONS_MAX) {
-        var _ = connection.close();
-        return;
-      }
-      open.add(connection);
       var pipeline = connection.pipeline();
       if (sslContext != null) {
         var engine = sslContext.createSSLEngine();
@@ -143,7 +153,7 @@ public final class StatusServer implements AutoCloseable {
           new HttpServerCodec(),
           new HttpServerKeepAliveHandler(),
           new HttpObjectAggregator(BODY_BYTES_MAX),
-          new StatusConnection(router, loops));
+          new StatusConnection(router, loops, () -> connections.touch(connection)));
     }
   }
 }

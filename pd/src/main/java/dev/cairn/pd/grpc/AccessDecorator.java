@@ -67,11 +67,11 @@ record AccessDecorator(PermissionTable table, @Nullable AccessControl access)
     return refusal(context, Status.Code.UNAUTHENTICATED, "PD requires a client certificate");
   }
 
-  private static boolean isGrpc(ServiceRequestContext context) {
+  static boolean isGrpc(ServiceRequestContext context) {
     return GRPC_PATH.matcher(context.path()).matches();
   }
 
-  private static String route(ServiceRequestContext context) {
+  static String route(ServiceRequestContext context) {
     var path = context.path();
     if (isGrpc(context)) {
       return path.substring(1);
@@ -81,8 +81,7 @@ record AccessDecorator(PermissionTable table, @Nullable AccessControl access)
         context.method().name(), key < 0 ? path : path.substring(0, key + KEY_PATH.length()));
   }
 
-  private static HttpResponse refusal(
-      ServiceRequestContext context, Status.Code code, String text) {
+  static HttpResponse refusal(ServiceRequestContext context, Status.Code code, String text) {
     if (!isGrpc(context)) {
       return HttpResponse.of(HttpStatus.FORBIDDEN, MediaType.PLAIN_TEXT_UTF_8, text + "\n");
     }

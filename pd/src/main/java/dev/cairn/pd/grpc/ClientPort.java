@@ -1,6 +1,7 @@
 package dev.cairn.pd.grpc;
 
 import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.grpc.GrpcService;
 import dev.cairn.base.env.Clock;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.pd.admission.MethodLimitRegistry;
@@ -56,6 +57,7 @@ public final class ClientPort implements AutoCloseable {
       HealthStatusManager health,
       LocalStatusRoutes statusRoutes,
       PdTls tls,
+      RequestLimits requestLimits,
       String version) {
     void addTo(ServerBuilder server) {
       addTo(server, null);
@@ -65,19 +67,20 @@ public final class ClientPort implements AutoCloseable {
       var service =
           new FollowerService(new MemberDiscoveryHandler(membership, version), timestamps);
       var forwarder = new LeaderForwarder(membership, tls);
-      server.service(
-          ReconfigurableServer.grpcServiceBuilder()
+      requestLimits.addGrpc(
+          server,
+          GrpcService.builder()
               .addService(service.withNotLeaderInterceptor())
-              .addService(health.getHealthService())
-              .build(),
+              .addService(health.getHealthService()),
           grpcService ->
-              grpcService.decorate((local, context, request) -> {
-                boolean isForLeader =
-                    timestamps == null
-                        && request.headers().contains(FORWARDED_HOST_HEADER)
-                        && context.path().startsWith("/" + PDGrpc.SERVICE_NAME + "/");
-                return (isForLeader ? forwarder : local).serve(context, request);
-              }));
+              grpcService.decorate(
+                  (local, context, request) -> {
+                    boolean isForLeader =
+                        timestamps == null
+                            && request.headers().contains(FORWARDED_HOST_HEADER)
+                            && context.path().startsWith("/" + PDGrpc.SERVICE_NAME + "/");
+                    return (isForLeader ? forwarder : local).serve(context, request);
+                  }));
       statusRoutes.addTo(server);
       server.serviceUnder("/", forwarder);
     }
@@ -99,16 +102,18 @@ public final class ClientPort implements AutoCloseable {
       RpcLatencyMetrics latencyMetrics,
       Clock clock) {
     var health = new HealthStatusManager();
-    var follower = new FollowerServices(membership, health, statusRoutes, tls, version);
+    var requestLimits = RequestLimits.ofClientPort(Runtime.getRuntime().maxMemory());
+    var follower =
+        new FollowerServices(membership, health, statusRoutes, tls, requestLimits, version);
     var config =
         new ReconfigurableServer.Config(
             "--client-urls",
-            listen.host(),
-            listen.port(),
+            listen,
             "pd",
             EVENT_LOOPS,
             tls,
-            PdPermissions.CLIENT_PORT);
+            PdPermissions.CLIENT_PORT,
+            requestLimits);
     return new ClientPort(
         ReconfigurableServer.open(config, follower::addTo),
         health,
@@ -139,18 +144,19 @@ public final class ClientPort implements AutoCloseable {
       MethodLimitRegistry limits,
       List<BindableService> extraServices,
       Consumer<ServerBuilder> http) {
-    port.replaceServices(server -> {
-      server.service(
-          ReconfigurableServer.grpcServiceBuilder()
-              .intercept(new NamespaceInterceptor())
-              .addService(pd)
-              .addServices(extraServices.toArray(BindableService[]::new))
-              .addService(health.getHealthService())
-              .build(),
-          service -> new RateLimitDecorator(latencyMetrics.decorate(service), limits, clock));
-      follower.statusRoutes.addTo(server);
-      http.accept(server);
-    });
+    port.replaceServices(
+        server -> {
+          follower.requestLimits.addGrpc(
+              server,
+              GrpcService.builder()
+                  .intercept(new NamespaceInterceptor())
+                  .addService(pd)
+                  .addServices(extraServices.toArray(BindableService[]::new))
+                  .addService(health.getHealthService()),
+              service -> new RateLimitDecorator(latencyMetrics.decorate(service), limits, clock));
+          follower.statusRoutes.addTo(server);
+          http.accept(server);
+        });
   }
 
   /// Serves what a follower serves, and the HTTP routes that `http` registers.

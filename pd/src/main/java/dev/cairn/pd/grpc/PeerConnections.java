@@ -1,5 +1,6 @@
 package dev.cairn.pd.grpc;
 
+import com.linecorp.armeria.server.grpc.GrpcService;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.format.MemberFormat;
 import dev.cairn.multiraft.transport.AddressBook.StoreAddress;
@@ -14,6 +15,7 @@ import dev.cairn.multiraft.transport.grpc.Recipient;
 import dev.cairn.multiraft.transport.grpc.SnapshotLimits;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
+import dev.cairn.net.channel.HostPort;
 import dev.cairn.pd.history.HistoryCursor;
 import dev.cairn.pd.history.HistoryService;
 import dev.cairn.pd.member.Member;
@@ -151,30 +153,28 @@ public final class PeerConnections implements AutoCloseable {
     if (listen == null) {
       return;
     }
+    var limits = RequestLimits.ofPeerPort(Runtime.getRuntime().maxMemory());
     var portConfig =
         new ReconfigurableServer.Config(
             "--peer-urls",
-            listen.getHost(),
-            listen.getPort(),
+            new HostPort(listen.getHost(), listen.getPort()),
             "pd-peer",
             EVENT_LOOPS,
             tls,
-            PdPermissions.PEER_PORT);
+            PdPermissions.PEER_PORT,
+            limits);
     var members =
         new PeerMemberService(() -> self, membership, locator, tls.tls().scheme(), format);
     var port =
         ReconfigurableServer.open(
             portConfig,
-            server ->
-                server
-                    .route()
-                    .get(PeerHistoryRoute.PATH)
-                    .build(historyRoute)
-                    .service(
-                        ReconfigurableServer.grpcServiceBuilder()
-                            .addService(raftService)
-                            .addService(members)
-                            .build()));
+            server -> {
+              server.route().get(PeerHistoryRoute.PATH).build(historyRoute);
+              limits.addGrpc(
+                  server,
+                  GrpcService.builder().addService(raftService).addService(members),
+                  service -> service);
+            });
     closeActions.push(port::close);
   }
 

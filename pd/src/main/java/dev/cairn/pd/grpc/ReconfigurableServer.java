@@ -1,20 +1,16 @@
 package dev.cairn.pd.grpc;
 
-import com.linecorp.armeria.common.HttpRequest;
-import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.common.grpc.GrpcSerializationFormats;
-import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServerPort;
 import com.linecorp.armeria.server.ServiceConfig;
-import com.linecorp.armeria.server.ServiceRequestContext;
-import com.linecorp.armeria.server.grpc.GrpcService;
-import com.linecorp.armeria.server.grpc.GrpcServiceBuilder;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.access.PlaintextWarning;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.limit.ConnectionLimit;
+import dev.cairn.net.limit.LimitedPort;
 import dev.cairn.pd.tls.PdTls;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.netty.channel.ChannelOption;
@@ -32,11 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A gRPC and HTTP/1.1 server whose services can be replaced while it is running.
 ///
-/// It allows keepalive pings at any rate and without calls, has no idle timeout, and accepts
-/// messages of up to [#MESSAGE_BYTES_MAX] bytes.
+/// It allows keepalive pings at any rate and without calls, and has no idle timeout. It limits
+/// requests with [RequestLimits], and connections with the process's [ConnectionLimit].
 final class ReconfigurableServer implements AutoCloseable {
-  static final int MESSAGE_BYTES_MAX = 256 << 20;
-
   /// How many calls a client may cancel per window before its connection is closed. A normal client
   /// can reach Armeria's default, 400 a minute, within seconds.
   private static final int RESETS_MAX = 100_000;
@@ -51,8 +45,11 @@ final class ReconfigurableServer implements AutoCloseable {
   private final Server server;
   private final EventLoopGroup eventLoops;
   private final Config config;
+  private final LimitedPort connections;
 
-  private ReconfigurableServer(Server server, EventLoopGroup eventLoops, Config config) {
+  private ReconfigurableServer(
+      Server server, EventLoopGroup eventLoops, Config config, LimitedPort connections) {
+    this.connections = connections;
     this.server = server;
     this.eventLoops = eventLoops;
     this.config = config;
@@ -61,28 +58,27 @@ final class ReconfigurableServer implements AutoCloseable {
   /// The address and threads of a server.
   ///
   /// @param flag the flag to name in error messages
-  /// @param host a host name or IP address, IPv6 without brackets
-  /// @param port 0 for any free port
+  /// @param listen port 0 picks a free port
   /// @param threadPrefix the thread name prefix
   /// @param tls owned by the caller
   /// @param permissions what each route requires with mutual TLS
   record Config(
       String flag,
-      String host,
-      int port,
+      HostPort listen,
       String threadPrefix,
       int threadCount,
       PdTls tls,
-      PermissionTable permissions) {}
+      PermissionTable permissions,
+      RequestLimits limits) {}
 
   /// Starts listening. Throws [CairnException]: ADDRESS_IN_USE, or CONFIG_INVALID if the address is
   /// not local.
   static ReconfigurableServer open(Config config, Consumer<ServerBuilder> services) {
-    var address = new InetSocketAddress(config.host(), config.port());
+    var address = new InetSocketAddress(config.listen().host(), config.listen().port());
     if (address.isUnresolved()) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          config.flag() + ": cannot resolve host '" + config.host() + "'");
+          config.flag() + ": cannot resolve host '" + config.listen().host() + "'");
     }
     PlaintextWarning.logIfExposed(config.flag(), address, config.tls().tls());
     var eventLoops =
@@ -93,7 +89,8 @@ final class ReconfigurableServer implements AutoCloseable {
             .port(new ServerPort(address, config.tls().protocol()))
             .workerGroup(eventLoops, false)
             .bossGroupFactory(_ -> acceptor);
-    configure(builder, config, services);
+    var connections = new LimitedPort(ConnectionLimit.ofProcess(), config.flag());
+    configure(builder, config, connections, services);
     var server = builder.build();
     try {
       server.start().join();
@@ -102,11 +99,14 @@ final class ReconfigurableServer implements AutoCloseable {
       shutDown(eventLoops);
       throw cannotListen(config, e);
     }
-    return new ReconfigurableServer(server, eventLoops, config);
+    return new ReconfigurableServer(server, eventLoops, config, connections);
   }
 
   private static void configure(
-      ServerBuilder builder, Config config, Consumer<ServerBuilder> services) {
+      ServerBuilder builder,
+      Config config,
+      LimitedPort connections,
+      Consumer<ServerBuilder> services) {
     var tls = config.tls();
     // Probes have no certificate, so on their port AccessDecorator demands it for each request.
     tls.secure(
@@ -117,17 +117,24 @@ final class ReconfigurableServer implements AutoCloseable {
         .requestTimeoutMillis(0)
         .idleTimeoutMillis(0)
         .connectionDrainDurationMicros(DRAIN_MICROS)
-        .maxRequestLength(MESSAGE_BYTES_MAX)
+        // RequestLimits applies instead.
+        .maxRequestLength(0)
+        // Frees the place of a client whose host has vanished.
+        .childChannelOption(ChannelOption.SO_KEEPALIVE, true)
         // Read a little from each connection in turn, so that a busy one cannot starve others.
         .childChannelOption(
             ChannelOption.RECVBUF_ALLOCATOR,
             new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(1))
         .childChannelPipelineCustomizer(
-            pipeline -> TargetRewriter.install(pipeline, tls.protocol().isTls()))
+            pipeline -> {
+              TargetRewriter.install(pipeline, tls.protocol().isTls());
+              connections.adopt(pipeline.channel());
+            })
         // Clients legitimately cancel many short calls while stores are down.
         .http2MaxResetFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS)
-        // A stream may stay open for months, so limit its messages and not its total length.
-        .decorator(ReconfigurableServer::allowUnboundedGrpcStream)
+        // The last decorator runs first.
+        .decorator(config.limits()::limitHttpBody)
+        .decorator(new ConnectionLimitDecorator(connections, config.permissions(), tls.access()))
         // Armeria would log each of these with its stack trace.
         .unloggedExceptionsReportIntervalMillis(0);
     if (tls.tls().isMutual()) {
@@ -136,26 +143,9 @@ final class ReconfigurableServer implements AutoCloseable {
     services.accept(builder);
   }
 
-  private static HttpResponse allowUnboundedGrpcStream(
-      HttpService service, ServiceRequestContext context, HttpRequest request) throws Exception {
-    var type = request.contentType();
-    if (type != null && type.subtype().startsWith("grpc")) {
-      context.setMaxRequestLength(0);
-    }
-    return service.serve(context, request);
-  }
-
-  /// A gRPC service builder with PD's limits.
-  static GrpcServiceBuilder grpcServiceBuilder() {
-    return GrpcService.builder()
-        .maxRequestMessageLength(MESSAGE_BYTES_MAX)
-        // Setting up JSON as well would add more than a second to every start.
-        .supportedSerializationFormats(GrpcSerializationFormats.PROTO);
-  }
-
   /// Replaces the services. Calls in flight continue on the old ones.
   void replaceServices(Consumer<ServerBuilder> services) {
-    server.reconfigure(builder -> configure(builder, config, services));
+    server.reconfigure(builder -> configure(builder, config, connections, services));
   }
 
   /// The registered routes, each as an HTTP method and a path pattern.
@@ -182,6 +172,7 @@ final class ReconfigurableServer implements AutoCloseable {
   public void close() {
     server.stop().join();
     shutDown(eventLoops);
+    connections.close();
   }
 
   private static void shutDown(EventLoopGroup group) {
@@ -195,7 +186,7 @@ final class ReconfigurableServer implements AutoCloseable {
     return new CairnException(
         inUse ? ErrorCode.ADDRESS_IN_USE : ErrorCode.CONFIG_INVALID,
         "PD cannot listen on %s:%d (%s): %s"
-            .formatted(config.host(), config.port(), config.flag(), message),
+            .formatted(config.listen().host(), config.listen().port(), config.flag(), message),
         e);
   }
 }

@@ -1,5 +1,6 @@
 package dev.cairn.server.grpc;
 
+import dev.cairn.net.limit.LimitedPort;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.netty.channel.Channel;
@@ -15,6 +16,7 @@ import io.netty.handler.codec.http2.Http2Stream.State;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// Tracks a server's connections by remote address, in order to do what gRPC does not: tell a
 /// client that already has its response to stop sending the request (RFC 9113, 8.1).
@@ -23,17 +25,19 @@ import java.util.concurrent.ConcurrentHashMap;
 /// has sent all of it, for which it needs that window. Thread-safe.
 final class ConnectionTracker implements ChannelFactory<ServerChannel> {
   private final ChannelFactory<? extends ServerChannel> factory;
+  private final LimitedPort port;
   private final ConcurrentHashMap<SocketAddress, Channel> byPeer = new ConcurrentHashMap<>();
 
-  /// Tracks the connections that server channels of `type` accept.
-  ConnectionTracker(Class<? extends ServerChannel> type) {
+  /// Tracks the connections that server channels of `type` accept and `port` has room for.
+  ConnectionTracker(Class<? extends ServerChannel> type, LimitedPort port) {
+    this.port = port;
     this.factory = new ReflectiveChannelFactory<>(type);
   }
 
   @Override
   public ServerChannel newChannel() {
     var server = factory.newChannel();
-    server.pipeline().addLast(new AcceptHandler());
+    server.pipeline().addLast(port.acceptHandler(), new AcceptHandler());
     return server;
   }
 
@@ -49,11 +53,16 @@ final class ConnectionTracker implements ChannelFactory<ServerChannel> {
     }
   }
 
+  /// The connection of a call; null if it has closed.
+  @Nullable Channel channel(Attributes call) {
+    var peer = call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+    return peer == null ? null : byPeer.get(peer);
+  }
+
   /// Resets the streams on this call's connection that got their response before their request was
   /// complete.
   void resetRespondedStreams(Attributes call) {
-    var peer = call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-    var connection = peer == null ? null : byPeer.get(peer);
+    var connection = channel(call);
     if (connection != null) {
       // Runs after the response, which this loop has yet to write.
       connection.eventLoop().execute(() -> resetRespondedStreams(connection));
@@ -70,12 +79,13 @@ final class ConnectionTracker implements ChannelFactory<ServerChannel> {
     try {
       handler
           .connection()
-          .forEachActiveStream(stream -> {
-            if (stream.state() == State.HALF_CLOSED_LOCAL) {
-              responded.add(stream.id());
-            }
-            return true;
-          });
+          .forEachActiveStream(
+              stream -> {
+                if (stream.state() == State.HALF_CLOSED_LOCAL) {
+                  responded.add(stream.id());
+                }
+                return true;
+              });
     } catch (Http2Exception e) {
       throw new IllegalStateException(e);
     }

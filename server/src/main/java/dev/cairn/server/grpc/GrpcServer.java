@@ -5,6 +5,9 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.access.PlaintextWarning;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.limit.ConnectionLimit;
+import dev.cairn.net.limit.LimitedPort;
+import dev.cairn.net.limit.MessageLimit;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.grpc.access.RequestAuthorizer;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A gRPC server with grpc.health.v1 and the given services. Handlers run on the event loops.
@@ -50,9 +54,12 @@ public final class GrpcServer implements AutoCloseable {
   private final Server server;
   private final HealthStatusManager health;
   private final HostPort address;
+  private final LimitedPort port;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private GrpcServer(Server server, HealthStatusManager health, HostPort address) {
+  private GrpcServer(
+      Server server, HealthStatusManager health, HostPort address, LimitedPort port) {
+    this.port = port;
     this.server = server;
     this.health = health;
     this.address = address;
@@ -76,7 +83,13 @@ public final class GrpcServer implements AutoCloseable {
   ///
   /// @param streamsMax concurrent calls per connection
   /// @param inboundQuota the quota of partly received requests
-  public record Limits(int messageBytesMax, int streamsMax, MemoryQuota inboundQuota) {}
+  public record Limits(int messageBytesMax, int streamsMax, MemoryQuota inboundQuota) {
+    /// A decoded request may take a few times its size, but only part of the heap.
+    private MessageLimit ofOneMessage() {
+      long heapShare = Runtime.getRuntime().maxMemory() / 3;
+      return new MessageLimit(messageBytesMax, Math.min(heapShare, 4L * messageBytesMax));
+    }
+  }
 
   /// Starts listening. The health service reports NOT_SERVING until [#setServing] is called.
   ///
@@ -95,33 +108,28 @@ public final class GrpcServer implements AutoCloseable {
           ErrorCode.CONFIG_INVALID, "cannot resolve host " + listen.host() + ", set by " + flag);
     }
     PlaintextWarning.logIfExposed(flag, socket, config.tls);
-    var connections = new ConnectionTracker(eventLoops.serverChannelType());
+    var port = new LimitedPort(ConnectionLimit.ofProcess(), flag);
+    var connections = new ConnectionTracker(eventLoops.serverChannelType(), port);
+    var decoding = new RequestDecoding(limits.ofOneMessage(), connections);
+    var checked =
+        Stream.concat(Stream.of(health.getHealthService()), services.stream())
+            .map(service -> decoding.checked(service.bindService()))
+            .toList();
+    var streams = new StreamMemoryInterceptor(2L * limits.messageBytesMax, connections, checked);
     var interceptor = new InboundMemoryInterceptor(limits.inboundQuota, connections);
     var builder =
-        NettyServerBuilder.forAddress(socket)
-            .bossEventLoopGroup(eventLoops.group())
-            .workerEventLoopGroup(eventLoops.group())
+        transport(socket, eventLoops, limits)
             .channelFactory(connections)
-            .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
-            .withChildOption(
-                ChannelOption.RECVBUF_ALLOCATOR,
-                new AdaptiveRecvByteBufAllocator(512, 2048, READ_BYTES_MAX))
-            .directExecutor()
-            .permitKeepAliveTime(PING_INTERVAL_MIN.toMillis(), TimeUnit.MILLISECONDS)
-            .permitKeepAliveWithoutCalls(true)
-            .keepAliveTime(PING_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
-            .keepAliveTimeout(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-            .maxConnectionIdle(IDLE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-            .maxConcurrentCallsPerConnection(limits.streamsMax)
-            .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
-            .maxInboundMessageSize(limits.messageBytesMax)
             .addStreamTracerFactory(interceptor)
-            .addService(health.getHealthService());
-    interceptors(interceptor, config.authorizer).forEach(builder::intercept);
+            .addStreamTracerFactory(streams)
+            .addServices(checked);
+    var access = config.authorizer == null ? null : config.authorizer.access();
+    var admission = new ConnectionLimitInterceptor(port, connections, access);
+    interceptors(interceptor, admission, config.authorizer).forEach(builder::intercept);
+    builder.intercept(streams).intercept(decoding);
     if (config.tls.isOn()) {
       builder.sslContext(config.tls.forServer());
     }
-    services.forEach(builder::addService);
     Server server = builder.build();
     try {
       server.start();
@@ -131,16 +139,38 @@ public final class GrpcServer implements AutoCloseable {
           "cannot listen on " + listen + ", set by " + flag + ": " + reason(failure),
           failure);
     }
-    return new GrpcServer(server, health, new HostPort(listen.host(), server.getPort()));
+    return new GrpcServer(server, health, new HostPort(listen.host(), server.getPort()), port);
   }
 
-  /// The last one runs first. A denied route must reserve no memory, and a request that was refused
+  private static NettyServerBuilder transport(
+      InetSocketAddress socket, EventLoops eventLoops, Limits limits) {
+    return NettyServerBuilder.forAddress(socket)
+        .bossEventLoopGroup(eventLoops.group())
+        .workerEventLoopGroup(eventLoops.group())
+        .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
+        .withChildOption(
+            ChannelOption.RECVBUF_ALLOCATOR,
+            new AdaptiveRecvByteBufAllocator(512, 2048, READ_BYTES_MAX))
+        .directExecutor()
+        .permitKeepAliveTime(PING_INTERVAL_MIN.toMillis(), TimeUnit.MILLISECONDS)
+        .permitKeepAliveWithoutCalls(true)
+        .keepAliveTime(PING_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+        .keepAliveTimeout(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .maxConnectionIdle(IDLE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+        .maxConcurrentCallsPerConnection(limits.streamsMax)
+        .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+        .maxInboundMessageSize(limits.messageBytesMax);
+  }
+
+  /// The last one runs first. A denied route must reserve nothing, and a request that was refused
   /// for lack of memory must not be answered again.
   private static List<ServerInterceptor> interceptors(
-      InboundMemoryInterceptor memory, @Nullable RequestAuthorizer authorizer) {
+      InboundMemoryInterceptor memory,
+      ConnectionLimitInterceptor admission,
+      @Nullable RequestAuthorizer authorizer) {
     return authorizer == null
-        ? List.of(memory)
-        : List.of(authorizer, memory, new RouteAuthorizer(authorizer.access()));
+        ? List.of(memory, admission)
+        : List.of(authorizer, memory, admission, new RouteAuthorizer(authorizer.access()));
   }
 
   /// The full names of the registered methods.
@@ -189,6 +219,7 @@ public final class GrpcServer implements AutoCloseable {
       server.shutdownNow();
       Thread.currentThread().interrupt();
     }
+    port.close();
   }
 
   @Override

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// limit a call gets ServerIsBusy, before its request is read or partway through. Otherwise a burst
 /// of large requests could take all buffers with none of them complete, and connections would hang.
 ///
-/// Streams are not counted, because their flow control window bounds them. Thread-safe.
+/// [StreamMemoryInterceptor] does the same for streams. Thread-safe.
 final class InboundMemoryInterceptor extends ServerStreamTracer.Factory
     implements ServerInterceptor {
   private static final long INITIAL_MEAN_BYTES = 4 << 10;

@@ -1,0 +1,51 @@
+package dev.cairn.server.grpc;
+
+import dev.cairn.net.access.AccessControl;
+import dev.cairn.net.access.Permission;
+import dev.cairn.net.channel.MemberAgent;
+import dev.cairn.net.limit.LimitedPort;
+import dev.cairn.server.grpc.access.StorePermissions;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.health.v1.HealthGrpc;
+import org.jspecify.annotations.Nullable;
+
+/// Refuses the calls on a connection for which the port has no lasting place. Health checks need
+/// none. Thread-safe.
+///
+/// @param access null without roles
+record ConnectionLimitInterceptor(
+    LimitedPort port, ConnectionTracker connections, @Nullable AccessControl access)
+    implements ServerInterceptor {
+  private static final Metadata.Key<String> USER_AGENT =
+      Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    var channel = connections.channel(call.getAttributes());
+    if (HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+      port.touch(channel);
+    } else if (!port.admit(channel, () -> isMember(call, headers))) {
+      call.close(Status.UNAVAILABLE.withDescription(port.refusal()), new Metadata());
+      connections.resetRespondedStreams(call.getAttributes());
+      return new ServerCall.Listener<>() {};
+    }
+    return next.startCall(call, headers);
+  }
+
+  /// A member of an earlier release sends no user agent, and is known by its method alone.
+  private boolean isMember(ServerCall<?, ?> call, Metadata headers) {
+    var route = call.getMethodDescriptor().getFullMethodName();
+    if (!MemberAgent.matches(headers.get(USER_AGENT))
+        && StorePermissions.TABLE.required(route) != Permission.MEMBER) {
+      return false;
+    }
+    var session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+    return access == null || access.role(access.identify(session, null)).permits(Permission.MEMBER);
+  }
+}
