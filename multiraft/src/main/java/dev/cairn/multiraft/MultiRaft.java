@@ -139,6 +139,7 @@ public final class MultiRaft<C, R> implements AutoCloseable {
         backlog,
         persist,
         diskReader::execute,
+        config.tick(),
         config.hibernateTicks());
   }
 

@@ -23,7 +23,8 @@ import dev.cairn.raft.role.UncommittedWindow;
 ///
 /// A peer grants its vote if the candidate's term is at least its own, it has not voted for another
 /// peer in that term, and the candidate's log is at least as up to date. Except in a leader
-/// transfer, it must also not have heard from a leader within the minimum election timeout.
+/// transfer, it must also not have heard from a leader within the minimum election timeout, or
+/// within that leader's lease if it is longer.
 final class ElectionHandler {
   /// A peer that avoids leadership may have the only complete log, so it cannot wait forever.
   private static final int DEFERRED_ELECTION_TIMEOUTS = 6;
@@ -97,7 +98,10 @@ final class ElectionHandler {
     // A candidate waits for its own vote to be persisted; campaigning again would void it.
     boolean immediately = state.role() instanceof Follower && state.leader() == 0 && isSoleVoter();
     leaderlessTicks = state.leader() == 0 ? leaderlessTicks + 1 : 0;
-    if ((immediately || state.electionTimedOut()) && isPromotable() && !defersCampaign()) {
+    if (!immediately && state.electionTimedOut() && state.isInLongLease()) {
+      // A random wait, so that the voters do not all campaign at the end of the lease.
+      state.shortenElectionTimeout();
+    } else if ((immediately || state.electionTimedOut()) && isPromotable() && !defersCampaign()) {
       campaign();
     } else if (state.electionTimedOut() && state.leader() != 0) {
       // A peer that cannot campaign must still forget a leader that has failed or removed it.
@@ -121,11 +125,11 @@ final class ElectionHandler {
     return true;
   }
 
-  /// The leader has been silent for longer than its lease, measured by the clock because ticks stop
-  /// during hibernation.
+  /// The leader has been silent for longer than the election timeout, measured by the clock because
+  /// ticks stop during hibernation.
   void onLeaderSilent() {
     if (state.role() instanceof Follower follower && follower.leader() != 0) {
-      state.expireLeaderLease();
+      state.expireShortLease();
       state.shortenElectionTimeout();
     }
   }
@@ -161,12 +165,7 @@ final class ElectionHandler {
     Ballots ballots = new Ballots();
     state.become(new PreCandidate(ballots), Cause.CAMPAIGN);
     ballots.record(state.self(), true);
-    PeerSet voters = state.effectiveConfiguration().allVoters();
-    for (int i = 0; i < voters.size(); i++) {
-      if (voters.get(i) != state.self()) {
-        state.out().send(voteRequest(voters.get(i), state.term() + 1, true, false));
-      }
-    }
+    state.requestPreVotes();
     tallyVotes();
   }
 
@@ -176,23 +175,11 @@ final class ElectionHandler {
     PeerSet voters = state.effectiveConfiguration().allVoters();
     for (int i = 0; i < voters.size(); i++) {
       if (voters.get(i) != state.self()) {
-        state.out().sendAfterPersisted(voteRequest(voters.get(i), state.term(), false, transfer));
+        state
+            .out()
+            .sendAfterPersisted(state.voteRequest(voters.get(i), state.term(), false, transfer));
       }
     }
-  }
-
-  private VoteRequest voteRequest(long peer, long term, boolean pre, boolean transfer) {
-    long commit = state.reportedCommit();
-    return new VoteRequest(
-        state.self(),
-        peer,
-        term,
-        pre,
-        log.lastIndex(),
-        log.lastTerm(),
-        transfer,
-        commit,
-        log.term(commit));
   }
 
   void onTimeoutNow(TimeoutNow message) {
@@ -226,6 +213,12 @@ final class ElectionHandler {
   // Votes.
 
   void onVoteRequest(VoteRequest request) {
+    if (request.pre() && request.from() == state.leader() && request.term() > state.term()) {
+      // Our leader has stepped down or restarted, and either ends its lease.
+      state.expireLeaderLease();
+      state.become(new Follower(0), Cause.LEADER_SILENT);
+      state.shortenElectionTimeout();
+    }
     if (isBlockedByLease(request)) {
       return;
     }

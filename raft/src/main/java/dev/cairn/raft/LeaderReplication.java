@@ -15,6 +15,7 @@ import dev.cairn.raft.progress.Progress.Replicating;
 import dev.cairn.raft.read.LeaderReads.Confirmed;
 import dev.cairn.raft.role.Follower;
 import dev.cairn.raft.role.Leader;
+import java.util.Comparator;
 import java.util.List;
 
 /// The leader's side of log replication: sends appends and heartbeats, tracks progress and commits
@@ -48,7 +49,7 @@ final class LeaderReplication {
     if (config.checkQuorum()
         && leader.tickQuorumCheck(config.electionTicks())
         && !leader.progress().checkQuorum(state.self())) {
-      state.become(new Follower(0), Transition.Cause.QUORUM_SILENT);
+      stepDownWithoutQuorum(leader);
       return;
     }
     maybeCommit(leader);
@@ -58,15 +59,31 @@ final class LeaderReplication {
     }
   }
 
+  /// The followers may still hear this leader, and would then wait for a whole election timeout.
+  /// So a pre-vote request tells them that it has stepped down, and the one that was sent the most
+  /// entries is told to campaign. The replies are ignored.
+  void stepDownWithoutQuorum(Leader leader) {
+    state.become(new Follower(0), Transition.Cause.QUORUM_SILENT);
+    if (state.effectiveConfiguration().isVoter(state.self())) {
+      state.requestPreVotes();
+    }
+    leader.progress().all().stream()
+        .filter(peer -> isLiveRemote(peer) && !peer.isLearner())
+        .max(Comparator.comparingLong(PeerProgress::next))
+        .ifPresent(
+            peer -> state.out().send(new TimeoutNow(state.self(), peer.peer(), state.term())));
+  }
+
   boolean isSettled(Leader leader) {
     long last = log.lastIndex();
     return !leader.transfer().isActive()
         && !leader.reads().wantsRound()
         && state.hasCommittedInTerm(leader)
         && leader.progress().all().stream()
-            .allMatch(peer ->
-                peer.peer() == state.self()
-                    || (peer.isActive() && peer.match() == last && peer.committed() == last));
+            .allMatch(
+                peer ->
+                    peer.peer() == state.self()
+                        || (peer.isActive() && peer.match() == last && peer.committed() == last));
   }
 
   /// Restarts the quorum check, since no heartbeats were sent during hibernation.

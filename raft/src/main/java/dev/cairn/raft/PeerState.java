@@ -1,5 +1,6 @@
 package dev.cairn.raft;
 
+import dev.cairn.raft.Message.VoteRequest;
 import dev.cairn.raft.invariant.Invariant;
 import dev.cairn.raft.log.HardState;
 import dev.cairn.raft.log.RaftLog;
@@ -29,6 +30,7 @@ final class PeerState {
   private int electionElapsed;
   private int electionTimeout;
   private int ticksWithoutLeader;
+  private int longLeaseTicksLeft;
   private long roundStarted;
   private RaftPolicy policy = RaftPolicy.NONE;
 
@@ -144,11 +146,12 @@ final class PeerState {
       case Leader leader ->
           leader
               .reads()
-              .drain(read -> {
-                if (read.from() == self) {
-                  out.dropRead(read.id());
-                }
-              });
+              .drain(
+                  read -> {
+                    if (read.from() == self) {
+                      out.dropRead(read.id());
+                    }
+                  });
       case PreCandidate _, Candidate _ -> {}
     }
     role = next;
@@ -175,6 +178,9 @@ final class PeerState {
     if (ticksWithoutLeader < config.electionTicks()) {
       ticksWithoutLeader++;
     }
+    if (longLeaseTicksLeft > 0) {
+      longLeaseTicksLeft--;
+    }
   }
 
   boolean electionTimedOut() {
@@ -193,9 +199,25 @@ final class PeerState {
     electionTimeout = jitter.pick(soonest, soonest + Math.max(1, config.electionTicks() / 2));
   }
 
+  /// Respects the leader's lease for `ticks` from now, if that is longer than the election timeout.
+  void respectLease(int ticks) {
+    longLeaseTicksLeft = ticks > config.electionTicks() ? ticks : 0;
+  }
+
+  /// Whether a lease that outlasts this peer's election timeout may still be valid.
+  boolean isInLongLease() {
+    return longLeaseTicksLeft > 0;
+  }
+
+  /// Stops respecting a lease that ends within the election timeout.
+  void expireShortLease() {
+    ticksWithoutLeader = config.electionTicks();
+  }
+
   /// Stops respecting the leader's lease.
   void expireLeaderLease() {
-    ticksWithoutLeader = config.electionTicks();
+    expireShortLease();
+    longLeaseTicksLeft = 0;
   }
 
   void onLeaderContact() {
@@ -206,10 +228,11 @@ final class PeerState {
     }
   }
 
-  /// Whether it heard from a leader within the minimum election timeout, and so must not help elect
-  /// another. This holds across term changes, as the leader's lease does.
+  /// Whether it heard from a leader within the minimum election timeout or that leader's longer
+  /// lease, and so must not help elect another. This holds across term changes, as the lease does.
   boolean isInLeaderLease() {
-    return config.hasLeaderStickiness() && ticksWithoutLeader < config.electionTicks();
+    return config.hasLeaderStickiness()
+        && (ticksWithoutLeader < config.electionTicks() || isInLongLease());
   }
 
   // Heartbeat rounds, numbered over the node's lifetime.
@@ -226,7 +249,31 @@ final class PeerState {
     return role instanceof Leader leader ? leader.confirmedRound() : 0;
   }
 
-  // Responses.
+  // Messages.
+
+  /// Asks all other voters for a pre-vote in the next term.
+  void requestPreVotes() {
+    PeerSet voters = effectiveConfiguration.allVoters();
+    for (int i = 0; i < voters.size(); i++) {
+      if (voters.get(i) != self) {
+        out.send(voteRequest(voters.get(i), term + 1, true, false));
+      }
+    }
+  }
+
+  VoteRequest voteRequest(long peer, long forTerm, boolean pre, boolean transfer) {
+    long commit = reportedCommit();
+    return new VoteRequest(
+        self,
+        peer,
+        forTerm,
+        pre,
+        log.lastIndex(),
+        log.lastTerm(),
+        transfer,
+        commit,
+        log.term(commit));
+  }
 
   boolean isTermVoteDurable() {
     return out.isTermVoteDurable(hardState());

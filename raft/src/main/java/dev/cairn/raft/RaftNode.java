@@ -16,6 +16,7 @@ import dev.cairn.raft.role.Leader;
 import dev.cairn.raft.role.PreCandidate;
 import dev.cairn.raft.role.RoleKind;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /// One peer of a Raft group, like etcd's `RawNode`: the application calls it and processes its
 /// [Output]. This is the module's entry point and only dispatches.
@@ -23,7 +24,8 @@ import java.util.List;
 /// ## The loop
 ///
 /// ```
-/// any of: tick, step, propose..., readIndex, transferLeader, campaign, report..., onPersisted, onApplied
+/// any of: tick, step, propose..., readIndex, transferLeader, campaign, report..., onPersisted,
+///         onApplied
 /// if hasOutput:
 ///   out = takeOutput()
 ///   record the time if out.roundStarted rose                   (leases start before the send)
@@ -31,7 +33,8 @@ import java.util.List;
 ///   persist, in output order:          out.snapshot, out.entries, out.hardState, atomically
 ///     when durable (if mustSync):      send out.afterPersisted, onPersisted(out.number)
 ///   apply, in output order:            out.snapshot, then out.committed
-///     then                             onApplied(last index); for a CHANGE entry: applyChange or refuseChange
+///     then                             onApplied(last index); for a CHANGE entry:
+///                                      applyChange or refuseChange
 /// ```
 ///
 /// A call only changes state. Its effects appear in the next output, which may cover many calls.
@@ -63,7 +66,8 @@ import java.util.List;
 /// When `roundConfirmed` reaches r, the lease runs until time(r) + duration, and is valid only
 /// while [#leaseAllowed]. After acknowledging a round, a voter withholds its vote for at least
 /// `electionTicks - 1` whole ticks (the first tick may come immediately), so the duration plus
-/// clock drift must stay below that.
+/// clock drift must stay below that. Where the peers' timers may differ, the application passes
+/// the leader's duration to each voter's [#respectLease].
 ///
 /// ## Bootstrapping
 ///
@@ -331,6 +335,24 @@ public final class RaftNode {
   /// Reports that the leader's machine has sent nothing for longer than an election timeout.
   public void leaderSilent() {
     elections.onLeaderSilent();
+  }
+
+  /// Withholds this peer's vote for the next `ticks` ticks, if that is longer than its election
+  /// timeout. Call it after each heartbeat from the current leader, and after a restart.
+  public void respectLease(int ticks) {
+    state.respectLease(ticks);
+  }
+
+  /// Makes a leader step down, ahead of its own quorum check, unless it has a quorum without the
+  /// peers that are silent.
+  public void stepDownIfSilent(LongPredicate isSilent) {
+    if (state.role() instanceof Leader leader
+        && !state
+            .effectiveConfiguration()
+            .quorum()
+            .has(peer -> peer == state.self() || !isSilent.test(peer))) {
+      replication.stepDownWithoutQuorum(leader);
+    }
   }
 
   /// Ends this peer's promise not to vote, until the next message from a leader. The caller must

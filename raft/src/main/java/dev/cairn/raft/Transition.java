@@ -15,7 +15,7 @@ public record Transition(RoleKind role, long term, long leader, Cause cause) {
     /// The election timeout expired, or the application requested a campaign.
     CAMPAIGN,
     /// The election timeout expired on a peer that cannot campaign: a learner, or one with an
-    /// unapplied conf change or snapshot.
+    /// unapplied conf change or snapshot. Or the leader showed that it has stepped down.
     LEADER_SILENT,
     /// The leader transferred leadership to this peer.
     TRANSFER,
@@ -23,7 +23,7 @@ public record Transition(RoleKind role, long term, long leader, Cause cause) {
     WON,
     /// The election can no longer be won.
     LOST,
-    /// The leader heard from no quorum for an election timeout.
+    /// The leader heard from no quorum for an election timeout, or as the application reported.
     QUORUM_SILENT,
     /// The leader is no longer a voter.
     REMOVED

@@ -2,10 +2,11 @@ package dev.cairn.multiraft.group;
 
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.PeerRef;
+import dev.cairn.raft.Message;
 
-/// Replaces a leader whose store is disconnected, as soon as the lease that it announced is over.
+/// Replaces a leader whose store is silent, once the lease that it announced is over.
 ///
-/// The broken connection only decides whether to try. Safety depends on two facts: the store has
+/// A broken connection only decides how soon to try. Safety depends on two facts: the store has
 /// been silent for longer than the lease, and the lease was announced by the leader of the current
 /// term, which cannot change its setting without losing that term. See docs/design/lease-reads.md.
 ///
@@ -26,6 +27,7 @@ final class EarlyElection {
   /// Records the lease that a message announces. Call it after the node has processed the message.
   void onMessage(GroupMessage.OfRaft message) {
     if (message.leaseMillis() > 0
+        && message.message() instanceof Message.Heartbeat
         && message.message().term() == group.term()
         && message.from().id() == group.leader()) {
       term = group.term();
@@ -34,7 +36,7 @@ final class EarlyElection {
     }
   }
 
-  void onDisconnected(GroupEvent.StoreDisconnected event) {
+  void onStoreSilent(GroupEvent.StoreSilent event) {
     if (leaseMillis == 0 || term != group.term() || event.store() != leaderStore) {
       return;
     }

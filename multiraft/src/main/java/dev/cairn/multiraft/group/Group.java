@@ -22,6 +22,7 @@ import dev.cairn.raft.quorum.PeerSet;
 import dev.cairn.raft.role.RoleKind;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -185,6 +186,11 @@ public final class Group {
     return node.decideWithout(PeerSet.of(failed));
   }
 
+  /// See [RaftNode#stepDownIfSilent].
+  public void stepDownIfSilent(LongPredicate isPeerSilent) {
+    node.stepDownIfSilent(isPeerSilent);
+  }
+
   /// Starts an election now.
   public void campaign() {
     node.campaign();
@@ -243,8 +249,8 @@ public final class Group {
     services.persist().accept(new PersistRequest(_ -> {}, List.of(), action));
   }
 
-  /// Stores a small value durably with the group's log.
-  public void writeLogNote(byte[] note) {
+  /// Stores a small value durably with the group's log; [LeasePromise] owns it.
+  void writeLogNote(byte[] note) {
     persister.writeNote(note);
   }
 
@@ -304,6 +310,11 @@ public final class Group {
         && persister.isIdle()
         && node.isSettled()
         && stateMachine().isIdle();
+  }
+
+  /// Any thread.
+  void post(GroupEvent event) {
+    events.accept(event);
   }
 
   boolean isHalted() {

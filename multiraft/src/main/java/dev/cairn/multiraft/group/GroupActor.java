@@ -3,11 +3,13 @@ package dev.cairn.multiraft.group;
 import dev.cairn.multiraft.poll.Actor;
 import dev.cairn.multiraft.poll.Mailbox;
 import dev.cairn.multiraft.poll.Poller;
+import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.raft.ElectionJitter;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.raft.RaftNode;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /// Dispatches a group's mailbox. In one turn, messages go to the Raft node or to the
 /// [RaftStateMachine], then the state machine proposes, and then the node's output is handled.
@@ -80,10 +82,10 @@ public final class GroupActor<C, R> implements Actor<GroupInput<C, R>> {
 
   private void onEvent(GroupEvent event) {
     switch (event) {
-      case GroupEvent.FromPeer(var message) -> {
-        hibernation.wakeUp(message.from().id());
-        ready.step(message);
-        earlyElection.onMessage(message);
+      case GroupEvent.FromPeer(var message) -> onRaftMessage(message);
+      case GroupEvent.LeaseRecorded(var heartbeat) -> {
+        ready.onLeaseRecorded(heartbeat.leaseMillis());
+        onRaftMessage(heartbeat);
       }
       case GroupEvent.Hibernate(var message) -> {
         if (ready.isRunning()) {
@@ -96,11 +98,12 @@ public final class GroupActor<C, R> implements Actor<GroupInput<C, R>> {
           node.leaderSilent();
         }
       }
-      case GroupEvent.StoreDisconnected disconnected -> {
+      case GroupEvent.StoreSilent silent -> {
         if (ready.isRunning()) {
-          earlyElection.onDisconnected(disconnected);
+          earlyElection.onStoreSilent(silent);
         }
       }
+      case GroupEvent.QuorumSilent(var isStoreSilent) -> onQuorumSilent(isStoreSilent);
       case GroupEvent.Persisted(var output) -> ready.onPersisted(output);
       case GroupEvent.Applied _ -> ready.observeApplied();
       case GroupEvent.Prefetched(var term, var entries) -> {
@@ -112,6 +115,24 @@ public final class GroupActor<C, R> implements Actor<GroupInput<C, R>> {
       case GroupEvent.SnapshotSent(var peer, var status) -> node.reportSnapshot(peer, status);
       case GroupEvent.Unreachable(var peer) -> node.reportUnreachable(peer);
       case GroupEvent.StoreRemoved(var peer) -> node.reportGone(peer);
+    }
+  }
+
+  private void onRaftMessage(GroupMessage.OfRaft message) {
+    hibernation.wakeUp(message.from().id());
+    ready.step(message);
+    earlyElection.onMessage(message);
+  }
+
+  private void onQuorumSilent(LongPredicate isStoreSilent) {
+    if (ready.isRunning() && group.isLeader()) {
+      node.stepDownIfSilent(
+          id -> {
+            var peer = stateMachine.peer(id);
+            return peer != null && isStoreSilent.test(peer.store());
+          });
+      // Only now, because a leader that wakes up sends heartbeats.
+      hibernation.wakeUp(group.self().id());
     }
   }
 

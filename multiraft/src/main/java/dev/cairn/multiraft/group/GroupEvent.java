@@ -6,8 +6,8 @@ import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.SnapshotMeta;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 
 /// An input for a group's Raft node, from the network, the log writer or the apply worker.
 
@@ -24,20 +24,29 @@ public sealed interface GroupEvent {
   ///   on delivery, because messages from the store may be ahead of this event in the mailbox.
   record StoreUnresponsive(long store, BooleanSupplier isTimedOut) implements GroupEvent {}
 
-  /// The connection to a store is broken, and the store has been silent for `steps` times `step`.
-  /// Repeated after each step.
+  /// A store has been silent for at least `steps` times `step`. Repeated after each step.
   ///
+  /// @param stepsMin the silence before which it is not given up, however short its lease
   /// @param isStillSilent evaluated on delivery, because messages from the store may be ahead of
   ///   this event in the mailbox
-  record StoreDisconnected(long store, int steps, Duration step, BooleanSupplier isStillSilent)
+  record StoreSilent(
+      long store, int steps, int stepsMin, Duration step, BooleanSupplier isStillSilent)
       implements GroupEvent {
-    /// For how many whole steps a lease of that length has certainly been over; negative if it may
-    /// still be valid. An eighth is added to the lease for clock drift.
+    /// For how many whole steps a store with a lease of that length has been given up; negative if
+    /// it is not yet. Its lease is then certainly over.
     public long stepsAfterLease(int leaseMillis) {
-      long leaseNanos = TimeUnit.MILLISECONDS.toNanos(leaseMillis);
-      return steps - Math.ceilDiv(leaseNanos + leaseNanos / 8, step.toNanos());
+      long leaseSteps = Math.ceilDiv(LeasePromise.withDrift(leaseMillis), step.toNanos());
+      return steps - Math.max(stepsMin, leaseSteps);
     }
   }
+
+  /// So many stores are silent that a leader here has no quorum.
+  ///
+  /// @param isStoreSilent evaluated on delivery
+  record QuorumSilent(LongPredicate isStoreSilent) implements GroupEvent {}
+
+  /// The lease of this heartbeat is durable, so the heartbeat may be answered.
+  record LeaseRecorded(GroupMessage.OfRaft heartbeat) implements GroupEvent {}
 
   /// The writes of the node's outputs up to this number are durable; 0 for a write of the state
   /// machine.

@@ -2,10 +2,10 @@ package dev.cairn.multiraft.group;
 
 /// The leader lease, during which a leader serves reads without contacting a quorum.
 ///
-/// Once a quorum has acknowledged messages sent at time t, no other peer can win an election before
-/// t plus the minimum election timeout, on any of their clocks (Ongaro's thesis, 6.4.1). The lease
-/// is shorter than that by a margin for clock drift. It starts at the send time, because followers
-/// count from the later receive time.
+/// Once a quorum has acknowledged messages sent at time t, and promised not to vote during the
+/// lease ([LeasePromise]), no other peer can win an election before t plus the lease (Ongaro's
+/// thesis, 6.4.1). The voters add a margin for clock drift. The lease starts at the send time,
+/// because followers count from the later receive time.
 ///
 /// Thread: the peer's poller; [#isValid] from any.
 public final class Lease {
@@ -28,7 +28,12 @@ public final class Lease {
 
   /// Renews the lease after a quorum has acknowledged messages sent at `sentAtNanos`.
   public void renew(long sentAtNanos) {
-    long until = sentAtNanos + lengthNanos;
+    renew(sentAtNanos, lengthNanos);
+  }
+
+  /// The same for at most `limitNanos`.
+  public void renew(long sentAtNanos, long limitNanos) {
+    long until = sentAtNanos + Math.min(lengthNanos, limitNanos);
     if (untilNanos == NONE || until - untilNanos > 0) {
       untilNanos = until;
     }

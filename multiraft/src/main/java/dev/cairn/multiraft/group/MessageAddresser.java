@@ -17,12 +17,14 @@ final class MessageAddresser {
 
   private final Group group;
   private final RaftStateMachine<?, ?> stateMachine;
+  private final LeasePromise promise;
 
   /// Senders that the state machine does not know, such as the leader of an uninitialized peer.
   private final LinkedHashMap<Long, PeerRef> peerCache = new LinkedHashMap<>();
 
-  MessageAddresser(Group group, RaftStateMachine<?, ?> stateMachine) {
+  MessageAddresser(Group group, RaftStateMachine<?, ?> stateMachine, LeasePromise promise) {
     this.group = group;
+    this.promise = promise;
     this.stateMachine = stateMachine;
   }
 
@@ -51,9 +53,16 @@ final class MessageAddresser {
         message instanceof Message.ReadIndexRequest request
             ? stateMachine.readIntent(request.id())
             : null;
-    int lease = message instanceof Message.Heartbeat ? stateMachine.leaseMillis() : 0;
+    int lease = leaseMillis(message);
     return new GroupMessage.OfRaft(
         group.id(), group.self(), to, stateMachine.stamp(), message, keys, intent, null, lease);
+  }
+
+  private int leaseMillis(Message message) {
+    if (message instanceof Message.Heartbeat) {
+      return stateMachine.leaseMillis();
+    }
+    return message instanceof Message.HeartbeatReply ? promise.millis() : 0;
   }
 
   List<GroupMessage> addressAll(List<Message> messages) {

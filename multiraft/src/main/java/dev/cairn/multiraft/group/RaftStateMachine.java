@@ -62,13 +62,14 @@ public interface RaftStateMachine<C, R> {
   void onAppliedIndexAdvanced(long index);
 
   /// A quorum has acknowledged messages sent at `sentAtNanos` (monotonic) or later.
-  void onQuorumResponse(long sentAtNanos);
+  ///
+  /// @param promised whether a quorum has also promised not to vote for [#leaseMillis] from then.
+  ///   If not, its timers are unknown. The same messages may be reported both ways.
+  void onQuorumResponse(long sentAtNanos, boolean promised);
 
-  /// An upper bound on the lease that [#onQuorumResponse] starts, constant while the group is open.
-  /// Followers rely on it to elect a new leader early. With 0 they wait for the election timeout.
-  default int leaseMillis() {
-    return 0;
-  }
+  /// The lease that heartbeats announce, constant while the group is open. Voters wait for it, and
+  /// may elect a new leader once it is over. With 0 they promise nothing.
+  int leaseMillis();
 
   /// The read index request `id` may be served once `index` is applied.
   void onReadIndexReady(long id, long index);

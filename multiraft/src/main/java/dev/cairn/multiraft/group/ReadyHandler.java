@@ -25,7 +25,8 @@ final class ReadyHandler {
   private final LogPersister persister;
   private final GroupServices services;
   private final MessageAddresser addresser;
-  private final HeartbeatRoundTracker rounds = new HeartbeatRoundTracker();
+  private final LeasePromise promise;
+  private final LeaseQuorum leaseQuorum;
 
   /// The files of the snapshot that the node is deciding on.
   private @Nullable ReceivedSnapshot offered;
@@ -43,7 +44,9 @@ final class ReadyHandler {
     this.stateMachine = stateMachine;
     this.persister = persister;
     this.services = services;
-    this.addresser = new MessageAddresser(group, stateMachine);
+    this.promise = new LeasePromise(group, services.tick(), services.log().note(group.id()));
+    this.leaseQuorum = new LeaseQuorum(group, stateMachine);
+    this.addresser = new MessageAddresser(group, stateMachine, promise);
   }
 
   /// Whether the node receives messages and ticks.
@@ -53,7 +56,7 @@ final class ReadyHandler {
 
   void step(GroupMessage.OfRaft message) {
     var snapshot = message.snapshot();
-    if (!isRunning() || !stateMachine.admits(message)) {
+    if (!isRunning() || !stateMachine.admits(message) || promise.defers(message)) {
       discard(snapshot);
       return;
     }
@@ -67,12 +70,18 @@ final class ReadyHandler {
     }
     addresser.remember(message.from());
     node.step(message.message());
+    promise.onMessage(message);
+    leaseQuorum.onMessage(message);
     if (snapshot != null) {
       offered = snapshot;
       handleReady();
       discard(offered);
       offered = null;
     }
+  }
+
+  void onLeaseRecorded(int leaseMillis) {
+    promise.onRecorded(leaseMillis);
   }
 
   private void discard(@Nullable ReceivedSnapshot snapshot) {
@@ -88,11 +97,15 @@ final class ReadyHandler {
       long now = services.clock().monotonicNanos();
       handle(node.takeOutput(), now);
     }
+    if (isRunning()) {
+      // The reply that completes a quorum of promises may cause no output.
+      leaseQuorum.report();
+    }
   }
 
   private void handle(Output output, long now) {
     output.transitions().forEach(stateMachine::onRoleChanged);
-    rounds.onStarted(output.roundStarted(), now);
+    leaseQuorum.onOutput(output, now);
     sendAll(output.messages());
     output.droppedReads().forEach(stateMachine::onReadIndexDropped);
     if (output.snapshot() != null) {
@@ -108,9 +121,7 @@ final class ReadyHandler {
           .enqueue(services.backlog().counted(committed, stateMachine.onCommitted(committed)));
       group.log().releaseThrough(Math.min(group.applied(), node.replicatedToAll()));
     }
-    if (rounds.onConfirmed(output.roundConfirmed())) {
-      stateMachine.onQuorumResponse(rounds.confirmedNanos());
-    }
+    leaseQuorum.report();
     output.reads().forEach(read -> stateMachine.onReadIndexReady(read.id(), read.index()));
     output.snapshotsWanted().forEach(stateMachine::onSnapshotRequested);
   }

@@ -27,8 +27,8 @@ public sealed interface GroupMessage {
   /// @param intent for a ReadIndexRequest: the timestamp and ranges to be read, if the leader's
   ///   store must check them
   /// @param snapshot for an InstallSnapshot that has arrived at this store: its files
-  /// @param leaseMillis for a Heartbeat: the longest lease that the sender takes in this term; 0 if
-  ///   it does not say
+  /// @param leaseMillis for a Heartbeat: the longest lease that the sender takes in this term. For
+  ///   a HeartbeatReply: the lease during which the sender will not vote. 0 if it does not say.
   record OfRaft(
       long group,
       PeerRef from,

@@ -46,7 +46,7 @@ final class EarlyElectionTest {
 
   private static void disconnect(
       GroupActor<String, String> to, PeerRef peer, int steps, boolean silent) {
-    var event = new GroupEvent.StoreDisconnected(peer.store(), steps, STEP, () -> silent);
+    var event = new GroupEvent.StoreSilent(peer.store(), steps, 0, STEP, () -> silent);
     to.receive(new GroupInput.Event<>(event));
   }
 

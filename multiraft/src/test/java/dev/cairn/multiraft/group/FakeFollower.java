@@ -8,6 +8,7 @@ import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.multiraft.ManualStepLoop;
 import dev.cairn.multiraft.apply.ApplyWorker;
 import dev.cairn.multiraft.metrics.RaftstoreMetrics;
+import dev.cairn.multiraft.persist.PersistRequest;
 import dev.cairn.multiraft.poll.Poller;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
@@ -16,9 +17,12 @@ import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.raft.membership.Configuration;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Creates a follower of group 3 in term 6, with the voters 1, 2 and 4 and a fake state machine.
 final class FakeFollower {
@@ -56,24 +60,40 @@ final class FakeFollower {
   /// @param sent receives the outgoing messages
   static GroupActor<String, String> create(
       PeerRef self, Map<String, Object> results, List<GroupMessage> sent) {
-    var log =
-        fake(
-            RaftLog.class,
-            Map.of(
-                "hardState",
-                new HardStateRecord(6, 0, RaftConfig.INITIAL_INDEX),
-                "truncatedIndex",
-                RaftConfig.INITIAL_INDEX,
-                "truncatedTerm",
-                5L,
-                "lastIndex",
-                RaftConfig.INITIAL_INDEX));
+    return create(self, results, sent, null, _ -> {});
+  }
+
+  /// The same with ticks of 250 ms and an election timeout of ten.
+  ///
+  /// @param note the note of the group's log
+  /// @param persist receives the log writes
+  static GroupActor<String, String> create(
+      PeerRef self,
+      Map<String, Object> results,
+      List<GroupMessage> sent,
+      byte @Nullable [] note,
+      Consumer<PersistRequest> persist) {
+    var stored = new HashMap<String, Object>();
+    stored.put("hardState", new HardStateRecord(6, 0, RaftConfig.INITIAL_INDEX));
+    stored.put("truncatedIndex", RaftConfig.INITIAL_INDEX);
+    stored.put("truncatedTerm", 5L);
+    stored.put("lastIndex", RaftConfig.INITIAL_INDEX);
+    stored.put("note", note);
+    var log = fake(RaftLog.class, stored);
     var env = SystemEnv.create();
     var engine = new MemoryEngine(env.disk(), MemoryOptions.UNWALLED);
     var worker = new ApplyWorker(new ManualStepLoop(), engine, new RaftstoreMetrics(env.clock()));
     var services =
         new GroupServices(
-            env.clock(), log, transport(sent), worker, new Backlog(), _ -> {}, Runnable::run, 20);
+            env.clock(),
+            log,
+            transport(sent),
+            worker,
+            new Backlog(),
+            persist,
+            Runnable::run,
+            Duration.ofMillis(250),
+            20);
     var start = new Group.Start(3, self, Configuration.ofVoters(1, 2, 4), RaftConfig.INITIAL_INDEX);
     var config = new RaftConfig(10, 2, 1 << 20, 256, 64L << 20, 8L << 20, true, true, false);
     var logic = fake(Logic.class, results);

@@ -20,6 +20,7 @@ import dev.cairn.raft.Transition;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.SnapshotMeta;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,9 @@ import org.slf4j.LoggerFactory;
 final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, MemberChangeEntry> {
   private static final Logger log = LoggerFactory.getLogger(MetaGroupLogic.class);
   private static final int LEADER_LOOKUP_INTERVAL_TICKS = 10;
+
+  /// Members that promise no lease run an older release, whose timers are fixed and allow this one.
+  private static final Duration UNPROMISED_LEASE = Duration.ofMillis(700);
 
   private final Group group;
   private final GroupInbox<Command, MemberChangeEntry> inbox;
@@ -52,6 +56,7 @@ final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, M
   private boolean diskProbePending;
   private boolean diskHung;
   private int ticksWithoutLeader;
+  private int ticksWithoutQuorum;
   private boolean removed;
 
   record Dependencies(
@@ -154,7 +159,17 @@ final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, M
         group.watchApplied();
       }
     }
+    checkQuorum();
     lookUpLeader();
+  }
+
+  /// A leader that can send but not receive must step down by the time its followers would have
+  /// replaced a silent one. Raft's own check takes up to two election timeouts.
+  private void checkQuorum() {
+    ticksWithoutQuorum = group.isLeader() ? ticksWithoutQuorum + 1 : 0;
+    if (ticksWithoutQuorum > dependencies.timing().electionTicks() * 5 / 4) {
+      group.stepDownIfSilent(_ -> true);
+    }
   }
 
   /// A non-voter cannot campaign, so it contacts the others to find out whether it was removed.
@@ -221,6 +236,7 @@ final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, M
     lease.expire();
     lease = newLease();
     termStartIndex = 0;
+    ticksWithoutQuorum = 0;
     leaderTransfer.reset();
     members.onLeadershipLost();
     liveness.reset();
@@ -236,7 +252,7 @@ final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, M
     if (group.isLeader() && leaderTerm == null) {
       if (termStartIndex > 0 && index >= termStartIndex) {
         if (members.isSoleVoter()) {
-          renewLease(0);
+          renewLease(0, true);
         }
         leaderTerm = dependencies.host().onBecomeLeader(group.term(), lease, liveness);
       } else {
@@ -246,19 +262,25 @@ final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, M
   }
 
   @Override
-  public void onQuorumResponse(long sentAtNanos) {
+  public int leaseMillis() {
+    return lease.lengthMillis();
+  }
+
+  @Override
+  public void onQuorumResponse(long sentAtNanos, boolean promised) {
+    ticksWithoutQuorum = 0;
     if (!diskHung && termStartIndex > 0 && group.applied() >= termStartIndex) {
-      renewLease(sentAtNanos);
+      renewLease(sentAtNanos, promised);
     }
   }
 
   /// A sole voter needs no quorum to confirm its leadership, so its lease never expires.
-  private void renewLease(long sinceNanos) {
+  private void renewLease(long sinceNanos, boolean promised) {
     if (group.leaseAllowed()) {
       if (members.isSoleVoter()) {
         lease.renewIndefinitely();
       } else {
-        lease.renew(sinceNanos);
+        lease.renew(sinceNanos, promised ? Long.MAX_VALUE : UNPROMISED_LEASE.toNanos());
       }
     }
   }
@@ -278,10 +300,11 @@ final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, M
     return context -> {
       pending.forEach(item -> apply(item.entry(), context));
       ReplicaStorage.putApplied(context.batch(), new AppliedPosition(last.index(), last.term()));
-      context.afterWrite(() -> {
-        group.reportApplied(last.index());
-        pending.forEach(item -> item.waiting().forEach(future -> future.complete(null)));
-      });
+      context.afterWrite(
+          () -> {
+            group.reportApplied(last.index());
+            pending.forEach(item -> item.waiting().forEach(future -> future.complete(null)));
+          });
     };
   }
 

@@ -52,6 +52,47 @@ class LeaseStoryTest {
   }
 
   @Test
+  void voterRespectsALeaseLongerThanItsElectionTimeout() {
+    Cluster cluster = clusterWithLeader();
+    cluster.isolate(1);
+    cluster.node(2).respectLease(40);
+    cluster.clearSent();
+    cluster.ticksOf(2, 39);
+    cluster.node(2).step(voteRequest(3, 2, true));
+    cluster.node(2).step(voteRequest(3, 2, false));
+    cluster.settle();
+    assertThat(cluster.sent()).isEmpty();
+    cluster.ticksOf(2, 1);
+    cluster.node(2).step(voteRequest(3, 2, true));
+    cluster.settle();
+    assertThat(cluster.sent(Message.VoteReply.class)).anyMatch(reply -> !reply.rejected());
+  }
+
+  @Test
+  void aLeaderThatCannotReceiveHandsOverWhenItStepsDown() {
+    Cluster cluster = clusterWithLeader();
+    cluster.drop(message -> message.to() == 1);
+    cluster.node(1).stepDownIfSilent(peer -> peer == 2);
+    cluster.assertLeader(1);
+    cluster.node(1).stepDownIfSilent(_ -> true);
+    cluster.settle();
+    cluster.assertFollower(1);
+    assertThat(cluster.node(2).role()).isEqualTo(RoleKind.LEADER);
+  }
+
+  @Test
+  void aPreVoteFromTheLeaderEndsItsLease() {
+    Cluster cluster = clusterWithLeader();
+    cluster.node(2).respectLease(40);
+    cluster.node(3).respectLease(40);
+    cluster.drop(message -> message.to() == 1 || message instanceof Message.TimeoutNow);
+    cluster.node(1).stepDownIfSilent(_ -> true);
+    cluster.settle();
+    cluster.ticks(7);
+    assertThat(cluster.node(2).role()).isEqualTo(RoleKind.LEADER);
+  }
+
+  @Test
   void restartedVoterRespectsAPossibleLease() {
     Cluster cluster = clusterWithLeader();
     cluster.crash(2);

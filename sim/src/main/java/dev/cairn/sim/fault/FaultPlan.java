@@ -82,6 +82,12 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
     return GRACEFUL.containsAll(meanNanos.keySet());
   }
 
+  /// Whether the members may have any timers. The checks for planned leader changes and for a
+  /// deadline during a disk hang presume common ones.
+  public boolean allowsMixedTimers() {
+    return !isGraceful() && !(meanNanos.containsKey(FaultKind.IO_HANG) && checksHangLiveness());
+  }
+
   /// Whether Regions must keep serving during [FaultKind#IO_HANG].
   boolean checksHangLiveness() {
     return WITH_HANG_LIVENESS.containsAll(meanNanos.keySet());

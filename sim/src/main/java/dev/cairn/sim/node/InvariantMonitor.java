@@ -88,6 +88,18 @@ public final class InvariantMonitor {
     }
   }
 
+  /// The same for PD's group.
+  void checkPdLeases(PdNode leader) {
+    for (var other : cluster.pd().members()) {
+      if (other != leader && leader.holdsLease() && other.holdsLease()) {
+        cluster.reportViolation(
+            "leases never overlap",
+            "%s and %s both hold PD's lease"
+                .formatted(leader.machine().name(), other.machine().name()));
+      }
+    }
+  }
+
   private static boolean holdsLease(StoreNode node, long region) {
     var store = node.store();
     return node.isRunning() && store != null && store.hasValidLease(region);

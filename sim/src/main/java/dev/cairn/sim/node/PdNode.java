@@ -37,6 +37,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -59,6 +60,7 @@ public final class PdNode implements RaftEndpoint {
   private final SegmentRaftLogConfig logConfig;
   private MemoryEngine memory;
   private boolean joins;
+  private @Nullable RaftTimers timers;
   private @Nullable Incarnation incarnation;
 
   /// The state of one run of the process.
@@ -69,6 +71,7 @@ public final class PdNode implements RaftEndpoint {
     private @Nullable SimPdServices services;
     private @Nullable SimEtcdService etcd;
     private @Nullable Loop serving;
+    private @Nullable LeaderTerm lastLeaderTerm;
 
     Incarnation(SimProcess process) {
       this.process = process;
@@ -113,7 +116,8 @@ public final class PdNode implements RaftEndpoint {
 
   /// Starts a process on the existing disk contents.
   public void start() {
-    cluster.trace().event(machine.name(), Kind.START, 0, 0, "");
+    timers = cluster.timerSource().forPd(machine.number());
+    cluster.trace().event(machine.name(), Kind.START, 0, 0, timers.toString());
     var process = machine.start(this::onFatal);
     var started = new Incarnation(process);
     incarnation = started;
@@ -188,8 +192,19 @@ public final class PdNode implements RaftEndpoint {
     }
   }
 
-  private static RaftTimingConfig replicaConfig() {
-    return RaftTimingConfig.DEFAULT;
+  @Override
+  public RaftTimers timers() {
+    return Objects.requireNonNull(timers, "never started");
+  }
+
+  private RaftTimingConfig replicaConfig() {
+    var usual = RaftTimingConfig.DEFAULT;
+    return new RaftTimingConfig(
+        timers().tick(),
+        timers().electionTicks(),
+        timers().lease(),
+        usual.diskTimeoutTicks(),
+        usual.stableTicks());
   }
 
   private final class LeaderLifecycle implements LeadershipListener {
@@ -203,6 +218,7 @@ public final class PdNode implements RaftEndpoint {
 
     @Override
     public void onBecomeLeader(LeaderTerm leaderTerm) {
+      incarnation.lastLeaderTerm = leaderTerm;
       try {
         open(leaderTerm);
       } catch (CairnException e) {
@@ -316,18 +332,19 @@ public final class PdNode implements RaftEndpoint {
             respond(from, onNotLeader);
             return;
           }
-          serving.execute(() -> {
-            T response;
-            try {
-              response = request.apply(leaderServices);
-            } catch (CairnException e) {
-              if (isNotLeader(e)) {
-                return;
-              }
-              throw e;
-            }
-            respond(from, () -> onResponse.accept(response));
-          });
+          serving.execute(
+              () -> {
+                T response;
+                try {
+                  response = request.apply(leaderServices);
+                } catch (CairnException e) {
+                  if (isNotLeader(e)) {
+                    return;
+                  }
+                  throw e;
+                }
+                respond(from, () -> onResponse.accept(response));
+              });
         });
   }
 
@@ -415,7 +432,15 @@ public final class PdNode implements RaftEndpoint {
   }
 
   @Override
-  public void onLeaderMessage(long group) {}
+  public void onLeaderMessage(long group) {
+    cluster.monitor().checkPdLeases(this);
+  }
+
+  /// Whether this member may serve timestamps and etcd reads without asking the others.
+  public boolean holdsLease() {
+    var term = incarnation == null ? null : incarnation.lastLeaderTerm;
+    return isRunning() && term != null && term.hasLease();
+  }
 
   /// Erases the disk and the engine. The process must be dead.
   public void wipe() {
@@ -431,7 +456,7 @@ public final class PdNode implements RaftEndpoint {
 
   public void kill() {
     if (isRunning()) {
-      java.util.Objects.requireNonNull(incarnation).process.kill();
+      Objects.requireNonNull(incarnation).process.kill();
       onProcessExit();
     }
   }

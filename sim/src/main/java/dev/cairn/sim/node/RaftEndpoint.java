@@ -12,6 +12,9 @@ interface RaftEndpoint {
 
   boolean isRunning();
 
+  /// The timers of the current or last process.
+  RaftTimers timers();
+
   /// Delivers a message; returns false if the node is not serving.
   boolean deliver(GroupMessage message);
 

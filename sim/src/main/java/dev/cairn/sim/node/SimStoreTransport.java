@@ -46,23 +46,13 @@ final class SimStoreTransport implements Transport {
       checkRemoved(store);
     }
     reportConnection(store);
-    delegate.send(
-        message instanceof GroupMessage.OfRaft raft && raft.leaseMillis() > 0
-            ? raft.withLease(announcedLease(raft.leaseMillis()))
-            : message);
-  }
-
-  private int announcedLease(int millis) {
-    if (cluster.mutant() == Mutant.LEASE_NOT_AWAITED) {
-      return 1;
-    }
-    return self.announcesLease() ? millis : 0;
+    delegate.send(message);
   }
 
   /// A sender notices a dead process or a refused connection. A link that is only cut stays silent.
   private void reportConnection(long id) {
     var node = cluster.nodeOf(id);
-    if (node == null) {
+    if (node == null || cluster.mutant() == Mutant.NEVER_WAKES) {
       return;
     }
     var link = cluster.network().link(self.machine().number(), node.machine().number());

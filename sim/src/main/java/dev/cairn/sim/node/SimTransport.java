@@ -51,7 +51,8 @@ final class SimTransport implements Transport {
     if (target == null) {
       return;
     }
-    var status = transmit(target, () -> deliver(target, message));
+    var sent = node.timers().outgoing(message);
+    var status = transmit(target, () -> deliver(target, sent));
     if (status != SendStatus.SENT) {
       traceLost(message, status.name());
     }
@@ -89,7 +90,7 @@ final class SimTransport implements Transport {
   }
 
   private void deliver(RaftEndpoint target, GroupMessage message) {
-    if (target.deliver(message)) {
+    if (target.deliver(target.timers().incoming(message))) {
       cluster
           .trace()
           .event(

@@ -58,6 +58,7 @@ public final class SimulatedCluster {
   private final Set<String> diskErrorsExpected = new TreeSet<>();
   private final InvariantMonitor monitor = new InvariantMonitor(this);
   private final MultiRaftConfig multiRaft;
+  private final TimerSource timerSource;
   private final boolean semiSync;
   private @Nullable Violation violation;
   private @Nullable SimBackup backup;
@@ -79,6 +80,7 @@ public final class SimulatedCluster {
     int machines = topology.pds() + topology.stores() + clientCount;
     this.network = new SimNetwork(world, machines, random.fork());
     this.multiRaft = multiRaft();
+    this.timerSource = new TimerSource(topology.tick(), mutant);
     for (int i = 1; i <= topology.stores(); i++) {
       stores.add(
           new StoreNode(this, new SimMachine(world, i, "store" + i, random.fork()), logConfig()));
@@ -126,13 +128,13 @@ public final class SimulatedCluster {
         4096);
   }
 
-  StoreConfig storeConfig(Path home, int machine, LeaseSetting lease) {
+  StoreConfig storeConfig(Path home, int machine, RaftTimers timers) {
     var replication = new SemiSyncConfig(semiSync, "zone-" + machine % 2, Duration.ofSeconds(1));
     var tick = topology.tick();
     var peer =
         new PeerConfig(
-            tick,
-            Duration.ofNanos(leaseNanos(lease)),
+            timers.tick(),
+            timers.lease(),
             tick.multipliedBy(40),
             tick.multipliedBy(100),
             tick.multipliedBy(60),
@@ -147,7 +149,7 @@ public final class SimulatedCluster {
             false);
     return new StoreConfig(
         home,
-        multiRaft,
+        multiRaftWith(timers),
         peer,
         2,
         1024,
@@ -163,10 +165,36 @@ public final class SimulatedCluster {
         () -> replication);
   }
 
-  long leaseNanos(LeaseSetting lease) {
-    int ticks =
-        mutant == Mutant.LEASE_TOO_LONG ? 3 * ClusterTopology.ELECTION_TICKS : lease.ticks();
-    return topology.tick().multipliedBy(ticks).toNanos();
+  /// The run's common settings with a store's own timers.
+  private MultiRaftConfig multiRaftWith(RaftTimers timers) {
+    var common = multiRaft.raft();
+    var raft =
+        new RaftConfig(
+            timers.electionTicks(),
+            timers.heartbeatTicks(),
+            common.maxBytesPerMessage(),
+            common.maxInflight(),
+            common.maxUncommittedBytes(),
+            common.maxCommittedBytesPerOutput(),
+            common.preVote(),
+            common.checkQuorum(),
+            common.broadcastCommit());
+    return new MultiRaftConfig(
+        multiRaft.pollers(),
+        multiRaft.applyWorkers(),
+        timers.tick(),
+        raft,
+        multiRaft.hibernateTicks(),
+        multiRaft.mailboxCapacity());
+  }
+
+  /// Makes every store and PD member draw its Raft timers at each start. Call it before [#start].
+  public void mixTimers(SeededRandom timerRandom) {
+    timerSource.mix(timerRandom);
+  }
+
+  TimerSource timerSource() {
+    return timerSource;
   }
 
   long snapshotNanos() {
@@ -239,11 +267,12 @@ public final class SimulatedCluster {
 
   /// Marks every store that ran on this node as permanently lost.
   void markLost(StoreNode node) {
-    byStoreId.forEach((id, owner) -> {
-      if (owner.equals(node)) {
-        lostAt.putIfAbsent(id, world.now());
-      }
-    });
+    byStoreId.forEach(
+        (id, owner) -> {
+          if (owner.equals(node)) {
+            lostAt.putIfAbsent(id, world.now());
+          }
+        });
   }
 
   /// How long the store has been permanently lost; 0 if it is not.

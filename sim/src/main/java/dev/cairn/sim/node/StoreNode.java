@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,7 @@ public final class StoreNode implements RaftEndpoint {
   private @Nullable Incarnation incarnation;
   private boolean stopping;
   private int starts;
+  private @Nullable RaftTimers timers;
 
   /// The state of one run of the process.
   private static final class Incarnation {
@@ -122,9 +124,9 @@ public final class StoreNode implements RaftEndpoint {
 
   /// Starts a process on the existing disk contents.
   public void start() {
-    cluster.trace().event(machine.name(), Kind.START, 0, 0, "");
+    timers = cluster.timerSource().forStore(machine.number(), ++starts);
+    cluster.trace().event(machine.name(), Kind.START, 0, 0, timers.toString());
     stopping = false;
-    starts++;
     var process = machine.start(this::onFatal);
     memory = memory.crash(process.env().disk());
     var indexes = new KeyIndexes(memory, process.env().clock(), cluster.mutant());
@@ -134,18 +136,9 @@ public final class StoreNode implements RaftEndpoint {
     process.spawn("main", () -> boot(started));
   }
 
-  /// Lease settings differ between stores and change with restarts, as during an upgrade. At the
-  /// first start, the first three stores have the default.
-  private LeaseSetting leaseSetting() {
-    return switch ((machine.number() + starts) % 5) {
-      case 0 -> LeaseSetting.LONG;
-      case 1 -> LeaseSetting.LONG_UNANNOUNCED;
-      default -> LeaseSetting.DEFAULT;
-    };
-  }
-
-  boolean announcesLease() {
-    return leaseSetting() != LeaseSetting.LONG_UNANNOUNCED;
+  @Override
+  public RaftTimers timers() {
+    return Objects.requireNonNull(timers, "never started");
   }
 
   private void onFatal(Throwable cause) {
@@ -184,19 +177,20 @@ public final class StoreNode implements RaftEndpoint {
       var transport = new SimStoreTransport(cluster, this, pdClient, simTransport);
       var dependencies =
           new Store.Dependencies(id, env, engine, log, transport, pdClient, this::onFatal);
-      var store =
-          new Store(dependencies, cluster.storeConfig(HOME, machine.number(), leaseSetting()));
+      var store = new Store(dependencies, cluster.storeConfig(HOME, machine.number(), timers()));
       store.start();
       started.log = log;
       started.store = store;
       started.kv = withMutant(store, started.process);
       cluster.trace().event(machine.name(), Kind.SERVES, 0, id, "");
       if (cluster.hasBackup()) {
-        serveTxn(service -> {
-          started.backup =
-              new StoreBackup(cluster, started.process, store, service, pdClient, this::onFatal);
-          started.backup.start();
-        });
+        serveTxn(
+            service -> {
+              started.backup =
+                  new StoreBackup(
+                      cluster, started.process, store, service, pdClient, this::onFatal);
+              started.backup.start();
+            });
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start " + machine.name(), e);
@@ -209,10 +203,12 @@ public final class StoreNode implements RaftEndpoint {
           new SkippedCheckMutant(store, cluster.mutant());
       case ACK_BEFORE_QUORUM -> new EarlyAckMutant(store);
       case STALE_READ_AFTER_TRANSFER ->
-          new StaleLeaseMutant(store, process.env().clock(), cluster.leaseNanos(leaseSetting()));
+          new StaleLeaseMutant(store, process.env().clock(), timers().lease().toNanos());
       case NONE,
           LEASE_TOO_LONG,
           LEASE_NOT_AWAITED,
+          OWN_TIMEOUT_ONLY,
+          PROMISE_ASSUMED,
           VOTE_NOT_PERSISTED,
           APPLIED_AHEAD_OF_DATA,
           SNAPSHOT_WITHOUT_TAIL,
@@ -282,17 +278,25 @@ public final class StoreNode implements RaftEndpoint {
     if (kv == null || pdClient == null || store == null) {
       return false;
     }
-    net.execute(() -> {
-      if (current.txnService == null) {
-        var env = current.process.env();
-        current.txnService =
-            new SimTxnService(
-                kv, store, current.indexes, env, net, pdClient, cluster.mutant(), this::onFatal);
-        store.setPreAdminHook(current.txnService::beforeChange);
-        startGc(store, current.indexes, env);
-      }
-      work.accept(current.txnService);
-    });
+    net.execute(
+        () -> {
+          if (current.txnService == null) {
+            var env = current.process.env();
+            current.txnService =
+                new SimTxnService(
+                    kv,
+                    store,
+                    current.indexes,
+                    env,
+                    net,
+                    pdClient,
+                    cluster.mutant(),
+                    this::onFatal);
+            store.setPreAdminHook(current.txnService::beforeChange);
+            startGc(store, current.indexes, env);
+          }
+          work.accept(current.txnService);
+        });
     return true;
   }
 
@@ -328,11 +332,13 @@ public final class StoreNode implements RaftEndpoint {
         && message instanceof GroupMessage.StoreAlive(_, var to, var status)) {
       cluster
           .storeIds()
-          .forEach(id -> {
-            var from = new PeerRef(0, id, false);
-            runOnNetworkLoop(
-                store -> store.inbound().deliver(new GroupMessage.StoreAlive(from, to, status)));
-          });
+          .forEach(
+              id -> {
+                var from = new PeerRef(0, id, false);
+                runOnNetworkLoop(
+                    store ->
+                        store.inbound().deliver(new GroupMessage.StoreAlive(from, to, status)));
+              });
     }
     return runOnNetworkLoop(store -> store.inbound().deliver(message));
   }
@@ -444,27 +450,29 @@ public final class StoreNode implements RaftEndpoint {
 
   /// Requests a split at these keys of a Region that this store leads.
   public void split(Region region, List<Key> keys) {
-    runOnNetworkLoop(store -> {
-      var context = new RegionContext(region.id(), store.id(), 0, region.epoch(), 0, false);
-      store.split(
-          context,
-          keys,
-          outcome ->
-              cluster
-                  .trace()
-                  .event(machine.name(), Kind.ORDER, region.id(), 0, "split: " + outcome));
-    });
+    runOnNetworkLoop(
+        store -> {
+          var context = new RegionContext(region.id(), store.id(), 0, region.epoch(), 0, false);
+          store.split(
+              context,
+              keys,
+              outcome ->
+                  cluster
+                      .trace()
+                      .event(machine.name(), Kind.ORDER, region.id(), 0, "split: " + outcome));
+        });
   }
 
   /// Requests a checksum from every peer of a Region that this store leads.
   public void takeChecksum(long region) {
-    runOnNetworkLoop(store ->
-        store.computeChecksum(
-            region,
-            outcome ->
-                cluster
-                    .trace()
-                    .event(machine.name(), Kind.ORDER, region, 0, "checksum: " + outcome)));
+    runOnNetworkLoop(
+        store ->
+            store.computeChecksum(
+                region,
+                outcome ->
+                    cluster
+                        .trace()
+                        .event(machine.name(), Kind.ORDER, region, 0, "checksum: " + outcome)));
   }
 
   /// Shuts down gracefully, transferring leaders and flushing, and then restarts.

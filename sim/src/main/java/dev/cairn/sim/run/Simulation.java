@@ -44,6 +44,7 @@ public final class Simulation implements AutoCloseable {
   private static final int CLIENTS_MIN = 3;
   private static final int CLIENTS_MAX = 8;
   private static final int MERGES_MAX = 8;
+  private static final double MIXED_TIMERS_PROBABILITY = 0.5;
 
   private final SimulationSettings settings;
   private final World world = new World();
@@ -73,6 +74,10 @@ public final class Simulation implements AutoCloseable {
     this.workloads = new WorkloadRunner(cluster, random.fork());
     if (settings.workload() == WorkloadKind.BACKUP) {
       cluster.enableBackup(random.fork());
+    }
+    var timerRandom = random.fork();
+    if (plan.allowsMixedTimers() && timerRandom.nextBoolean(MIXED_TIMERS_PROBABILITY)) {
+      cluster.mixTimers(timerRandom);
     }
   }
 

@@ -8,6 +8,7 @@ import dev.cairn.sim.node.SimulatedCluster;
 import dev.cairn.sim.node.StoreNode;
 import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.SimNetwork.Link;
+import dev.cairn.sim.runtime.SimProcess;
 import dev.cairn.sim.runtime.World;
 import dev.cairn.sim.trace.Trace;
 import dev.cairn.store.Store;
@@ -18,6 +19,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests after how many ticks of virtual time the leaders of a failed store are replaced. The lease
 /// lasts 4 ticks, the election timeout at least 10, and a store sends a message every 2.
@@ -65,8 +68,24 @@ final class FailoverTest {
 
   private void changeLinks(List<StoreNode> nodes, Consumer<Link> change) {
     for (var node : nodes) {
-      change.accept(cluster.network().link(busiest.machine().number(), node.machine().number()));
-      change.accept(cluster.network().link(node.machine().number(), busiest.machine().number()));
+      change.accept(link(busiest, node));
+      change.accept(link(node, busiest));
+    }
+  }
+
+  private Link link(StoreNode from, StoreNode to) {
+    return cluster.network().link(from.machine().number(), to.machine().number());
+  }
+
+  private static SimProcess process(StoreNode node) {
+    return Objects.requireNonNull(node.process());
+  }
+
+  /// The Regions are hibernated otherwise.
+  private void wakeRegionsIf(boolean active) {
+    if (active) {
+      store(busiest).leaderRegions().forEach(view -> busiest.takeChecksum(view.region().id()));
+      runTicks(1);
     }
   }
 
@@ -87,12 +106,73 @@ final class FailoverTest {
     assertThat(leadersOnOthers()).isEqualTo(REGIONS);
   }
 
-  @Test
-  void aSilentStoreKeepsItsLeadersUntilTheElectionTimeout() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSilentStoreIsReplacedBeforeTheElectionTimeout(boolean active) {
+    wakeRegionsIf(active);
     int before = leadersOnOthers();
     changeLinks(others, Link::cut);
-    runTicks(7);
+    runTicks(4);
     assertThat(leadersOnOthers()).isEqualTo(before);
+    runTicks(5);
+    assertThat(leadersOnOthers()).isEqualTo(REGIONS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFrozenStoreIsReplacedBeforeTheElectionTimeout(boolean active) {
+    wakeRegionsIf(active);
+    process(busiest).pause();
+    runTicks(9);
+    assertThat(leadersOnOthers()).isEqualTo(REGIONS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStoreThatCannotReceiveIsReplacedAsSoonAsASilentOne(boolean active) {
+    wakeRegionsIf(active);
+    others.forEach(node -> link(node, busiest).cut());
+    runTicks(9);
+    assertThat(leadersOnOthers()).isEqualTo(REGIONS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStoreThatOnlyRefusesIncomingConnectionsIsReplacedAfterItsLease(boolean active) {
+    wakeRegionsIf(active);
+    others.forEach(node -> link(node, busiest).refuse());
+    runTicks(8);
+    assertThat(leadersOnOthers()).isEqualTo(REGIONS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aShortPauseCausesNoElection(boolean active) {
+    wakeRegionsIf(active);
+    int elections = cluster.monitor().elections();
+    process(busiest).pause();
+    runTicks(4);
+    process(busiest).resume();
+    runTicks(30);
+    assertThat(cluster.monitor().elections()).isEqualTo(elections);
+  }
+
+  /// As on an overloaded machine, the leader gets no CPU for longer than a silent store is given,
+  /// and the followers get little.
+  @Test
+  void starvedFollowersDoNotCountTheirOwnPauses() {
+    wakeRegionsIf(true);
+    int elections = cluster.monitor().elections();
+    process(busiest).pause();
+    for (int i = 0; i < 3; i++) {
+      others.forEach(node -> process(node).pause());
+      runTicks(2);
+      others.forEach(node -> process(node).resume());
+      runTicks(1);
+    }
+    process(busiest).resume();
+    runTicks(30);
+    assertThat(cluster.monitor().elections()).isEqualTo(elections);
   }
 
   @Test
@@ -111,7 +191,7 @@ final class FailoverTest {
     changeLinks(others, Link::reconnect);
     runTicks(3);
     changeLinks(others, Link::cut);
-    runTicks(7);
+    runTicks(5);
     assertThat(leadersOnOthers()).isEqualTo(before);
   }
 

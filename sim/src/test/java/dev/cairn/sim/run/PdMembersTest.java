@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Tests leader priority and member admission in a PD cluster of three.
+/// Tests leader priority, failover and member admission in a PD cluster of three.
 @ExtendWith(QuietLogsExtension.class)
 final class PdMembersTest {
   private static final long SECOND = 1_000_000_000L;
@@ -111,5 +111,17 @@ final class PdMembersTest {
     advanceSeconds(5);
     assertThat(Objects.requireNonNull(cluster.violation()).description())
         .contains("this member's data directory was wiped or restored from an old copy");
+  }
+
+  /// The followers of a silent leader campaign after one to two seconds.
+  @Test
+  void aLeaderThatCannotReceiveIsReplacedAsSoonAsASilentOne() {
+    var members = cluster.pd().members();
+    var leader = members.stream().filter(PdNode::holdsLease).findFirst().orElseThrow();
+    var followers = members.stream().filter(pd -> !pd.equals(leader)).toList();
+    followers.forEach(
+        pd -> cluster.network().link(pd.machine().number(), leader.machine().number()).cut());
+    world.runUntil(world.now() + 3 * SECOND / 2);
+    assertThat(followers).anyMatch(pd -> pd.machine().name().equals(leaderName()));
   }
 }

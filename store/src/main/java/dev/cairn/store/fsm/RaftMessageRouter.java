@@ -61,7 +61,10 @@ public final class RaftMessageRouter implements TransportListener {
       discard(message);
       return;
     }
-    liveness.onMessage(sender);
+    if (!liveness.onMessage(sender) && isFromLeader(message)) {
+      // It could not be answered, and would keep this peer from electing a leader that can be.
+      return;
+    }
     if (message.group() != 0
         || (message instanceof GroupMessage.StoreAlive alive && alive.status().isKnown())) {
       services.disk().updateRemoteUsage(sender, message.epoch().disk());
@@ -81,6 +84,12 @@ public final class RaftMessageRouter implements TransportListener {
     }
   }
 
+  private static boolean isFromLeader(GroupMessage message) {
+    return message instanceof GroupMessage.OfRaft raft
+        && (raft.message() instanceof Message.Heartbeat
+            || raft.message() instanceof Message.Append);
+  }
+
   private void onRaftMessage(GroupMessage.OfRaft message) {
     if (message.message() instanceof Message.Heartbeat heartbeat) {
       evictor.onHeartbeat(message.group(), heartbeat);
@@ -91,11 +100,12 @@ public final class RaftMessageRouter implements TransportListener {
       discard(message);
     } else if (!replicaReads.interceptReadIndex(message) && !multiRaft.deliver(message)) {
       boolean queued =
-          absentPeerPool.tryExecute(() -> {
-            if (!operations.absentPeers.onRaftMessage(message)) {
-              discard(message);
-            }
-          });
+          absentPeerPool.tryExecute(
+              () -> {
+                if (!operations.absentPeers.onRaftMessage(message)) {
+                  discard(message);
+                }
+              });
       if (!queued) {
         discard(message);
       }

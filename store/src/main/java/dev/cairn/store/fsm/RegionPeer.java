@@ -243,8 +243,8 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   }
 
   @Override
-  public void onQuorumResponse(long sentAtNanos) {
-    lease.onQuorumResponse(sentAtNanos);
+  public void onQuorumResponse(long sentAtNanos, boolean promised) {
+    lease.onQuorumResponse(sentAtNanos, promised);
   }
 
   @Override

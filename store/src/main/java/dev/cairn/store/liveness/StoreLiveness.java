@@ -11,14 +11,16 @@ import dev.cairn.store.message.PeerMessage;
 import dev.cairn.store.peer.PeerServices;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the other stores and tells the affected peers when one fails. Thread-safe.
 
 public final class StoreLiveness implements AutoCloseable {
-  private static final int PING_TICKS = 2;
+  static final int PING_TICKS = 2;
   private static final int TIMEOUT_TICKS_MIN = 12;
-  private static final int DISCONNECT_STEPS_PER_TICK = 5;
 
   private final PeerServices services;
   private final Runnable requestFlush;
@@ -26,7 +28,10 @@ public final class StoreLiveness implements AutoCloseable {
   private final QuorumLossTracker quorumLoss;
   private final StoreLivenessMonitor monitor;
   private final RemovedStoreTracker removedStores;
-  private final DisconnectMonitor disconnects;
+  private final SilenceMonitor silence;
+
+  /// The stores that were given up, each with whether it has been silent since.
+  private final Map<Long, BooleanSupplier> silentStores = new ConcurrentHashMap<>();
 
   /// @param loop runs the timers; nothing slow may share it
   /// @param requestFlush is called every `flushInterval`
@@ -55,13 +60,12 @@ public final class StoreLiveness implements AutoCloseable {
             services.transport(),
             intervals,
             new Listener());
-    this.disconnects =
-        new DisconnectMonitor(
-            loop,
-            Duration.ofNanos(Math.ceilDiv(config.tick().toNanos(), DISCONNECT_STEPS_PER_TICK)),
-            timeout,
-            monitor::lastMessageNanos,
-            this::notifyFollowers);
+    var timers =
+        new SilenceMonitor.Timers(
+            config.tick(), config.raft().electionTicks(), services.config().lease(), timeout);
+    this.silence =
+        new SilenceMonitor(
+            loop, services.clock(), timers, monitor::lastMessageNanos, this::onStoreSilent);
     this.removedStores = new RemovedStoreTracker(services.regions(), services.multiRaft(), monitor);
     services.regions().onPublish(removedStores::onPublish);
   }
@@ -78,9 +82,16 @@ public final class StoreLiveness implements AutoCloseable {
     services.health().onSample(monitor::onSample);
   }
 
-  /// Records that a message has arrived from `store`.
-  public void onMessage(long store) {
+  /// Records that a message has arrived from `store`. Returns false if the connection to that store
+  /// is broken. It then counts as silent, and the caller must not pass on its Raft heartbeats.
+  public boolean onMessage(long store) {
+    if (silence.isDisconnected(store)) {
+      // A link reconnects only when it has something to send.
+      monitor.sendStatusSoon(store);
+      return false;
+    }
     monitor.onMessage(store);
+    return true;
   }
 
   /// Records the disk health and zone that `store` has sent. A hung store may be unable to transfer
@@ -93,17 +104,17 @@ public final class StoreLiveness implements AutoCloseable {
 
   /// Records the lease that a leader on `store` has announced in a heartbeat; 0 for none.
   public void onLeaseAnnounced(long store, int leaseMillis) {
-    disconnects.onLeaseAnnounced(store, leaseMillis);
+    silence.onLeaseAnnounced(store, leaseMillis);
   }
 
   /// Records that the connection to `store` is broken.
   public void onDisconnected(long store) {
-    disconnects.onDisconnected(store);
+    silence.onDisconnected(store);
   }
 
   /// Records that a connection to `store` was made.
   public void onConnected(long store) {
-    disconnects.onConnected(store);
+    silence.onConnected(store);
   }
 
   /// Records that `store` is a tombstone.
@@ -135,14 +146,24 @@ public final class StoreLiveness implements AutoCloseable {
     }
   }
 
-  private void notifyFollowers(GroupEvent.StoreDisconnected event) {
+  private void onStoreSilent(GroupEvent.StoreSilent event) {
+    silentStores.put(event.store(), event.isStillSilent());
+    var quorumSilent = new GroupEvent.QuorumSilent(this::isSilent);
     for (var delegate : services.regions().all()) {
+      var region = delegate.region();
       var leader = delegate.role().leader();
       // A peer knows no leader during its pre-vote, which it may have to repeat.
       if (leader == null || leader.store() == event.store()) {
-        services.multiRaft().post(delegate.region().id(), event);
+        services.multiRaft().post(region.id(), event);
+      } else if (delegate.role().isLeader() && !region.hasQuorumWithout(this::isSilent)) {
+        services.multiRaft().post(region.id(), quorumSilent);
       }
     }
+  }
+
+  private boolean isSilent(long store) {
+    var isStillSilent = silentStores.get(store);
+    return isStillSilent != null && isStillSilent.getAsBoolean();
   }
 
   @Override
@@ -169,6 +190,11 @@ public final class StoreLiveness implements AutoCloseable {
           store, Instant.ofEpochMilli(services.clock().wallMillis()).minus(timeout));
       services.transport().locate(store, address -> quorumLoss.setAddress(store, address));
       quorumLoss.logChanges(services.regions().all());
+    }
+
+    @Override
+    public void onMonitored(long store) {
+      silence.watch(store);
     }
 
     @Override

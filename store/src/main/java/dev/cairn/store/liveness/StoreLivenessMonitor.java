@@ -50,6 +50,7 @@ final class StoreLivenessMonitor implements AutoCloseable {
   private final int timeoutRounds;
   private final Map<Long, LastMessage> lastMessages = new ConcurrentHashMap<>();
   private final Set<Long> removed = ConcurrentHashMap.newKeySet();
+  private final Set<Long> statusDue = ConcurrentHashMap.newKeySet();
   private final Set<Long> down = new HashSet<>();
   private Set<Long> monitored = Set.of();
   private int rounds;
@@ -78,6 +79,9 @@ final class StoreLivenessMonitor implements AutoCloseable {
   interface Callbacks {
     /// A store has timed out or was removed; the Regions with a peer on it must wake up.
     void onStoreDown(long store);
+
+    /// Called in every round for each store that shares a Region with this one.
+    void onMonitored(long store);
 
     /// The status to send to other stores.
     StoreStatus ownStatus();
@@ -132,8 +136,7 @@ final class StoreLivenessMonitor implements AutoCloseable {
     return last == null ? OptionalLong.empty() : OptionalLong.of(last.nanos);
   }
 
-  /// Whether `other` has sent nothing for longer than any lease granted to a leader there. Any
-  /// thread.
+  /// Whether `other` has sent nothing for longer than the election timeout. Any thread.
   ///
   /// The clock alone is not enough: if it jumps ahead, the leader's has not, and its lease is still
   /// valid. A jump makes only one round early, so the rounds are counted too.
@@ -147,15 +150,17 @@ final class StoreLivenessMonitor implements AutoCloseable {
   /// Stops monitoring a store that was removed from the cluster. Any thread.
   void onStoreRemoved(long other) {
     removed.add(other);
-    loop.execute(() -> {
-      if (monitored.contains(other) && down.add(other)) {
-        callbacks.onStoreDown(other);
-      }
-    });
+    loop.execute(
+        () -> {
+          if (monitored.contains(other) && down.add(other)) {
+            callbacks.onStoreDown(other);
+          }
+        });
   }
 
   private void round() {
-    if (rounds++ % REFRESH_ROUNDS == 0) {
+    // A store that has just begun to share a Region expects liveness messages at once.
+    if (rounds++ % REFRESH_ROUNDS == 0 || !monitored.containsAll(lastMessages.keySet())) {
       monitored = peerStores();
       lastMessages.keySet().retainAll(monitored);
     }
@@ -163,6 +168,7 @@ final class StoreLivenessMonitor implements AutoCloseable {
     long now = clock.monotonicNanos();
     sendStatus();
     monitored.forEach(other -> checkStore(other, now));
+    monitored.forEach(callbacks::onMonitored);
     tickRegionSlice();
     if (rounds % flushRounds == 0) {
       callbacks.flush();
@@ -170,10 +176,25 @@ final class StoreLivenessMonitor implements AutoCloseable {
     loop.schedule(interval, this::round);
   }
 
+  /// Sends `other` a liveness message ahead of the next round. Any thread.
+  void sendStatusSoon(long other) {
+    if (statusDue.add(other)) {
+      loop.execute(
+          () -> {
+            statusDue.remove(other);
+            sendStatus(Set.of(other));
+          });
+    }
+  }
+
   private void sendStatus() {
+    sendStatus(monitored);
+  }
+
+  private void sendStatus(Set<Long> recipients) {
     var status = callbacks.ownStatus();
     var from = new PeerRef(0, store, false);
-    for (long other : monitored) {
+    for (long other : recipients) {
       transport.send(new GroupMessage.StoreAlive(from, new PeerRef(0, other, false), status));
     }
     transport.flush();

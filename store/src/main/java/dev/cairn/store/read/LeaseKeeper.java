@@ -37,10 +37,11 @@ public final class LeaseKeeper {
     return true;
   }
 
-  public void onQuorumResponse(long sentAtNanos) {
+  /// Without a promise, the response proves leadership only until `sentAtNanos`.
+  public void onQuorumResponse(long sentAtNanos, boolean promised) {
     // Until an entry of its own term is applied, a new leader may lack acknowledged writes.
     if (group.leaseAllowed() && termStartIndex > 0 && group.applied() >= termStartIndex) {
-      lease.renew(sentAtNanos);
+      lease.renew(sentAtNanos, promised ? Long.MAX_VALUE : 0);
     }
   }
 }

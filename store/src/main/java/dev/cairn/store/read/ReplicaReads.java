@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - was the only possible leader at some time after the timestamp was allocated: its lease is
 ///   valid, or the receiver still follows it and the two form a quorum. The latter covers
-///   hibernated Regions, which have no lease;
+///   hibernated Regions, which have no lease. Any other leader without one waits until a quorum
+///   has acknowledged a later heartbeat;
 /// - had applied all entries of earlier leaders before the scan;
 /// - led until the scan ended, so that no abandoned write can still be applied.
 ///
@@ -52,6 +53,11 @@ public final class ReplicaReads {
 
   /// The term of each Region that has been led here continuously since before the last scan.
   private Map<Long, Long> leaderTerms = Map.of();
+
+  /// The results of the last scan that were withheld for lack of a lease, by Region.
+  private Map<Long, Withheld> withheld = Map.of();
+
+  private record Withheld(GroupResolvedTs resolved, long sinceNanos) {}
 
   /// The Raft state that is needed of a Region.
   ///
@@ -104,6 +110,7 @@ public final class ReplicaReads {
   public void publishResolvedTs(Map<RegionView, Long> resolved) {
     var before = leaderTerms;
     var now = new HashMap<Long, Long>();
+    var nowWithheld = new HashMap<Long, Withheld>();
     var updatesByStore = new TreeMap<Long, List<GroupResolvedTs>>();
     resolved.forEach(
         (view, resolvedTs) -> {
@@ -112,11 +119,12 @@ public final class ReplicaReads {
             long region = view.region().id();
             now.put(region, view.term());
             if (before.getOrDefault(region, 0L) == view.term()) {
-              publishResolvedTs(delegate, resolvedTs, updatesByStore);
+              publishResolvedTs(delegate, resolvedTs, nowWithheld, updatesByStore);
             }
           }
         });
     leaderTerms = now;
+    withheld = nowWithheld;
     updatesByStore.forEach(this::send);
     transport.flush();
   }
@@ -139,28 +147,44 @@ public final class ReplicaReads {
   }
 
   private void publishResolvedTs(
-      ReadDelegate delegate, long resolvedTs, Map<Long, List<GroupResolvedTs>> updatesByStore) {
+      ReadDelegate delegate, long resolvedTs, Map<Long, Withheld> nowWithheld, Map<Long, List<GroupResolvedTs>> updatesByStore) {
     var region = delegate.region();
     long version = region.epoch().version();
     // Not the applied index, which may lag the engine: the scan may have seen a lock released by a
     // commit above it.
     long index = groups.commitIndex().applyAsLong(region.id());
-    boolean hasLease = delegate.hasValidLease(clock.monotonicNanos());
+    var resolved = new GroupResolvedTs(region.id(), version, index, resolvedTs, 0);
+    long nowNanos = clock.monotonicNanos();
+    if (delegate.hasValidLease(nowNanos)) {
+      publish(delegate, resolved, updatesByStore);
+    } else if (groups.isHibernated().test(region.id())) {
+      var ifFollowed = new GroupResolvedTs(region.id(), version, index, resolvedTs, delegate.term());
+      publish(delegate, ifFollowed, updatesByStore);
+    } else {
+      // While a quorum promises no lease, each acknowledged heartbeat gives one of length zero.
+      nowWithheld.put(region.id(), new Withheld(resolved, nowNanos));
+      var earlier = withheld.get(region.id());
+      if (earlier != null
+          && earlier.resolved().version() == version
+          && delegate.hasValidLease(earlier.sinceNanos())) {
+        publish(delegate, earlier.resolved(), updatesByStore);
+      }
+    }
+  }
+
+  private void publish(
+      ReadDelegate delegate, GroupResolvedTs resolved, Map<Long, List<GroupResolvedTs>> updatesByStore) {
+    var region = delegate.region();
+    boolean hasLease = resolved.term() == 0;
     if (hasLease) {
-      delegate.updateSafeTs(version, index, resolvedTs);
+      delegate.updateSafeTs(resolved.version(), resolved.index(), resolved.timestamp());
     }
-    if (!hasLease && !groups.isHibernated().test(region.id())) {
-      return;
-    }
-    long term = hasLease ? 0 : delegate.term();
     for (var peer : region.peers()) {
       long other = peer.store();
       boolean isLeaderProven =
           hasLease || region.hasQuorumWithout(third -> third != store && third != other);
       if (other != store && isLeaderProven) {
-        updatesByStore
-            .computeIfAbsent(other, _ -> new ArrayList<>())
-            .add(new GroupResolvedTs(region.id(), version, index, resolvedTs, term));
+        updatesByStore.computeIfAbsent(other, _ -> new ArrayList<>()).add(resolved);
       }
     }
   }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
 final class ReplicaReadsTest {
@@ -47,17 +48,12 @@ final class ReplicaReadsTest {
     };
   }
 
-  /// An entry is visible in the engine just before it counts as applied. The leader may thus see a
-  /// lock gone while a replica still lacks the commit, and that replica must not advance its safe
-  /// ts (`cairn sim --seed 73003617 --seconds 30 --workload txn`).
-  @Test
-  void resolvedTsRequiresEveryEntryThatTheLockScanMayHaveSeen() {
+  /// Runs `scans` on a leader with this lease; it gets a function that publishes a resolved ts.
+  private void withLeader(Lease lease, Consumer<LongConsumer> scans) {
     var env = SystemEnv.create();
     var leader = new Peer(2, 12, Peer.Role.VOTER);
     var follower = new Peer(3, 13, Peer.Role.VOTER);
     var region = new Region(1, KeyRange.ALL, new Epoch(4, 5), List.of(leader, follower));
-    var lease = new Lease(1);
-    lease.renewIndefinitely();
     try (var engine = new MemoryEngine(env.disk(), MemoryOptions.UNWALLED)) {
       var regions = new RegionMap();
       var data = new ReadDelegate.DataHandle(engine, lease, () -> APPLIED, () -> GcSafePoints.NONE);
@@ -72,16 +68,52 @@ final class ReplicaReadsTest {
               new DiskUsageTracker(leader.store(), () -> 0),
               env.clock(),
               new ReplicaReads.RaftState(_ -> false, _ -> COMMITTED));
+      LongConsumer publish = ts -> reads.publishResolvedTs(Map.<RegionView, Long>of(delegate, ts));
       // The first call only confirms leadership.
-      reads.publishResolvedTs(Map.<RegionView, Long>of(delegate, 100L));
-      reads.publishResolvedTs(Map.<RegionView, Long>of(delegate, 200L));
+      publish.accept(100);
+      scans.accept(publish);
     }
+  }
+
+  /// An entry is visible in the engine just before it counts as applied. The leader may thus see a
+  /// lock gone while a replica still lacks the commit, and that replica must not advance its safe
+  /// ts (`cairn sim --seed 73003617 --seconds 30 --workload txn`).
+  @Test
+  void resolvedTsRequiresEveryEntryThatTheLockScanMayHaveSeen() {
+    var lease = new Lease(1);
+    lease.renewIndefinitely();
+    withLeader(lease, publish -> publish.accept(200));
+    assertSentOnly(200);
+  }
+
+  @Test
+  void withoutALeaseAResolvedTsWaitsForALaterHeartbeat() {
+    var clock = SystemEnv.create().clock();
+    var lease = new Lease(1);
+    lease.renew(clock.monotonicNanos() - 1, 0);
+    withLeader(
+        lease,
+        publish -> {
+          publish.accept(200);
+          publish.accept(300);
+          assertThat(sent).isEmpty();
+          long sentAt = clock.monotonicNanos() + 1;
+          while (clock.monotonicNanos() - sentAt < 0) {
+            Thread.onSpinWait();
+          }
+          lease.renew(sentAt, 0);
+          publish.accept(400);
+        });
+    assertSentOnly(300);
+  }
+
+  private void assertSentOnly(long resolvedTs) {
     assertThat(sent)
         .singleElement()
         .isInstanceOfSatisfying(
             GroupMessage.ResolvedTs.class,
             message ->
                 assertThat(message.groups())
-                    .containsExactly(new GroupResolvedTs(1, 5, COMMITTED, 200, 0)));
+                    .containsExactly(new GroupResolvedTs(1, 5, COMMITTED, resolvedTs, 0)));
   }
 }

@@ -3,8 +3,8 @@ package dev.cairn.multiraft.transport.grpc;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
 
-/// Encodes the lease that a heartbeat announces, in a field that kvproto's RaftMessage does not
-/// declare. Older releases skip it, so it needs no format level.
+/// Encodes the lease that a heartbeat announces or its reply promises, in a field that kvproto's
+/// RaftMessage does not declare. Older releases skip it, so it needs no format level.
 ///
 /// ```
 /// 50014 lease in ms (varint)

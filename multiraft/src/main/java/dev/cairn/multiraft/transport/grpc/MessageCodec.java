@@ -143,7 +143,7 @@ final class MessageCodec {
           : new GroupMessage.OfRaft(
               group, from, to, messageEpoch, message, null, intent, received, 0);
     }
-    if (message instanceof Message.Heartbeat) {
+    if (message instanceof Message.Heartbeat || message instanceof Message.HeartbeatReply) {
       int lease = LeaseField.decode(proto.getUnknownFields());
       return new GroupMessage.OfRaft(
           group, from, to, messageEpoch, message, null, null, received, lease);

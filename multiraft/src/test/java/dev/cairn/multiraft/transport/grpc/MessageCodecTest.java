@@ -204,6 +204,13 @@ final class MessageCodecTest {
   }
 
   @Test
+  void aHeartbeatReplyPromisesALeaseOrNone() throws InvalidProtocolBufferException {
+    var plain = addressed(new Message.HeartbeatReply(1, 2, 7, 1, 8));
+    assertThat(roundTrip(plain.withLease(9_000))).isEqualTo(plain.withLease(9_000));
+    assertThat(roundTrip(plain)).isEqualTo(plain);
+  }
+
+  @Test
   void aReadIntentRoundTrips() throws InvalidProtocolBufferException {
     for (var ranges : List.of(List.<KeyRange>of(), List.of(keys(), KeyRange.ALL))) {
       var intent = new ReadIntent(1 + random.nextInt(100), ranges);
