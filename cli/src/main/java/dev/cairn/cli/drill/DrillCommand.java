@@ -39,6 +39,7 @@ import picocli.CommandLine.Spec;
       "",
       "  region-down      PD moves a Region's leader off its store",
       "  store-down       the store with the most leaders is killed (SIGKILL)",
+      "  store-pause      that store is paused (SIGSTOP) and later resumed",
       "  pd-down          the PD leader is killed (SIGKILL)",
       "  pd-pause         the PD leader is paused (SIGSTOP) and later resumed",
       "  pd-disk-hang     the disk of the PD leader hangs for a while",
@@ -160,15 +161,16 @@ public final class DrillCommand implements Callable<Integer> {
           "--stores must be at least 3, --regions 1 to 999, and --repeat and --within at least 1");
     }
     return DrillKind.of(drillName)
-        .orElseThrow(() ->
-            new ParameterException(
-                spec.commandLine(),
-                "unknown drill '%s'; expected one of: %s"
-                    .formatted(
-                        drillName,
-                        Arrays.stream(DrillKind.values())
-                            .map(DrillKind::label)
-                            .collect(Collectors.joining(", ")))));
+        .orElseThrow(
+            () ->
+                new ParameterException(
+                    spec.commandLine(),
+                    "unknown drill '%s'; expected one of: %s"
+                        .formatted(
+                            drillName,
+                            Arrays.stream(DrillKind.values())
+                                .map(DrillKind::label)
+                                .collect(Collectors.joining(", ")))));
   }
 
   private void printProgress(String line) {
@@ -182,8 +184,8 @@ public final class DrillCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(),
           kind.label()
-              + " needs control over the cluster's processes or network; omit --pd to run it on a cluster"
-              + " that the drill starts");
+              + " needs control over the cluster's processes or network; omit --pd to run it on a"
+              + " cluster that the drill starts");
     }
     ClusterFlags.refuseHttps(pd, "drills do not support it");
     return runner().runOnExistingCluster(pd, repeat);
@@ -194,7 +196,8 @@ public final class DrillCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(),
           kind.label()
-              + " does not take --repeat: PD keeps leaders off a store for minutes after its disk recovers");
+              + " does not take --repeat: PD keeps leaders off a store for minutes after its disk"
+              + " recovers");
     }
     try {
       options.validate(kind);

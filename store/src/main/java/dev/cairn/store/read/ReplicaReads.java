@@ -147,7 +147,10 @@ public final class ReplicaReads {
   }
 
   private void publishResolvedTs(
-      ReadDelegate delegate, long resolvedTs, Map<Long, Withheld> nowWithheld, Map<Long, List<GroupResolvedTs>> updatesByStore) {
+      ReadDelegate delegate,
+      long resolvedTs,
+      Map<Long, Withheld> nowWithheld,
+      Map<Long, List<GroupResolvedTs>> updatesByStore) {
     var region = delegate.region();
     long version = region.epoch().version();
     // Not the applied index, which may lag the engine: the scan may have seen a lock released by a
@@ -158,7 +161,8 @@ public final class ReplicaReads {
     if (delegate.hasValidLease(nowNanos)) {
       publish(delegate, resolved, updatesByStore);
     } else if (groups.isHibernated().test(region.id())) {
-      var ifFollowed = new GroupResolvedTs(region.id(), version, index, resolvedTs, delegate.term());
+      var ifFollowed =
+          new GroupResolvedTs(region.id(), version, index, resolvedTs, delegate.term());
       publish(delegate, ifFollowed, updatesByStore);
     } else {
       // While a quorum promises no lease, each acknowledged heartbeat gives one of length zero.
@@ -173,7 +177,9 @@ public final class ReplicaReads {
   }
 
   private void publish(
-      ReadDelegate delegate, GroupResolvedTs resolved, Map<Long, List<GroupResolvedTs>> updatesByStore) {
+      ReadDelegate delegate,
+      GroupResolvedTs resolved,
+      Map<Long, List<GroupResolvedTs>> updatesByStore) {
     var region = delegate.region();
     boolean hasLease = resolved.term() == 0;
     if (hasLease) {

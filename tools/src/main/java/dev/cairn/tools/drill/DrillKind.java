@@ -7,6 +7,7 @@ import java.util.Optional;
 public enum DrillKind {
   REGION_DOWN("region-down"),
   STORE_DOWN("store-down"),
+  STORE_PAUSE("store-pause"),
   PD_DOWN("pd-down"),
   PD_PAUSE("pd-pause"),
   PD_DISK_HANG("pd-disk-hang"),
@@ -45,7 +46,7 @@ public enum DrillKind {
   /// The number of PD members in the drill's own cluster.
   int pds() {
     return switch (this) {
-      case REGION_DOWN, STORE_DOWN, PARTITION, IO_HANG, SLOW_DISK -> 1;
+      case REGION_DOWN, STORE_DOWN, STORE_PAUSE, PARTITION, IO_HANG, SLOW_DISK -> 1;
       case PD_DOWN, PD_PAUSE, PD_DISK_HANG, ROLLING_RESTART -> PDS;
     };
   }

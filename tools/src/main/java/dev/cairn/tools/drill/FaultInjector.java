@@ -42,10 +42,11 @@ final class FaultInjector {
             .mapToLong(peer -> peer.getStoreId())
             .filter(store -> store != from && isUp(pd, store))
             .findFirst()
-            .orElseThrow(() ->
-                new CairnException(
-                    ErrorCode.REQUEST_FAILED,
-                    "no other store that is Up has a replica of Region " + id));
+            .orElseThrow(
+                () ->
+                    new CairnException(
+                        ErrorCode.REQUEST_FAILED,
+                        "no other store that is Up has a replica of Region " + id));
     var description = "the leader of Region %d is moved off store %d".formatted(id, from);
     progress.accept(description);
     watch.regionLost(id);
@@ -69,6 +70,11 @@ final class FaultInjector {
         var victim = busiest(fleet);
         victim.server.kill();
         yield reportStoreLost(victim.server + " is killed (SIGKILL)", victim.id);
+      }
+      case STORE_PAUSE -> {
+        var victim = busiest(fleet);
+        victim.server.pause();
+        yield reportStoreLost(victim.server + " is paused (SIGSTOP)", victim.id);
       }
       case PARTITION -> {
         var victim = busiest(fleet);
