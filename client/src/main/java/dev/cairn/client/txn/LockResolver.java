@@ -1,5 +1,6 @@
 package dev.cairn.client.txn;
 
+import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.txn.RegionGroups.Next;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
 import kvproto.kvrpcpb.CheckSecondaryLocksResponse;
 import kvproto.kvrpcpb.CheckTxnStatusRequest;
 import kvproto.kvrpcpb.CheckTxnStatusResponse;
+import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PessimisticRollbackRequest;
@@ -23,6 +25,7 @@ import kvproto.kvrpcpb.ResolveLockRequest;
 /// | lock expired | the status check has rolled it back |
 /// | expired async commit lock | committed if all secondary locks exist |
 /// | lock with another primary | a pessimistic lock that pointed here is stale; release it |
+/// | the check is refused | fail; a refusal says nothing about the transaction |
 /// | alive | wait; a reader may bypass it if min_commit_ts was pushed above the read ts |
 final class LockResolver {
   /// How long to wait before checking again for a primary lock that is not there yet.
@@ -53,7 +56,8 @@ final class LockResolver {
     /// The transaction is alive but will commit after the read ts.
     record Bypassable() implements TxnStatus {}
 
-    /// The transaction is alive for at least this long.
+    /// The transaction is alive for at least this long. Zero means that it has expired, but that
+    /// this client may not roll it back.
     record Alive(Duration remainingTtl) implements TxnStatus {}
   }
 
@@ -93,9 +97,7 @@ final class LockResolver {
   private TxnStatus checkStatus(LockInfo lock, StatusQuery query, CallDeadline deadline) {
     var status = sendCheckTxnStatus(lock, query, deadline);
     if (status.hasError()) {
-      boolean isStale = status.getError().hasPrimaryMismatch() && isPessimistic(lock);
-      // Otherwise the primary lock has not been written yet.
-      return isStale ? new TxnStatus.Decided(0) : new TxnStatus.Alive(RETRY_DELAY);
+      return statusOfError(lock, status.getError(), query);
     }
     // Some clients write locks with TTL 0, so check the lock info too.
     if (status.getLockTtl() == 0 && !status.hasLockInfo()) {
@@ -111,10 +113,32 @@ final class LockResolver {
         : new TxnStatus.Alive(remainingTtl);
   }
 
+  private static TxnStatus statusOfError(LockInfo lock, KeyError error, StatusQuery query) {
+    if (error.hasPrimaryMismatch() && isPessimistic(lock)) {
+      return new TxnStatus.Decided(0);
+    }
+    if (!error.hasTxnNotFound() && !error.hasPrimaryMismatch()) {
+      throw unresolvable(lock, error);
+    }
+    // The primary lock has not been written yet.
+    return new TxnStatus.Alive(hasExpired(lock, query) ? Duration.ZERO : RETRY_DELAY);
+  }
+
+  private static RejectedException unresolvable(LockInfo lock, KeyError error) {
+    return new RejectedException(
+        "cannot resolve the lock on key "
+            + KeyErrors.formatKey(lock.getKey())
+            + ": "
+            + KeyErrors.format(error),
+        null);
+  }
+
+  private static boolean hasExpired(LockInfo lock, StatusQuery query) {
+    return remainingTtl(lock.getLockVersion(), lock.getLockTtl(), query.now()).isZero();
+  }
+
   private CheckTxnStatusResponse sendCheckTxnStatus(
       LockInfo lock, StatusQuery query, CallDeadline deadline) {
-    boolean hasExpired =
-        remainingTtl(lock.getLockVersion(), lock.getLockTtl(), query.now()).isZero();
     return sender.sendWithRetry(
         lock.getPrimaryLock(),
         Rpc.CHECK_TXN_STATUS,
@@ -125,7 +149,7 @@ final class LockResolver {
                 .setLockTs(lock.getLockVersion())
                 .setCallerStartTs(query.readerTs())
                 .setCurrentTs(query.now())
-                .setRollbackIfNotExist(hasExpired)
+                .setRollbackIfNotExist(hasExpired(lock, query))
                 .setForceSyncCommit(query.forceSyncCommit())
                 .setResolvingPessimisticLock(isPessimistic(lock))
                 .setVerifyIsPrimary(true)
@@ -167,6 +191,9 @@ final class LockResolver {
                   .response();
           if (response == null) {
             return Next.RETRY;
+          }
+          if (response.hasError()) {
+            throw unresolvable(primary, response.getError());
           }
           secondaries.add(response, keys.size());
           return Next.DONE;
@@ -211,29 +238,40 @@ final class LockResolver {
   private void removeLock(LockInfo lock, long commitTs, CallDeadline deadline) {
     var key = lock.getKey();
     if (isPessimistic(lock)) {
-      sender.sendWithRetry(
-          key,
-          Rpc.PESSIMISTIC_ROLLBACK,
-          context ->
-              PessimisticRollbackRequest.newBuilder()
-                  .setContext(context)
-                  .setStartVersion(lock.getLockVersion())
-                  .setForUpdateTs(lock.getLockForUpdateTs())
-                  .addKeys(key)
-                  .build(),
-          deadline);
+      var response =
+          sender.sendWithRetry(
+              key,
+              Rpc.PESSIMISTIC_ROLLBACK,
+              context ->
+                  PessimisticRollbackRequest.newBuilder()
+                      .setContext(context)
+                      .setStartVersion(lock.getLockVersion())
+                      .setForUpdateTs(lock.getLockForUpdateTs())
+                      .addKeys(key)
+                      .build(),
+              deadline);
+      response.getErrorsList().forEach(error -> throwIfRefused(lock, error));
       return;
     }
-    sender.sendWithRetry(
-        key,
-        Rpc.RESOLVE_LOCK,
-        context ->
-            ResolveLockRequest.newBuilder()
-                .setContext(context)
-                .setStartVersion(lock.getLockVersion())
-                .setCommitVersion(commitTs)
-                .addKeys(key)
-                .build(),
-        deadline);
+    var response =
+        sender.sendWithRetry(
+            key,
+            Rpc.RESOLVE_LOCK,
+            context ->
+                ResolveLockRequest.newBuilder()
+                    .setContext(context)
+                    .setStartVersion(lock.getLockVersion())
+                    .setCommitVersion(commitTs)
+                    .addKeys(key)
+                    .build(),
+            deadline);
+    throwIfRefused(lock, response.getError());
+  }
+
+  /// Other errors mean that the lock has changed, which the caller's retry finds out.
+  private static void throwIfRefused(LockInfo lock, KeyError error) {
+    if (!error.getAbort().isEmpty() && !error.getAbort().startsWith("Txn(")) {
+      throw unresolvable(lock, error);
+    }
   }
 }

@@ -280,7 +280,7 @@ public final class Snapshot {
     }
     var status = resolver.resolve(lock, timestamp, deadline);
     if (status instanceof TxnStatus.Alive alive) {
-      sender.sleepBeforeRetry(shorter(alive.remainingTtl(), backoff.next()), deadline);
+      sender.sleepBeforeRetry(untilExpiry(backoff.next(), alive.remainingTtl()), deadline);
     } else if (status instanceof TxnStatus.Decided decided && decided.isVisibleAt(timestamp)) {
       committedLocks.add(startTs);
     } else {
@@ -288,8 +288,8 @@ public final class Snapshot {
     }
   }
 
-  /// Used to avoid sleeping past a lock's expiry.
-  static Duration shorter(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? one : other;
+  /// Shortens `delay` so that it ends when a lock expires, unless that has already happened.
+  private static Duration untilExpiry(Duration delay, Duration remainingTtl) {
+    return remainingTtl.isZero() || delay.compareTo(remainingTtl) < 0 ? delay : remainingTtl;
   }
 }

@@ -109,13 +109,14 @@ final class RawSender {
 
     private <T extends @Nullable Object> void then(CompletableFuture<T> future, Consumer<T> next) {
       var unused =
-          future.whenComplete((value, failure) -> {
-            if (failure == null) {
-              step(() -> next.accept(value));
-            } else {
-              fail(Futures.unchecked(failure));
-            }
-          });
+          future.whenComplete(
+              (value, failure) -> {
+                if (failure == null) {
+                  step(() -> next.accept(value));
+                } else {
+                  fail(Futures.unchecked(failure));
+                }
+              });
     }
 
     private void fail(RuntimeException failure) {
@@ -170,6 +171,11 @@ final class RawSender {
 
     private void onDelivery(Target target, Delivery<R> delivery) {
       var response = delivery.response();
+      // First, because a store repeats some of these errors as Region errors for other clients.
+      var error = response == null ? "" : rpc.error().apply(response);
+      if (!error.isEmpty()) {
+        throw rejected(error);
+      }
       var outcome =
           switch (delivery.outcome()) {
             case RESPONDED ->
@@ -180,7 +186,8 @@ final class RawSender {
             case REJECTED -> throw rejected(delivery.reason());
           };
       switch (outcome) {
-        case SERVED -> onServed(target, Objects.requireNonNull(response));
+        case SERVED ->
+            result.complete(new Served<>(target.location(), Objects.requireNonNull(response)));
         case NOT_EXECUTED -> {
           onNotApplied();
           retry();
@@ -188,14 +195,6 @@ final class RawSender {
         case TOO_LARGE -> onTooLarge();
         case UNDETERMINED -> onUndetermined();
       }
-    }
-
-    private void onServed(Target target, R response) {
-      var error = rpc.error().apply(response);
-      if (!error.isEmpty()) {
-        throw rejected(error);
-      }
-      result.complete(new Served<>(target.location(), response));
     }
 
     private void onTooLarge() {

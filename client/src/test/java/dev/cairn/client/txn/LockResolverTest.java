@@ -1,0 +1,97 @@
+package dev.cairn.client.txn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.txn.TxnCluster.Reply;
+import java.time.Duration;
+import java.util.List;
+import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
+import kvproto.kvrpcpb.CheckSecondaryLocksResponse;
+import kvproto.kvrpcpb.CheckTxnStatusRequest;
+import kvproto.kvrpcpb.CheckTxnStatusResponse;
+import kvproto.kvrpcpb.GetRequest;
+import kvproto.kvrpcpb.GetResponse;
+import kvproto.kvrpcpb.KeyError;
+import kvproto.kvrpcpb.LockInfo;
+import kvproto.kvrpcpb.PessimisticLockRequest;
+import kvproto.kvrpcpb.PessimisticLockResponse;
+import kvproto.kvrpcpb.ResolveLockRequest;
+import kvproto.kvrpcpb.ResolveLockResponse;
+import kvproto.kvrpcpb.TxnNotFound;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests calls that meet an expired lock which the store does not let them resolve.
+final class LockResolverTest {
+  private static final ByteString KEY = ByteString.copyFromUtf8("a");
+  private static final KeyError REFUSED = KeyError.newBuilder().setAbort("not allowed").build();
+  private static final LockInfo EXPIRED =
+      LockInfo.newBuilder().setKey(KEY).setPrimaryLock(KEY).setLockVersion(5).setLockTtl(1).build();
+  private static final KeyError LOCKED = KeyError.newBuilder().setLocked(EXPIRED).build();
+
+  private final ScriptedCluster cluster = new ScriptedCluster();
+  private final TxnClient client =
+      cluster.client(TxnConfig.DEFAULT.withPatience(Duration.ofSeconds(10)));
+
+  private void answerStatusWith(CheckTxnStatusResponse.Builder status) {
+    cluster.dropsDelayedTasks = true;
+    cluster.respondWith(
+        request -> {
+          assertThat(cluster.requests(Object.class)).as("requests").hasSizeLessThan(500);
+          return new Reply.Answered<>(
+              switch (request) {
+                case GetRequest _ -> GetResponse.newBuilder().setError(LOCKED).build();
+                case PessimisticLockRequest _ ->
+                    PessimisticLockResponse.newBuilder().addErrors(LOCKED).build();
+                case CheckTxnStatusRequest _ -> status.build();
+                case CheckSecondaryLocksRequest _ ->
+                    CheckSecondaryLocksResponse.newBuilder().setError(REFUSED).build();
+                case ResolveLockRequest _ ->
+                    ResolveLockResponse.newBuilder().setError(REFUSED).build();
+                default -> throw new AssertionError("not expected: " + request);
+              });
+        });
+  }
+
+  @Test
+  void aRefusedCheckOfSecondaryLocksIsNoRollback() {
+    var primary = EXPIRED.toBuilder().setUseAsyncCommit(true).addSecondaries(KEY.concat(KEY));
+    answerStatusWith(CheckTxnStatusResponse.newBuilder().setLockTtl(1).setLockInfo(primary));
+    assertThatThrownBy(() -> client.begin().get(KEY))
+        .isInstanceOf(RejectedException.class)
+        .hasMessageContaining("not allowed");
+    assertThat(cluster.requests(ResolveLockRequest.class)).isEmpty();
+  }
+
+  @Test
+  void aRefusedStatusCheckFailsTheReadWithItsReason() {
+    answerStatusWith(CheckTxnStatusResponse.newBuilder().setError(REFUSED));
+    assertThatThrownBy(() -> client.begin().get(KEY))
+        .isInstanceOf(RejectedException.class)
+        .hasMessageContaining("not allowed");
+  }
+
+  @Test
+  void aRefusedRemovalFailsAWriterWithItsReason() {
+    answerStatusWith(CheckTxnStatusResponse.newBuilder().setCommitVersion(6));
+    assertThatThrownBy(() -> client.begin().lockOrThrow(List.of(KEY)))
+        .isInstanceOf(RejectedException.class)
+        .hasMessageContaining("not allowed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReadBacksOffOnAnExpiredLockThatStays(boolean isPrimaryMissing) {
+    var notFound = KeyError.newBuilder().setTxnNotFound(TxnNotFound.getDefaultInstance());
+    answerStatusWith(
+        isPrimaryMissing
+            ? CheckTxnStatusResponse.newBuilder().setError(notFound)
+            : CheckTxnStatusResponse.newBuilder().setLockTtl(1).setLockInfo(EXPIRED));
+    assertThatThrownBy(() -> client.begin().get(KEY)).hasMessageContaining("is locked by");
+    assertThat(cluster.requests(GetRequest.class)).hasSizeBetween(2, 100);
+  }
+}
