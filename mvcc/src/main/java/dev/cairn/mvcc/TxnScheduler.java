@@ -142,6 +142,11 @@ public final class TxnScheduler {
         () -> execute(context, new PersistPessimisticLocks(remaining.keys()), _ -> change.run()));
   }
 
+  /// Runs a task that does not block once `delay` has passed.
+  public void runAfter(Duration delay, Runnable task) {
+    timers.schedule(delay, task);
+  }
+
   /// Runs a task on another thread. Admission control at the entry point bounds their number.
   void executeAsync(Runnable txn) {
     if (!pool.tryExecute(txn)) {
@@ -240,9 +245,19 @@ public final class TxnScheduler {
       } catch (CacheMissException _) {
         // The command keeps its latches and starts over.
         lockGuard.close();
-        if (!diskPool.tryExecute(() -> run(view, view.reads()))) {
+        if (!diskPool.tryExecute(() -> runFromDisk(view))) {
           reject(new RegionError.ServerBusy("disk read queue is full", BUSY_BACKOFF_MILLIS));
         }
+      }
+    }
+
+    /// The disk pool survives an exception, so the request needs a response.
+    private void runFromDisk(RegionView view) {
+      try {
+        run(view, view.reads());
+      } catch (RuntimeException bug) {
+        reject(new RegionError.Undetermined("internal error: " + bug));
+        throw bug;
       }
     }
 

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /// The only routes that a read-only certificate may use. Add one only after checking that its
 /// handler changes no data, lock, setting or schedule.
 final class ReviewedReads {
-  /// CheckTxnStatus and ResolveLock lose their effects; `RolesIT` tests that.
+  /// CheckTxnStatus, CheckSecondaryLocks and ResolveLock lose their effects; `RolesIT` tests that.
   static final List<String> STORE =
       Stream.of(
               names("grpc.health.v1.Health/", "Check Watch"),
@@ -16,7 +16,8 @@ final class ReviewedReads {
                   "BatchCommands GetHealthFeedback GetStoreSafeTS MvccGetByKey Coprocessor"),
               names(
                   "tikvpb.Tikv/Kv",
-                  "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus ResolveLock"),
+                  "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus CheckSecondaryLocks"
+                      + " ResolveLock"),
               names("tikvpb.Tikv/Raw", "Get BatchGet GetKeyTTL Scan BatchScan Checksum"),
               names("GET /", "status livez ready metrics"))
           .flatMap(List::stream)
@@ -25,7 +26,8 @@ final class ReviewedReads {
   static final List<String> BATCH_COMMANDS =
       names(
           "",
-          "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus ResolveLock RawGet RawBatchGet RawScan RawBatchScan GetHealthFeedback Empty Coprocessor");
+          "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus CheckSecondaryLocks ResolveLock"
+              + " RawGet RawBatchGet RawScan RawBatchScan GetHealthFeedback Empty Coprocessor");
 
   /// Tso advances the timestamp, and the first load of a keyspace splits Regions at its bounds.
   /// Every reader needs both.
@@ -42,11 +44,13 @@ final class ReviewedReads {
               names("keyspacepb.Keyspace/", "LoadKeyspace LoadKeyspaceByID LookupKeyspace"),
               names(
                   "",
-                  "etcdserverpb.KV/Range etcdserverpb.Cluster/MemberList meta_storagepb.MetaStorage/Get"),
+                  "etcdserverpb.KV/Range etcdserverpb.Cluster/MemberList"
+                      + " meta_storagepb.MetaStorage/Get"),
               names("GET /", "livez ready metrics pd/ping"),
               names(
                   "GET /pd/api/v1/",
-                  "ping health version status members leader config/replicate min-resolved-ts min-resolved-ts/1"))
+                  "ping health version status members leader config/replicate min-resolved-ts"
+                      + " min-resolved-ts/1"))
           .flatMap(List::stream)
           .toList();
 

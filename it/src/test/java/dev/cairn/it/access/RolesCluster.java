@@ -68,6 +68,7 @@ final class RolesCluster implements AutoCloseable {
       member = "member"
       admin = "admin"
       reader = "read-only"
+      monitor = {}
       one = { read-write = [0, 1] }
       two = { read-write = [2], read-only = [1] }
       """;
@@ -86,7 +87,7 @@ final class RolesCluster implements AutoCloseable {
   RolesCluster(Path home) throws IOException, InterruptedException {
     this.home = home;
     var openssl = new Openssl(home);
-    for (var name : List.of("member", "admin", "reader", "one", "two", "stranger")) {
+    for (var name : List.of("member", "admin", "reader", "monitor", "one", "two", "stranger")) {
       openssl.issue(name, name);
     }
     Files.writeString(home.resolve("roles.toml"), ROLES);
@@ -103,10 +104,11 @@ final class RolesCluster implements AutoCloseable {
       assertThat(created.statusCode()).as(created.body()).isEqualTo(200);
       try (var client = client(name, name)) {
         client.raw().put("raw", name);
-        client.transact(txn -> {
-          txn.put("txn", name);
-          return true;
-        });
+        client.transact(
+            txn -> {
+              txn.put("txn", name);
+              return true;
+            });
       }
     }
     for (int keyspace = 1; keyspace <= 2; keyspace++) {
@@ -166,12 +168,13 @@ final class RolesCluster implements AutoCloseable {
   private void awaitOwnRegion(ByteString start, ByteString end) {
     await()
         .atMost(TIMEOUT)
-        .until(() -> {
-          var found = region(start);
-          return found.hasLeader()
-              && found.getRegion().getStartKey().equals(stored(start))
-              && found.getRegion().getEndKey().equals(stored(end));
-        });
+        .until(
+            () -> {
+              var found = region(start);
+              return found.hasLeader()
+                  && found.getRegion().getStartKey().equals(stored(start))
+                  && found.getRegion().getEndKey().equals(stored(end));
+            });
   }
 
   String file(String name) {
@@ -270,11 +273,20 @@ final class RolesCluster implements AutoCloseable {
   /// A session of client-java, which uses the default keyspace.
   TiSession officialClient(String name, Duration writeTimeout) {
     var config = TiConfiguration.createRawDefault(leader().clientAddress());
+    config.setRawKVWriteTimeoutInMS((int) writeTimeout.toMillis());
+    return officialClient(name, config);
+  }
+
+  /// The same for transactions.
+  TiSession officialTxnClient(String name) {
+    return officialClient(name, TiConfiguration.createDefault(leader().clientAddress()));
+  }
+
+  private TiSession officialClient(String name, TiConfiguration config) {
     config.setApiVersion(TiConfiguration.ApiVersion.V2);
     config.setWarmUpEnable(false);
     config.setTimeout(TIMEOUT.toMillis());
     config.setRawKVReadTimeoutInMS((int) TIMEOUT.toMillis());
-    config.setRawKVWriteTimeoutInMS((int) writeTimeout.toMillis());
     config.setTlsEnable(true);
     config.setTrustCertCollectionFile(file("ca.pem"));
     config.setKeyCertChainFile(file(name + ".pem"));

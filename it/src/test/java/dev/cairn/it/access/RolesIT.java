@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests what each role may do on a running cluster, directly, in batches and through forwarding.
 @Tag("full")
-final class RolesIT {
+final class RolesIT extends RefusalCases {
   private static final String DENIED = "permission denied for";
   private static final ByteString VALUE = ByteString.copyFromUtf8("secret-value");
 
@@ -58,6 +58,11 @@ final class RolesIT {
   @AfterAll
   static void stop() {
     cluster.close();
+  }
+
+  @Override
+  RolesCluster cluster() {
+    return cluster;
   }
 
   /// The routes that do not deny `name`. Paths of single readiness checks are left out.
@@ -223,15 +228,18 @@ final class RolesIT {
     var pd = cluster.leader().clientAddress();
     await()
         .atMost(RolesCluster.TIMEOUT)
-        .untilAsserted(() -> {
-          assertThat(dashboardView(pd, "topology").findValues("readiness"))
-              .hasSize(3)
-              .allMatch(readiness -> !readiness.path("checks").isEmpty());
-          var region = dashboardView(pd, "regions").at("/regions/0/id").asText();
-          assertThat(
-                  dashboardView(pd, "region?id=" + region).at("/lag/peers/0/appliedIndex").asLong())
-              .isPositive();
-        });
+        .untilAsserted(
+            () -> {
+              assertThat(dashboardView(pd, "topology").findValues("readiness"))
+                  .hasSize(3)
+                  .allMatch(readiness -> !readiness.path("checks").isEmpty());
+              var region = dashboardView(pd, "regions").at("/regions/0/id").asText();
+              assertThat(
+                      dashboardView(pd, "region?id=" + region)
+                          .at("/lag/peers/0/appliedIndex")
+                          .asLong())
+                  .isPositive();
+            });
   }
 
   @Test
@@ -241,9 +249,10 @@ final class RolesIT {
     var leader = dashboardView(cluster.leader().clientAddress(), "overview").at("/meta/leader");
     await()
         .atMost(RolesCluster.TIMEOUT)
-        .untilAsserted(() ->
-            assertThat(cluster.http("member", peer, route, "").body())
-                .contains("PD member " + leader.asText() + " became the leader"));
+        .untilAsserted(
+            () ->
+                assertThat(cluster.http("member", peer, route, "").body())
+                    .contains("PD member " + leader.asText() + " became the leader"));
     for (var name : List.of("admin", "reader", "stranger")) {
       assertThat(cluster.http(name, peer, route, "").statusCode()).isEqualTo(403);
     }
@@ -416,10 +425,11 @@ final class RolesIT {
   void aClientIsConfinedToItsKeyspaces() {
     try (var own = cluster.client("one", "one");
         var other = cluster.client("one", "two")) {
-      own.transact(txn -> {
-        txn.put("copy", txn.getForUpdate("txn").orElseThrow());
-        return true;
-      });
+      own.transact(
+          txn -> {
+            txn.put("copy", txn.getForUpdate("txn").orElseThrow());
+            return true;
+          });
       assertThat(own.raw().batchGet("raw")).containsEntry("raw", "one");
       assertThatThrownBy(() -> other.raw().get("raw")).hasMessageContaining(DENIED);
       assertThatThrownBy(() -> other.transact(txn -> txn.get("txn"))).hasMessageContaining(DENIED);
@@ -440,13 +450,16 @@ final class RolesIT {
     Calls.unary(cluster.storeChannel("two", false), put(1, "audited"));
     await()
         .atMost(RolesCluster.TIMEOUT)
-        .untilAsserted(() ->
-            assertThat(cluster.storeAuditLines())
-                .anyMatch(line -> line.matches(auditLine("admin", "POST /config", "200")))
-                .anyMatch(line -> line.matches(auditLine("admin", "backup.Backup/backup", "OK")))
-                .anyMatch(line -> line.matches(auditLine("two", "tikvpb.Tikv/RawPut", "denied")))
-                .noneMatch(
-                    line -> line.contains(VALUE.toStringUtf8()) || line.contains("audited")));
+        .untilAsserted(
+            () ->
+                assertThat(cluster.storeAuditLines())
+                    .anyMatch(line -> line.matches(auditLine("admin", "POST /config", "200")))
+                    .anyMatch(
+                        line -> line.matches(auditLine("admin", "backup.Backup/backup", "OK")))
+                    .anyMatch(
+                        line -> line.matches(auditLine("two", "tikvpb.Tikv/RawPut", "denied")))
+                    .noneMatch(
+                        line -> line.contains(VALUE.toStringUtf8()) || line.contains("audited")));
   }
 
   @Test
@@ -463,12 +476,16 @@ final class RolesIT {
     Calls.sendEmpty(cluster.pdChannel("admin", true), "etcdserverpb.KV/Put");
     await()
         .atMost(RolesCluster.TIMEOUT)
-        .untilAsserted(() ->
-            assertThat(cluster.auditLines(follower))
-                .anyMatch(
-                    line -> line.matches(auditLine("admin", "POST /pd/api/v2/keyspaces", "200")))
-                .anyMatch(line ->
-                    line.matches(auditLine("admin", "etcdserverpb.KV/Put", "INVALID_ARGUMENT"))));
+        .untilAsserted(
+            () ->
+                assertThat(cluster.auditLines(follower))
+                    .anyMatch(
+                        line ->
+                            line.matches(auditLine("admin", "POST /pd/api/v2/keyspaces", "200")))
+                    .anyMatch(
+                        line ->
+                            line.matches(
+                                auditLine("admin", "etcdserverpb.KV/Put", "INVALID_ARGUMENT"))));
   }
 
   private static String auditLine(String name, String route, String result) {

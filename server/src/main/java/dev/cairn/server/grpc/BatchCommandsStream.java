@@ -74,12 +74,11 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
     inFlight += ids;
     for (int i = 0; i < ids; i++) {
       long id = message.getRequestIds(i);
-      Status fatal = null;
-      if (i < message.getRequestsCount()) {
-        fatal = dispatcher.run(message.getRequests(i), id, this);
-      } else {
-        respond(id, Response.getDefaultInstance());
-      }
+      var request =
+          i < message.getRequestsCount()
+              ? message.getRequests(i)
+              : BatchCommandsRequest.Request.getDefaultInstance();
+      Status fatal = dispatcher.run(request, id, this);
       if (fatal != null) {
         end();
         out.onError(fatal.asRuntimeException());
@@ -143,13 +142,14 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
   /// Sends the finished responses, then fails the stream: the protocol cannot fail a single command
   /// as an RPC. Clients retry the other open commands. Any thread.
   void fail(Status status) {
-    eventLoop.execute(() -> {
-      flush();
-      if (!ended) {
-        end();
-        out.onError(status.asRuntimeException());
-      }
-    });
+    eventLoop.execute(
+        () -> {
+          flush();
+          if (!ended) {
+            end();
+            out.onError(status.asRuntimeException());
+          }
+        });
   }
 
   /// Queues a response after a delay.

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.error.ErrorMapper;
+import kvproto.kvrpcpb.RawCASResponse;
 
 /// Limits the memory of responses that slow clients have not read yet. Above the limit a response
 /// is replaced with ServerIsBusy, which is not counted. Thread-safe.
@@ -28,9 +29,13 @@ public final class ResponseMemoryQuota {
     if (bytes < COUNTED_BYTES_MIN) {
       return new Reserved<>(response, 0);
     }
-    return quota.tryAcquire(bytes)
-        ? new Reserved<>(response, bytes)
-        : new Reserved<>((R) busyResponse(message), 0);
+    if (quota.tryAcquire(bytes)) {
+      return new Reserved<>(response, bytes);
+    }
+    // ServerIsBusy would say that the swap did not happen. Its response is no larger than its
+    // request.
+    boolean isAppliedSwap = response instanceof RawCASResponse swap && swap.getSucceed();
+    return new Reserved<>(isAppliedSwap ? response : (R) busyResponse(message), 0);
   }
 
   private Message busyResponse(Message message) {

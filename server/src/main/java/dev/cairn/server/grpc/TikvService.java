@@ -1,6 +1,7 @@
 package dev.cairn.server.grpc;
 
 import dev.cairn.base.env.Clock;
+import dev.cairn.server.error.Refusals;
 import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import dev.cairn.server.raw.RawHandlers;
@@ -186,7 +187,7 @@ public final class TikvService extends TikvGrpc.TikvImplBase {
           }
           var failure = undetermined.unaryFailure(request, response);
           if (failure == null) {
-            responder.send(response);
+            responder.send(Refusals.visible(response));
           } else {
             responder.fail(failure, response);
           }
@@ -197,7 +198,9 @@ public final class TikvService extends TikvGrpc.TikvImplBase {
       responder.stages().during(() -> handler.operation().handle(request, callback));
       inFlight.track();
     } catch (RuntimeException bug) {
-      responder.fail(bug);
+      if (inFlight.finish()) {
+        abort.accept(Status.INTERNAL.withDescription(bug.toString()));
+      }
       onUnexpected.accept(bug);
     }
   }

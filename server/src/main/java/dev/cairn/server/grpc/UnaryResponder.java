@@ -16,7 +16,6 @@ final class UnaryResponder<R> implements ResponseCallback<R> {
   private final Context context;
   private final Stages stages;
   private final AtomicLong held = new AtomicLong();
-  private boolean sent;
 
   /// Must be called on the thread on which the call arrived.
   UnaryResponder(
@@ -35,7 +34,6 @@ final class UnaryResponder<R> implements ResponseCallback<R> {
 
   @Override
   public void send(R response) {
-    sent = true;
     var reserved = responseQuota.reserve(response);
     held.set(reserved.held());
     if (NetworkMemory.trySend(
@@ -68,15 +66,7 @@ final class UnaryResponder<R> implements ResponseCallback<R> {
 
   /// Fails the call instead of sending `response`.
   void fail(Status status, R response) {
-    sent = true;
     observer.onError(status.asRuntimeException());
     timer.onResponse(context, stages, response);
-  }
-
-  /// Fails the call after the handler threw on the dispatching thread.
-  void fail(RuntimeException bug) {
-    if (!sent) {
-      observer.onError(Status.INTERNAL.withDescription(bug.toString()).asRuntimeException());
-    }
   }
 }

@@ -6,14 +6,15 @@ import kvproto.kvrpcpb.ImportResponse;
 import kvproto.kvrpcpb.RawCoprocessorResponse;
 import kvproto.tikvpb.BatchCommandsRequest.Request.CmdCase;
 import kvproto.tikvpb.BatchCommandsResponse.Response;
+import org.jspecify.annotations.Nullable;
 
 /// Responds to the commands of BatchCommands that Cairn does not serve. Each gets the error field
 /// of its own response type: clients retry a Region error, and a gRPC status ends the stream.
 final class UnservedCommands {
   private UnservedCommands() {}
 
-  /// A command that this version does not know has no response type, and gets an empty response.
-  static Response response(CmdCase command) {
+  /// A command that this version does not know has no response type, and gets null.
+  static @Nullable Response response(CmdCase command) {
     var response = Response.newBuilder();
     switch (command) {
       case RAWCOPROCESSOR ->
@@ -21,7 +22,9 @@ final class UnservedCommands {
               RawCoprocessorResponse.newBuilder().setError(message("RawCoprocessor")));
       case IMPORT -> response.setImport(ImportResponse.newBuilder().setError(message("KvImport")));
       case GC -> response.setGC(GCResponse.newBuilder().setError(KeyErrors.abort(message("KvGC"))));
-      default -> {}
+      default -> {
+        return null;
+      }
     }
     return response.build();
   }

@@ -71,7 +71,7 @@ public record ReadExecutor(
     try {
       response = read.apply(view.cachedReads());
     } catch (CacheMissException _) {
-      if (diskPool.tryExecute(() -> callback.send(readFromDisk(view, read, onRegionError)))) {
+      if (diskPool.tryExecute(() -> readFromDisk(view, read, onRegionError, callback))) {
         return;
       }
       response =
@@ -84,13 +84,22 @@ public record ReadExecutor(
     callback.send(response);
   }
 
-  private static <R> R readFromDisk(
-      RegionView view, Function<Reads, R> read, Function<RegionError, R> onRegionError) {
+  private static <R> void readFromDisk(
+      RegionView view,
+      Function<Reads, R> read,
+      Function<RegionError, R> onRegionError,
+      ResponseCallback<R> callback) {
+    R response;
     try {
-      return read.apply(view.reads());
+      response = read.apply(view.reads());
     } catch (CorruptDataException corrupt) {
-      return onRegionError.apply(RegionError.ServerBusy.of(corrupt));
+      response = onRegionError.apply(RegionError.ServerBusy.of(corrupt));
+    } catch (RuntimeException bug) {
+      // The disk pool survives an exception, so the request needs a response.
+      callback.send(onRegionError.apply(new RegionError.Undetermined("internal error: " + bug)));
+      throw bug;
     }
+    callback.send(response);
   }
 
   /// Runs `task` on the read pool once the Region grants the read. `bytes` is the request size.
@@ -132,24 +141,26 @@ public record ReadExecutor(
     var target = task.regionContext(context);
     boolean queued =
         pool.tryExecute(
-            load.queued(() -> {
-              if (target.stages() != null) {
-                target.stages().begun();
-              }
-              if (isPastDeadline(context, startNanos)) {
-                finish(task.regionErrorResponse(ErrorMapper.deadlineExceeded()), permit, callback);
-              } else {
-                kv.read(
-                    target,
-                    outcome -> {
-                      switch (outcome) {
-                        case ReadOutcome.Refused(var error) ->
-                            finish(task.regionErrorResponse(error), permit, callback);
-                        case ReadOutcome.Granted(var view) -> onGranted.accept(view, permit);
-                      }
-                    });
-              }
-            }));
+            load.queued(
+                () -> {
+                  if (target.stages() != null) {
+                    target.stages().begun();
+                  }
+                  if (isPastDeadline(context, startNanos)) {
+                    finish(
+                        task.regionErrorResponse(ErrorMapper.deadlineExceeded()), permit, callback);
+                  } else {
+                    kv.read(
+                        target,
+                        outcome -> {
+                          switch (outcome) {
+                            case ReadOutcome.Refused(var error) ->
+                                finish(task.regionErrorResponse(error), permit, callback);
+                            case ReadOutcome.Granted(var view) -> onGranted.accept(view, permit);
+                          }
+                        });
+                  }
+                }));
     if (!queued) {
       load.notQueued();
       var busy = busyError("the read pool's queue is full");

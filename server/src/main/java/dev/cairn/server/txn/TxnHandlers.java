@@ -14,6 +14,7 @@ import dev.cairn.mvcc.command.Commit;
 import dev.cairn.mvcc.command.Flush;
 import dev.cairn.mvcc.command.PessimisticRollback;
 import dev.cairn.mvcc.command.Prewrite;
+import dev.cairn.mvcc.command.QuerySecondaryLocks;
 import dev.cairn.mvcc.command.ResolveLock;
 import dev.cairn.mvcc.command.TxnHeartBeat;
 import dev.cairn.mvcc.concurrency.MaxTsLimit;
@@ -139,8 +140,8 @@ public record TxnHandlers(
         commit(write),
         batchRollback(write),
         cleanup(write),
-        checkTxnStatus(write),
-        checkSecondaryLocks(write),
+        new StatusQueries.PrimaryHandler(checkTxnStatus(write)),
+        new StatusQueries.SecondaryHandler(checkSecondaryLocks(write), dependencies.transactions()),
         heartBeat(write),
         pessimisticLock(write),
         pessimisticRollback(write, lockResolver),
@@ -220,8 +221,11 @@ public record TxnHandlers(
     return new TxnWriteHandler<>(
         write,
         "kv_check_secondary_locks",
-        CheckSecondaryLocksRequest::getContext,
-        CheckSecondaryLocks::new,
+        StatusQueries::context,
+        request ->
+            StatusQueries.isQuery(request)
+                ? new QuerySecondaryLocks(request)
+                : new CheckSecondaryLocks(request),
         error -> CheckSecondaryLocksResponse.newBuilder().setRegionError(error).build());
   }
 

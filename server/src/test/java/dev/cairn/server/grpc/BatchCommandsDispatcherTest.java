@@ -9,9 +9,11 @@ import dev.cairn.engine.replicated.RegionError;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import kvproto.kvrpcpb.BroadcastTxnStatusRequest;
@@ -30,6 +32,8 @@ import kvproto.tikvpb.BatchCommandsResponse.Response;
 import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class BatchCommandsDispatcherTest {
   private final GrpcTestServer store = new GrpcTestServer();
@@ -158,13 +162,10 @@ final class BatchCommandsDispatcherTest {
         BatchCommandsRequest.newBuilder()
             .addRequests(Request.newBuilder().setGC(GCRequest.getDefaultInstance()))
             .addRequestIds(5)
-            .addRequests(Request.getDefaultInstance())
-            .addRequestIds(6)
             .build());
-    var nothing = responses.take(2);
+    var nothing = responses.take(1);
     assertThat(Objects.requireNonNull(nothing.get(5L)).getGC().getError().getAbort())
         .isEqualTo("Cairn does not support the command KvGC");
-    assertThat(Objects.requireNonNull(nothing.get(6L))).isEqualTo(Response.getDefaultInstance());
     requests.onNext(
         BatchCommandsRequest.newBuilder()
             .addRequests(get(context(), "k"))
@@ -193,7 +194,8 @@ final class BatchCommandsDispatcherTest {
             .addRequests(get(context(), "k"))
             .addRequestIds(1)
             .build());
-    assertThat(responses.take(1).get(1L)).isEqualTo(Response.getDefaultInstance());
+    assertThat(Objects.requireNonNull(responses.take(1).get(1L)).getRawGet().getError())
+        .contains("internal error", "a bug");
     store.kv.throwFrom(null);
     requests.onNext(
         BatchCommandsRequest.newBuilder()
@@ -212,9 +214,63 @@ final class BatchCommandsDispatcherTest {
   }
 
   @Test
-  void idsWithoutACommandGetAResponseButCommandsWithoutAnIdDoNot() throws InterruptedException {
-    requests.onNext(BatchCommandsRequest.newBuilder().addRequestIds(8).addRequestIds(9).build());
-    assertThat(responses.take(2).values()).containsOnly(Response.getDefaultInstance());
+  void aWriteWhoseHandlerThrowsFailsTheStreamBecauseItMayHaveBeenApplied()
+      throws InterruptedException {
+    store.kv.throwFrom(new IllegalStateException("a bug"));
+    requests.onNext(
+        BatchCommandsRequest.newBuilder().addRequests(put("k", "v")).addRequestIds(1).build());
+    var end = responses.end();
+    assertThat(end.getCode()).isEqualTo(Status.Code.INTERNAL);
+    assertThat(end.getDescription()).contains("a bug");
+    assertThat(responses.messages).isEmpty();
+    assertThat(store.unexpected).hasSize(1);
+  }
+
+  @Test
+  void commandsThatThrowOnTheDiskPoolAreUndeterminedAndReleaseTheirMemory()
+      throws InterruptedException {
+    store.kv.isCold = _ -> true;
+    store.kv.disk = CompletableFuture.failedFuture(new IllegalStateException("a bug"));
+    requests.onNext(
+        BatchCommandsRequest.newBuilder()
+            .addRequests(get(context(), "k"))
+            .addRequestIds(1)
+            .build());
+    var error = Objects.requireNonNull(responses.take(1).get(1L)).getRawGet().getRegionError();
+    assertThat(error.getUndeterminedResult().getMessage()).contains("a bug");
+    var commit =
+        CommitRequest.newBuilder()
+            .setContext(context())
+            .setStartVersion(10)
+            .setCommitVersion(11)
+            .addKeys(bytes("c"));
+    requests.onNext(
+        BatchCommandsRequest.newBuilder()
+            .addRequests(Request.newBuilder().setCommit(commit))
+            .addRequestIds(2)
+            .build());
+    assertThat(responses.end().getDescription()).contains("undetermined", "a bug");
+    store.awaitMemoryReleased();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUnknownOrMissingCommandFailsTheStreamAfterTheFinishedResponses(boolean isMissing)
+      throws InterruptedException {
+    var message =
+        BatchCommandsRequest.newBuilder()
+            .addRequests(put("k", "v"))
+            .addAllRequestIds(List.of(8L, 9L));
+    requests.onNext(
+        (isMissing ? message : message.addRequests(Request.getDefaultInstance())).build());
+    assertThat(responses.take(1)).containsOnlyKeys(8L);
+    var end = responses.end();
+    assertThat(end.getCode()).isEqualTo(Status.Code.INTERNAL);
+    assertThat(end.getDescription()).contains("request 9");
+  }
+
+  @Test
+  void commandsWithoutAnIdGetNoResponse() throws InterruptedException {
     requests.onNext(
         BatchCommandsRequest.newBuilder()
             .addRequests(get(context(), "k"))

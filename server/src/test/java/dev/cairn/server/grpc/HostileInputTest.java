@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import kvproto.kvrpcpb.RawChecksumResponse;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterAll;
@@ -83,7 +84,10 @@ final class HostileInputTest {
   private static void assertNotBoth(Message response, int seed) {
     var type = response.getDescriptorForType();
     var text = type.findFieldByName("error");
-    if (text != null && response.hasField(type.findFieldByName("region_error"))) {
+    if (response instanceof RawChecksumResponse checksum && !checksum.getError().isEmpty()) {
+      // client-go reads only the Region error of this response.
+      assertThat(checksum.getRegionError().getMessage()).isEqualTo(checksum.getError());
+    } else if (text != null && response.hasField(type.findFieldByName("region_error"))) {
       assertThat(response.getField(text))
           .as("error beside region_error, seed " + seed)
           .isEqualTo("");

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import kvproto.kvrpcpb.RawBatchGetRequest;
+import kvproto.kvrpcpb.RawCASRequest;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawGetResponse;
 import kvproto.kvrpcpb.RawPutRequest;
@@ -104,6 +105,22 @@ final class SlowReadersTest {
   }
 
   @Test
+  void anAppliedSwapIsNotReportedAsBusy() {
+    var swap =
+        RawCASRequest.newBuilder()
+            .setContext(GrpcTestServer.context())
+            .setKey(KEY)
+            .setPreviousValue(ByteString.copyFrom(new byte[VALUE_BYTES]))
+            .setValue(KEY);
+    long taken = GrpcTestServer.OUTGOING_BYTES_MAX - VALUE_BYTES / 2;
+    assertThat(store.responses.tryAcquire(taken)).isTrue();
+    var response = store.client().rawCompareAndSwap(swap.build());
+    store.responses.release(taken);
+    assertThat(store.client().rawGet(get()).getValue()).isEqualTo(KEY);
+    assertThat(response.getSucceed()).isTrue();
+  }
+
+  @Test
   void unreadStreamResponsesAreBounded() {
     var unread = new UnreadCall<BatchCommandsRequest, BatchCommandsResponse>();
     var stream = TikvGrpc.newStub(store.channel).batchCommands(unread);
@@ -123,9 +140,10 @@ final class SlowReadersTest {
     unread.call.request(Integer.MAX_VALUE);
     await()
         .atMost(Duration.ofSeconds(30))
-        .until(() ->
-            unread.answers.stream().mapToInt(BatchCommandsResponse::getRequestIdsCount).sum()
-                == requested);
+        .until(
+            () ->
+                unread.answers.stream().mapToInt(BatchCommandsResponse::getRequestIdsCount).sum()
+                    == requested);
     var gets =
         unread.answers.stream()
             .flatMap(response -> response.getResponsesList().stream())

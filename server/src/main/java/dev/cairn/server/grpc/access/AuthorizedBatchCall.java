@@ -6,7 +6,9 @@ import com.google.protobuf.Message;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.access.Caller;
 import dev.cairn.net.access.Permission;
+import dev.cairn.server.error.Refusals;
 import dev.cairn.server.grpc.access.RequestPolicy.Verdict;
+import dev.cairn.server.txn.StatusQueries;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -16,7 +18,6 @@ import io.grpc.ServerCallHandler;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import kvproto.errorpb.Error;
 import kvproto.tikvpb.BatchCommandsEmptyRequest;
 import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.BatchCommandsRequest.Request;
@@ -35,6 +36,12 @@ final class AuthorizedBatchCall
     extends SimpleForwardingServerCall<BatchCommandsRequest, BatchCommandsResponse> {
   private static final Request PLACEHOLDER =
       Request.newBuilder().setEmpty(BatchCommandsEmptyRequest.getDefaultInstance()).build();
+  private static final Request DELAYED_PLACEHOLDER =
+      Request.newBuilder()
+          .setEmpty(
+              BatchCommandsEmptyRequest.newBuilder()
+                  .setDelayTime(StatusQueries.RETRY_DELAY.toMillis()))
+          .build();
 
   /// The unary method that takes each type of request.
   private static final Map<Descriptor, String> ROUTES =
@@ -102,27 +109,24 @@ final class AuthorizedBatchCall
         }
         yield Request.newBuilder().setField(field, request).build();
       }
-      case Verdict.Respond(var response) -> substitute(id, field, response);
-      case Verdict.Retry(var error) ->
-          substitute(id, field, ErrorResponses.regionError(emptyResponse(field), error));
-      case Verdict.Deny() ->
-          substitute(id, field, denial(field, access.deny(caller, route, required)));
+      case Verdict.Respond(var response) -> {
+        substitute(id, field, response);
+        yield DELAYED_PLACEHOLDER;
+      }
+      case Verdict.Retry(var error) -> {
+        substitute(id, field, Refusals.withRegionError(emptyResponse(field), error));
+        yield PLACEHOLDER;
+      }
+      case Verdict.Deny() -> {
+        var text = access.deny(caller, route, required);
+        substitute(id, field, Refusals.of(emptyResponse(field), text));
+        yield PLACEHOLDER;
+      }
     };
   }
 
-  /// Raw reads of several keys have only a Region error. Clients retry it in vain, but would take
-  /// an error inside a pair for data.
-  private static Message denial(FieldDescriptor command, String text) {
-    var prototype = emptyResponse(command);
-    var denial = ErrorResponses.denial(prototype, text);
-    return denial != null
-        ? denial
-        : ErrorResponses.regionError(prototype, Error.newBuilder().setMessage(text).build());
-  }
-
-  private Request substitute(long id, FieldDescriptor command, Message response) {
+  private void substitute(long id, FieldDescriptor command, Message response) {
     substitutes.put(id, Response.newBuilder().setField(responseField(command), response).build());
-    return PLACEHOLDER;
   }
 
   private static FieldDescriptor responseField(FieldDescriptor command) {

@@ -3,7 +3,9 @@ package dev.cairn.server.grpc.access;
 import com.google.protobuf.Message;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.access.Permission;
+import dev.cairn.server.error.Refusals;
 import dev.cairn.server.grpc.access.RequestPolicy.Verdict;
+import dev.cairn.server.txn.StatusQueries;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -83,10 +85,11 @@ public record RequestAuthorizer(AccessControl access, RequestPolicy policy)
           super.onMessage((Q) permitted);
           super.onHalfClose();
         }
-        case Verdict.Respond(var response) -> ErrorResponses.respond(call, response);
+        case Verdict.Respond(var response) ->
+            ErrorResponses.respondAfter(StatusQueries.RETRY_DELAY, call, response);
         case Verdict.Retry(var error) -> {
           var prototype = ErrorResponses.prototype(method.getResponseMarshaller());
-          ErrorResponses.respond(call, ErrorResponses.regionError(prototype, error));
+          ErrorResponses.respond(call, Refusals.withRegionError(prototype, error));
         }
         case Verdict.Deny() ->
             ErrorResponses.deny(call, access.deny(caller, method.getFullMethodName(), required));

@@ -3,14 +3,15 @@ package dev.cairn.server.grpc.access;
 import com.google.protobuf.Message;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.net.access.KeyspaceSet;
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.Role;
+import dev.cairn.server.txn.StatusQueries;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import kvproto.errorpb.Error;
 import kvproto.errorpb.RegionNotFound;
+import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
 import kvproto.kvrpcpb.CheckTxnStatusRequest;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.PessimisticRollbackRequest;
@@ -20,9 +21,9 @@ import kvproto.kvrpcpb.ResolveLockResponse;
 /// Decides what becomes of one request from a caller with a given role. Thread-safe.
 ///
 /// A reader that meets a lock must learn the transaction's status, but the requests for that can
-/// also end the transaction. For a caller that may only read the keys, CheckTxnStatus is therefore
-/// reduced to a query, and ResolveLock is acknowledged without effect. The reader then retries
-/// until someone else removes the lock.
+/// also end the transaction. For a caller that may only read the keys, CheckTxnStatus and
+/// CheckSecondaryLocks therefore become [StatusQueries], and ResolveLock is acknowledged without
+/// effect. The reader then retries until someone else removes the lock.
 ///
 /// @param format only API V2 has keyspaces; otherwise a role needs access to all data
 /// @param ledRegions finds a Region that this store leads
@@ -35,7 +36,7 @@ public record RequestPolicy(RawFormat format, LongFunction<Optional<Region>> led
     /// Serve or forward this request, which may differ from the one received.
     record Serve(Message request) implements Verdict {}
 
-    /// Send this response instead.
+    /// Send this response instead, after [StatusQueries#RETRY_DELAY].
     record Respond(Message response) implements Verdict {}
 
     /// Send this Region error, so that the client retries with current routing.
@@ -93,20 +94,10 @@ public record RequestPolicy(RawFormat format, LongFunction<Optional<Region>> led
 
   private static Verdict withoutEffects(Message request) {
     return switch (request) {
-      case CheckTxnStatusRequest check -> new Verdict.Serve(statusQuery(check));
+      case CheckTxnStatusRequest check -> new Verdict.Serve(StatusQueries.of(check));
+      case CheckSecondaryLocksRequest check -> new Verdict.Serve(StatusQueries.of(check));
       case ResolveLockRequest _ -> IGNORE_RESOLVE;
       default -> new Verdict.Serve(request);
     };
-  }
-
-  /// Without a current ts no lock has expired, and without a caller's ts no commit is pushed.
-  private static CheckTxnStatusRequest statusQuery(CheckTxnStatusRequest check) {
-    long callerTs = check.getCallerStartTs();
-    return CheckTxnStatusRequest.newBuilder()
-        .setContext(check.getContext())
-        .setPrimaryKey(check.getPrimaryKey())
-        .setLockTs(check.getLockTs())
-        .setCallerStartTs(Timestamps.isConcrete(callerTs) ? 0 : callerTs)
-        .build();
   }
 }

@@ -35,7 +35,7 @@ public final class StorePermissions {
               "RawBatchScan",
               "RawChecksum")
           // Readers send these when they meet a lock. RequestPolicy removes their effects.
-          .with(Permission.READ, TIKV, "KvCheckTxnStatus", "KvResolveLock")
+          .with(Permission.READ, TIKV, "KvCheckTxnStatus", "KvCheckSecondaryLocks", "KvResolveLock")
           .with(
               Permission.WRITE,
               TIKV,
@@ -51,7 +51,6 @@ public final class StorePermissions {
               "KvPessimisticLock",
               "KVPessimisticRollback",
               "KvTxnHeartBeat",
-              "KvCheckSecondaryLocks",
               "BroadcastTxnStatus")
           .with(
               Permission.WRITE,

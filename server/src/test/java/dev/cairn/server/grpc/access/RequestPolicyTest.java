@@ -12,12 +12,16 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.net.access.KeyspaceSet;
+import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.Role;
 import dev.cairn.server.grpc.access.RequestPolicy.Verdict;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
+import kvproto.kvrpcpb.Context;
 import kvproto.tikvpb.TikvGrpc;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -138,6 +142,22 @@ final class RequestPolicyTest {
         .isEqualTo(resolve);
     assertThat(decide(policy, "KVPessimisticRollback", request).getClass().getSimpleName())
         .isEqualTo(rollback);
+  }
+
+  @Test
+  void aReadersCheckOfSecondaryLocksNamesNoRegionToAStoreThatDoesNotKnowQueries() {
+    var check =
+        CheckSecondaryLocksRequest.newBuilder()
+            .setContext(Context.newBuilder().setRegionId(7))
+            .addKeys(ByteString.copyFromUtf8("x001k"))
+            .build();
+    var reader = new Role(Role.Kind.CLIENT, OWN, new KeyspaceSet(false, Set.of()));
+    var verdict =
+        new RequestPolicy(RawFormat.V2, _ -> Optional.empty())
+            .decide(reader, Permission.READ, check);
+    var query = (CheckSecondaryLocksRequest) ((Verdict.Serve) verdict).request();
+    assertThat(query.getKeysList()).isEqualTo(check.getKeysList());
+    assertThat(query.getContext().getRegionId()).isZero();
   }
 
   private static Key stored(String key) {

@@ -1,0 +1,189 @@
+package dev.cairn.server.txn;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.mvcc.TxnScheduler;
+import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.ResponseCallback;
+import java.time.Duration;
+import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
+import kvproto.kvrpcpb.CheckSecondaryLocksResponse;
+import kvproto.kvrpcpb.CheckTxnStatusRequest;
+import kvproto.kvrpcpb.CheckTxnStatusResponse;
+import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.LockInfo;
+
+/// The forms of CheckTxnStatus and CheckSecondaryLocks for callers that may not write.
+///
+/// Clients expect these calls to end an expired transaction, and retry at once if it is still
+/// there. So the responses are also made to slow them down.
+///
+/// A query may be forwarded to another store, so it is marked in the request itself, by varint
+/// fields that kvproto does not declare. A store that does not know them writes nothing either.
+///
+/// ```
+/// CheckTxnStatusRequest       50001 the caller's current_ts
+///                             50002 its rollback_if_not_exist   50003 its force_sync_commit
+/// CheckSecondaryLocksRequest  50001 the Region id; the context has 0, which such a store refuses
+/// ```
+public final class StatusQueries {
+  /// Delays a response after which clients retry at once, because they expect the lock to be gone.
+  public static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+  /// The remaining TTL that is reported for a lock which the caller cannot remove.
+  private static final long REPORTED_TTL_MILLIS = 60_000;
+
+  private static final int CURRENT_TS = 50_001;
+  private static final int ROLLBACK_IF_NOT_EXIST = 50_002;
+  private static final int FORCE_SYNC_COMMIT = 50_003;
+  private static final int REGION_ID = 50_001;
+
+  private StatusQueries() {}
+
+  /// Without a current ts no lock has expired, and without a caller's ts no commit is pushed.
+  public static CheckTxnStatusRequest of(CheckTxnStatusRequest check) {
+    long callerTs = check.getCallerStartTs();
+    return CheckTxnStatusRequest.newBuilder()
+        .setContext(check.getContext())
+        .setPrimaryKey(check.getPrimaryKey())
+        .setLockTs(check.getLockTs())
+        .setCallerStartTs(Timestamps.isConcrete(callerTs) ? 0 : callerTs)
+        .setUnknownFields(
+            UnknownFieldSet.newBuilder()
+                .addField(CURRENT_TS, field(check.getCurrentTs()))
+                .addField(ROLLBACK_IF_NOT_EXIST, field(check.getRollbackIfNotExist() ? 1 : 0))
+                .addField(FORCE_SYNC_COMMIT, field(check.getForceSyncCommit() ? 1 : 0))
+                .build())
+        .build();
+  }
+
+  /// The query reports all locks or the recorded outcome, and otherwise a retryable error.
+  public static CheckSecondaryLocksRequest of(CheckSecondaryLocksRequest check) {
+    var region = field(check.getContext().getRegionId());
+    return check.toBuilder()
+        .setContext(check.getContext().toBuilder().clearRegionId())
+        .setUnknownFields(UnknownFieldSet.newBuilder().addField(REGION_ID, region).build())
+        .build();
+  }
+
+  private static UnknownFieldSet.Field field(long value) {
+    return UnknownFieldSet.Field.newBuilder().addVarint(value).build();
+  }
+
+  private static long value(Message request, int field) {
+    var values = request.getUnknownFields().getField(field).getVarintList();
+    return values.isEmpty() ? 0 : values.getLast();
+  }
+
+  static boolean isQuery(CheckSecondaryLocksRequest request) {
+    return request.getUnknownFields().hasField(REGION_ID);
+  }
+
+  /// The context of a request that may be a query.
+  static Context context(CheckSecondaryLocksRequest request) {
+    return isQuery(request)
+        ? request.getContext().toBuilder().setRegionId(value(request, REGION_ID)).build()
+        : request.getContext();
+  }
+
+  /// Adapts the responses of `delegate` to queries.
+  record PrimaryHandler(RequestHandler<CheckTxnStatusRequest, CheckTxnStatusResponse> delegate)
+      implements RequestHandler<CheckTxnStatusRequest, CheckTxnStatusResponse> {
+    @Override
+    public String name() {
+      return delegate.name();
+    }
+
+    @Override
+    public Context context(CheckTxnStatusRequest request) {
+      return delegate.context(request);
+    }
+
+    @Override
+    public void handle(
+        CheckTxnStatusRequest request, ResponseCallback<CheckTxnStatusResponse> callback) {
+      delegate.handle(
+          request,
+          request.getUnknownFields().hasField(CURRENT_TS)
+              ? response -> callback.send(asRunning(request, response))
+              : callback);
+    }
+
+    /// Reports a transaction that another caller would have rolled back as running.
+    private static CheckTxnStatusResponse asRunning(
+        CheckTxnStatusRequest query, CheckTxnStatusResponse response) {
+      long elapsed =
+          Timestamps.physicalMillis(value(query, CURRENT_TS))
+              - Timestamps.physicalMillis(query.getLockTs());
+      long ttl = Math.max(0, elapsed) + REPORTED_TTL_MILLIS;
+      if (response.getError().hasTxnNotFound() && value(query, ROLLBACK_IF_NOT_EXIST) != 0) {
+        // client-rust accepts a TTL only together with a lock.
+        var lock =
+            LockInfo.newBuilder()
+                .setKey(query.getPrimaryKey())
+                .setPrimaryLock(query.getPrimaryKey())
+                .setLockVersion(query.getLockTs())
+                .setLockTtl(ttl);
+        return CheckTxnStatusResponse.newBuilder().setLockTtl(ttl).setLockInfo(lock).build();
+      }
+      if (!response.hasLockInfo()) {
+        return response;
+      }
+      // An async commit must be seen to expire, so that the caller checks the secondary locks. A
+      // TTL of 0 would mean that there is no lock.
+      boolean isAsync =
+          response.getLockInfo().getUseAsyncCommit() && value(query, FORCE_SYNC_COMMIT) == 0;
+      long ttlMin = isAsync ? 1 : ttl;
+      return Long.compareUnsigned(response.getLockTtl(), ttlMin) < 0
+          ? response.toBuilder().setLockTtl(ttlMin).build()
+          : response;
+    }
+  }
+
+  /// Adapts the responses of `delegate` to queries.
+  record SecondaryHandler(
+      RequestHandler<CheckSecondaryLocksRequest, CheckSecondaryLocksResponse> delegate,
+      TxnScheduler scheduler)
+      implements RequestHandler<CheckSecondaryLocksRequest, CheckSecondaryLocksResponse> {
+    private static final String UNDECIDED =
+        "an async commit transaction is undecided, and only a client with write access can end it";
+
+    @Override
+    public String name() {
+      return delegate.name();
+    }
+
+    @Override
+    public Context context(CheckSecondaryLocksRequest request) {
+      return delegate.context(request);
+    }
+
+    @Override
+    public void handle(
+        CheckSecondaryLocksRequest request,
+        ResponseCallback<CheckSecondaryLocksResponse> callback) {
+      delegate.handle(
+          request, isQuery(request) ? response -> send(request, response, callback) : callback);
+    }
+
+    private void send(
+        CheckSecondaryLocksRequest query,
+        CheckSecondaryLocksResponse response,
+        ResponseCallback<CheckSecondaryLocksResponse> callback) {
+      if (response.getError().hasTxnNotFound()) {
+        // Clients back off on this error, and keep their routing.
+        var notReady = new RegionError.ReadIndexNotReady(context(query).getRegionId(), UNDECIDED);
+        var error = ErrorMapper.regionError(notReady).toBuilder().setMessage(UNDECIDED);
+        callback.send(response.toBuilder().setRegionError(error).build());
+      } else if (response.equals(CheckSecondaryLocksResponse.getDefaultInstance())) {
+        // Rolled back. client-go does not read past such a lock.
+        scheduler.runAfter(RETRY_DELAY, () -> callback.send(response));
+      } else {
+        callback.send(response);
+      }
+    }
+  }
+}
