@@ -263,9 +263,10 @@ final class PdLeaderServices implements LeadershipListener {
     extraServices.add(
         new KeyspaceService(
             keyspaces, service, components, threads, jobLoop, dependencies.onFatal()));
+    var verifier = dependencies.probes().storeVerifier(driver);
     extraServices.add(
         new LogBackupTaskService(
-            logTasks, membership.clusterId(), threads, dependencies.onFatal()));
+            logTasks, verifier, membership.clusterId(), threads, dependencies.onFatal()));
     var limits = new MethodLimitRegistry(meta, env.clock(), ClientPort.methods());
     var routes =
         dashboardRoutes(oracle.clock(), driver, membershipService, gc, logTasks)
@@ -458,10 +459,11 @@ final class PdLeaderServices implements LeadershipListener {
   }
 
   private static void scheduleRepeating(Loop loop, Duration interval, Runnable work) {
-    loop.execute(() -> {
-      work.run();
-      loop.schedule(interval, () -> scheduleRepeating(loop, interval, work));
-    });
+    loop.execute(
+        () -> {
+          work.run();
+          loop.schedule(interval, () -> scheduleRepeating(loop, interval, work));
+        });
   }
 
   /// Losing leadership is not fatal, whichever thread notices it first.

@@ -39,7 +39,7 @@ final class LogBackupComponent implements AutoCloseable {
                 store,
                 txn.locks(),
                 context.config().storage().rawFormat(),
-                new PdLogTaskGateway(pd),
+                new PdLogTaskGateway(pd, service.token()),
                 storage -> Storages.open(storage, context.env()),
                 context.env(),
                 () -> context.settings().get().logBackup().limits(context.memory()),

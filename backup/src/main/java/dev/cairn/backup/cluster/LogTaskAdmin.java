@@ -1,5 +1,6 @@
 package dev.cairn.backup.cluster;
 
+import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.placement.LogTaskClient;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import kvproto.cairnpb.ChangeLogTaskRequest;
 import kvproto.cairnpb.LogTaskInfo;
 import kvproto.cairnpb.LogTaskStatusResponse;
+import kvproto.cairnpb.StartLogTaskRequest;
 
 /// Reads and changes the log backup task in PD. Calls block and throw [CairnException].
 public final class LogTaskAdmin {
@@ -37,6 +39,29 @@ public final class LogTaskAdmin {
   /// Pauses, resumes or stops the task that started at `startTs`, and returns the new status.
   public LogTaskStatusResponse change(long startTs, ChangeLogTaskRequest.Change change) {
     return await(pd.logTask().change(startTs, change));
+  }
+
+  /// Gives the paused `task` another URL for the same location, such as one with new credentials.
+  public void replaceUrl(LogTaskInfo task, StorageConfig storage) {
+    if (!task.getPaused()) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "the log backup task is running; pause it before you change its storage URL");
+    }
+    if (!storage.redactedUrl().equals(task.getStorageUrl())) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "the log backup task writes to %s; only the parameters after '?' can change"
+              .formatted(task.getStorageUrl()));
+    }
+    var request =
+        StartLogTaskRequest.newBuilder()
+            .setName(task.getName())
+            .setStorageUrl(storage.url())
+            .setKeyFile(task.getKeyFile())
+            .setStartTs(task.getStartTs())
+            .setFlushIntervalMs(task.getFlushIntervalMs());
+    var _ = await(pd.logTask().start(request.build()));
   }
 
   private static LogTaskStatusResponse await(CompletableFuture<LogTaskStatusResponse> call) {

@@ -130,9 +130,11 @@ public final class LogBackupWorker implements AutoCloseable {
     var running = session;
     if (task == null || task.paused()) {
       endSession("the log backup task is paused");
-    } else if (running != null) {
+    } else if (running != null && running.task().storage().equals(task.storage())) {
       running.update(task);
     } else if (fatalError.isEmpty()) {
+      // The task can be paused and resumed with another URL between two heartbeats.
+      endSession("the log backup task has a new storage URL");
       return CompletableFuture.completedFuture(task.storage())
           .thenApplyAsync(deps.storages(), threads.flush())
           .handleAsync(
@@ -235,14 +237,16 @@ public final class LogBackupWorker implements AutoCloseable {
     var timeout = deps.limits().get().forceFlushTimeout();
     var timer = loop.schedule(timeout, () -> onTimeout(request, timeout));
     var _ =
-        request.whenComplete((_, _) ->
-            loop.execute(() -> {
-              timer.cancel();
-              var running = session;
-              if (running != null) {
-                running.waiters().remove(request);
-              }
-            }));
+        request.whenComplete(
+            (_, _) ->
+                loop.execute(
+                    () -> {
+                      timer.cancel();
+                      var running = session;
+                      if (running != null) {
+                        running.waiters().remove(request);
+                      }
+                    }));
     var running = session;
     if (running != null) {
       enqueue(running, request, waits);
@@ -252,24 +256,26 @@ public final class LogBackupWorker implements AutoCloseable {
     var _ =
         heartbeats
             .request()
-            .whenComplete((task, failure) -> {
-              var started = session;
-              if (failure != null) {
-                request.complete(
-                    failure(
-                        "",
-                        "cannot get the log backup task from PD: " + LogSession.describe(failure)));
-              } else if (task.isEmpty()) {
-                request.complete(List.of());
-              } else if (started == null) {
-                request.complete(
-                    failure(
-                        task.get().name(),
-                        fatalError.isEmpty() ? "the log backup task is paused" : fatalError));
-              } else {
-                enqueue(started, request, waits);
-              }
-            });
+            .whenComplete(
+                (task, failure) -> {
+                  var started = session;
+                  if (failure != null) {
+                    request.complete(
+                        failure(
+                            "",
+                            "cannot get the log backup task from PD: "
+                                + LogSession.describe(failure)));
+                  } else if (task.isEmpty()) {
+                    request.complete(List.of());
+                  } else if (started == null) {
+                    request.complete(
+                        failure(
+                            task.get().name(),
+                            fatalError.isEmpty() ? "the log backup task is paused" : fatalError));
+                  } else {
+                    enqueue(started, request, waits);
+                  }
+                });
   }
 
   private void enqueue(

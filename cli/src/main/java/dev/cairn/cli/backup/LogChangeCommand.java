@@ -1,13 +1,19 @@
 package dev.cairn.cli.backup;
 
 import dev.cairn.backup.cluster.LogTaskAdmin;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import java.util.List;
 import java.util.concurrent.Callable;
 import kvproto.cairnpb.ChangeLogTaskRequest.Change;
+import kvproto.cairnpb.LogTaskInfo;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /// The commands that change the state of the log backup task.
 abstract class LogChangeCommand implements Callable<Integer> {
@@ -28,6 +34,7 @@ abstract class LogChangeCommand implements Callable<Integer> {
     try (var connection = cluster.connect(1)) {
       var admin = new LogTaskAdmin(connection.pd());
       var before = admin.task();
+      prepare(admin, before);
       var status = admin.change(before.getStartTs(), change);
       var task = change == Change.STOP ? before : status.getTask();
       var result = LogOutput.toJson(task);
@@ -42,6 +49,9 @@ abstract class LogChangeCommand implements Callable<Integer> {
               "checkpoint: " + LogOutput.time(task.getCheckpoint())));
     }
   }
+
+  /// Runs before the change.
+  void prepare(LogTaskAdmin admin, LogTaskInfo task) {}
 
   /// `cairn log pause`.
   @Command(
@@ -60,8 +70,24 @@ abstract class LogChangeCommand implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Continues a paused or failed task from its checkpoint.")
   static final class Resume extends LogChangeCommand {
+    @Option(
+        names = "--storage",
+        paramLabel = "URL",
+        description = "The task's location with new parameters, such as other credentials.")
+    private @Nullable String url;
+
     Resume(Console console) {
       super(console, Change.RESUME, "is running");
+    }
+
+    @Override
+    void prepare(LogTaskAdmin admin, LogTaskInfo task) {
+      if (url != null) {
+        var storage = new StorageConfig(url, "").toAbsolute();
+        // Opening checks the URL, and does not access the storage.
+        Storages.open(storage, SystemEnv.create()).close();
+        admin.replaceUrl(task, storage);
+      }
     }
   }
 
@@ -70,7 +96,8 @@ abstract class LogChangeCommand implements Callable<Integer> {
       name = "stop",
       mixinStandardHelpOptions = true,
       description =
-          "Ends the task for good and releases GC. Its files stay. Run `cairn log flush` first to include the latest changes.")
+          "Ends the task for good and releases GC. Its files stay. Run `cairn log flush` first to"
+              + " include the latest changes.")
   static final class Stop extends LogChangeCommand {
     Stop(Console console) {
       super(

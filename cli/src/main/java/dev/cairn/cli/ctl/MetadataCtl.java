@@ -36,7 +36,7 @@ final class MetadataCtl extends CommandGroup {
       description = {
         "Saves settings, rules, keyspaces, stores, GC state, the log backup task and etcd keys.",
         "",
-        "The file holds the storage credentials of the log backup task; keep it private.",
+        "The storage credentials of the log backup task are left out.",
         ""
       })
   static final class Save implements Callable<Integer> {

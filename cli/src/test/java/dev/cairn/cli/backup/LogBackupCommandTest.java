@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpServer;
 import dev.cairn.backup.cluster.LogTaskStarter;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.restore.LogIndex;
@@ -18,6 +19,7 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.placement.PdClient;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
 import dev.cairn.server.StoreServer;
@@ -25,11 +27,17 @@ import dev.cairn.server.config.StoreServerConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
+import kvproto.cairnpb.LogTaskHeartbeatRequest;
+import kvproto.cairnpb.StartLogTaskRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -101,6 +109,58 @@ final class LogBackupCommandTest {
   private List<String> files() {
     try (var storage = Storages.open(new StorageConfig(location(), ""), env)) {
       return storage.list("");
+    }
+  }
+
+  @Test
+  void onlyAStoreGetsTheCredentialsOfATaskAndTheyCanBeReplaced()
+      throws IOException, InterruptedException {
+    var signatures = new LinkedBlockingQueue<String>();
+    var s3 = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    s3.createContext(
+        "/",
+        exchange -> {
+          signatures.add(exchange.getRequestHeaders().getFirst("Authorization"));
+          exchange.sendResponseHeaders(403, -1);
+          exchange.close();
+        });
+    s3.start();
+    var url =
+        "s3://backups/log?endpoint=http://127.0.0.1:%d&secret-access-key=hidden&access-key="
+            .formatted(s3.getAddress().getPort());
+    try (var connection =
+        ClusterConnection.connect(List.of(pd.clientAddress()), Duration.ofMinutes(1), 1)) {
+      var tasks = connection.pd().logTask();
+      var start = StartLogTaskRequest.newBuilder().setName("log").setStorageUrl(url + "first");
+      var _ = PdClient.await(tasks.start(start.build()));
+      assertThat(signatures.take()).contains("=first/");
+
+      long store = PdClient.await(connection.pd().stores(false)).getFirst().getId();
+      for (long claimed : List.of(0L, store, store + 1000)) {
+        var heartbeat = LogTaskHeartbeatRequest.newBuilder().setStoreId(claimed).build();
+        assertThatThrownBy(() -> PdClient.await(tasks.heartbeat(heartbeat)))
+            .hasMessageContaining("only stores get the credentials");
+      }
+      var saved = dir.resolve("pd.meta");
+      cairn(Exit.OK, "ctl", "metadata", "save", saved.toString());
+      assertThat(Files.readString(saved, StandardCharsets.ISO_8859_1))
+          .contains("s3://backups/log")
+          .doesNotContain("hidden", "=first");
+      assertThat(json("status").toString()).doesNotContain("hidden", "first");
+
+      assertThat(log(Exit.FAILED, "resume", "--storage", url + "second")).contains("pause it");
+      log(Exit.OK, "pause");
+      assertThat(log(Exit.FAILED, "resume", "--storage", url.replace("/log", "/other") + "second"))
+          .contains("writes to s3://backups/log");
+      assertThat(log(Exit.OK, "resume", "--storage", url + "second")).doesNotContain("hidden");
+      var signature = signatures.take();
+      while (signature.contains("=first/")) {
+        signature = signatures.take();
+      }
+      assertThat(signature).contains("=second/");
+      log(Exit.OK, "stop");
+    } finally {
+      s3.stop(0);
     }
   }
 

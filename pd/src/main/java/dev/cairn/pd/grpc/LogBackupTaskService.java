@@ -1,6 +1,8 @@
 package dev.cairn.pd.grpc;
 
+import dev.cairn.net.placement.StoreToken;
 import dev.cairn.pd.logbackup.LogBackupTasks;
+import dev.cairn.pd.logbackup.StoreVerifier;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -17,15 +19,18 @@ import kvproto.pdpb.ErrorType;
 public final class LogBackupTaskService extends LogBackupTaskGrpc.LogBackupTaskImplBase {
   private final RpcDispatcher dispatcher;
   private final LogBackupTasks tasks;
+  private final StoreVerifier verifier;
 
   /// `onFatal` receives failures that must stop PD.
   public LogBackupTaskService(
       LogBackupTasks tasks,
+      StoreVerifier verifier,
       long clusterId,
       PdService.Threads threads,
       Consumer<Throwable> onFatal) {
     this.dispatcher = new RpcDispatcher(clusterId, () -> true, threads, onFatal);
     this.tasks = tasks;
+    this.verifier = verifier;
   }
 
   @Override
@@ -56,11 +61,57 @@ public final class LogBackupTaskService extends LogBackupTaskGrpc.LogBackupTaskI
           tasks.heartbeat(request).ifPresent(response::setTask);
           return response.build();
         };
+    var guarded = new CredentialGuard(request, out);
     if (LogBackupTasks.mayBlock(request)) {
-      dispatcher.respondOnCommitPool(request.getHeader(), out, work);
+      dispatcher.respondOnCommitPool(request.getHeader(), guarded, work);
     } else {
-      dispatcher.respond(request.getHeader(), out, work);
+      dispatcher.respond(request.getHeader(), guarded, work);
     }
+  }
+
+  /// Sends a response with credentials only to a verified store. Others get a refusal and not the
+  /// bare URL, with which a store would write to the wrong place.
+  private final class CredentialGuard implements StreamObserver<LogTaskHeartbeatResponse> {
+    private final LogTaskHeartbeatRequest request;
+    private final StreamObserver<LogTaskHeartbeatResponse> out;
+
+    CredentialGuard(LogTaskHeartbeatRequest request, StreamObserver<LogTaskHeartbeatResponse> out) {
+      this.request = request;
+      this.out = out;
+    }
+
+    @Override
+    public void onNext(LogTaskHeartbeatResponse response) {
+      if (!LogBackupTasks.hasCredentials(response.getTask())) {
+        send(response);
+        return;
+      }
+      var _ =
+          verifier
+              .refusal(request.getStoreId(), StoreToken.in(request))
+              .thenAccept(refusal -> send(refusal.map(this::refuse).orElse(response)));
+    }
+
+    private LogTaskHeartbeatResponse refuse(String reason) {
+      var message = "only stores get the credentials of the log backup task: " + reason;
+      return LogTaskHeartbeatResponse.newBuilder()
+          .setHeader(dispatcher.errorHeader(ErrorType.INVALID_VALUE, message))
+          .build();
+    }
+
+    private void send(LogTaskHeartbeatResponse response) {
+      out.onNext(response);
+      out.onCompleted();
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      out.onError(failure);
+    }
+
+    /// [#send] completes the call, which may be later.
+    @Override
+    public void onCompleted() {}
   }
 
   private void change(ChangeLogTaskRequest request) {

@@ -5,9 +5,12 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.tls.Tls;
+import dev.cairn.pd.cluster.StoreInfo;
+import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.dashboard.PeerLogReader;
 import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.gc.LockResolverClient;
+import dev.cairn.pd.logbackup.StoreVerifier;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -15,6 +18,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +48,17 @@ public final class StoreHealthProber implements AutoCloseable {
     return new GrpcPeerLogReader(channels);
   }
 
+  /// A verifier of the stores in `driver` that shares these connections.
+  public StoreVerifier storeVerifier(PlacementDriver driver) {
+    return new StoreVerifier(
+        id ->
+            Optional.ofNullable(driver.store(id))
+                .map(StoreInfo::meta)
+                .filter(store -> store.state() != StoreMeta.State.TOMBSTONE)
+                .map(StoreMeta::address),
+        new GrpcDigestReader(channels));
+  }
+
   @Override
   public void close() {
     channels.close();
@@ -64,18 +79,19 @@ public final class StoreHealthProber implements AutoCloseable {
       return;
     }
     var remaining = new AtomicInteger(addresses.size());
-    addresses.forEach((store, address) ->
-        probe(
-            address,
-            timeout,
-            new ProbeObserver(
-                store,
-                serving,
-                () -> {
-                  if (remaining.decrementAndGet() == 0) {
-                    done.accept(serving);
-                  }
-                })));
+    addresses.forEach(
+        (store, address) ->
+            probe(
+                address,
+                timeout,
+                new ProbeObserver(
+                    store,
+                    serving,
+                    () -> {
+                      if (remaining.decrementAndGet() == 0) {
+                        done.accept(serving);
+                      }
+                    })));
   }
 
   private void probe(String address, Duration timeout, ProbeObserver observer) {

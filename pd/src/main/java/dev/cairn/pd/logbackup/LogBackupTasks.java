@@ -32,6 +32,10 @@ public final class LogBackupTasks {
   /// The id of the task's global GC barrier.
   public static final String BARRIER = "cairn-log-backup";
 
+  /// The error of a task that was recovered from saved metadata.
+  public static final String CREDENTIALS_MISSING =
+      "saved metadata has no storage credentials; give them with `cairn log resume --storage URL`";
+
   private static final Logger log = LoggerFactory.getLogger(LogBackupTasks.class);
 
   private final MetaStore meta;
@@ -57,11 +61,23 @@ public final class LogBackupTasks {
   }
 
   /// Starts a task. GC is held at its start ts when this returns.
+  ///
+  /// A request for the paused task and its location replaces the URL, and so the credentials.
   public synchronized void start(StartLogTaskRequest request) {
     var wanted = TaskDefinitions.validate(request, timestamps.getAsLong());
     var existing = current;
     if (existing != null) {
-      if (TaskDefinitions.isRepeat(request, existing.task())) {
+      var task = existing.task();
+      if (task.getPaused() && TaskDefinitions.hasSameLocation(request, task)) {
+        var changed = task.toBuilder().setStorageUrl(request.getStorageUrl());
+        if (task.getError().equals(CREDENTIALS_MISSING)) {
+          changed.clearError();
+        }
+        save(changed.build(), existing.progress());
+        logChange(task, "log backup task has a new storage URL");
+        return;
+      }
+      if (TaskDefinitions.isRepeat(request, task)) {
         return;
       }
       throw new IllegalArgumentException(
@@ -88,6 +104,9 @@ public final class LogBackupTasks {
   /// Resumes the task from its checkpoint, and clears its error.
   public synchronized void resume(long startTs) {
     var found = require(startTs);
+    if (found.task().getError().equals(CREDENTIALS_MISSING)) {
+      throw new IllegalArgumentException(CREDENTIALS_MISSING);
+    }
     if (found.task().getPaused()) {
       var refusal = holdGc(found.task().getCheckpoint());
       if (refusal.isPresent()) {
@@ -131,8 +150,13 @@ public final class LogBackupTasks {
     return report.getFatal() || report.getCheckpointsCount() > 0;
   }
 
-  /// Records a store's report, unless it is about another task. Returns the task with its
-  /// credentials.
+  /// Whether the URL of `task` may hold a secret.
+  public static boolean hasCredentials(LogTaskInfo task) {
+    return !TaskDefinitions.withoutCredentials(task).equals(task);
+  }
+
+  /// Records a store's report, unless it is about another task. Returns the task, with its
+  /// credentials unless it is paused.
   public Optional<LogTaskInfo> heartbeat(LogTaskHeartbeatRequest report) {
     var found = current;
     if (found != null && found.task().getStartTs() == report.getTaskStartTs()) {
@@ -141,7 +165,9 @@ public final class LogBackupTasks {
       }
       found.progress().recordStore(report);
     }
-    return Optional.ofNullable(current).map(Current::task);
+    return Optional.ofNullable(current)
+        .map(Current::task)
+        .map(task -> task.getPaused() ? TaskDefinitions.withoutCredentials(task) : task);
   }
 
   /// Brings the GC barrier in line with the task. Call it periodically.
@@ -229,6 +255,25 @@ public final class LogBackupTasks {
     batch.put(MetaKeys.LOG_BACKUP_TASK, failed.toByteArray());
     batch.delete(GcStateManager.globalBarrierKey(BARRIER));
     return true;
+  }
+
+  /// The `stored` record as it may leave PD. A task that loses its credentials is paused.
+  public static byte[] exported(byte[] stored) {
+    var task = decode(stored);
+    if (!hasCredentials(task)) {
+      return stored;
+    }
+    return TaskDefinitions.withoutCredentials(task).toBuilder()
+        .setPaused(true)
+        .setError(CREDENTIALS_MISSING)
+        .build()
+        .toByteArray();
+  }
+
+  /// Whether `meta` has a task that lost its credentials in [#exported].
+  public static boolean lacksCredentials(MetaView meta) {
+    byte[] stored = meta.get(MetaKeys.LOG_BACKUP_TASK);
+    return stored != null && decode(stored).getError().equals(CREDENTIALS_MISSING);
   }
 
   private static LogTaskInfo decode(byte[] stored) {

@@ -9,6 +9,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.pd.format.StoredFormatLevels;
+import dev.cairn.pd.logbackup.LogBackupTasks;
 import dev.cairn.pd.meta.MetaKeys;
 import dev.cairn.pd.meta.MetaNumberCodec;
 import dev.cairn.pd.meta.MetaView;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Numbers are big-endian. `version` is 1, `saved` is in Unix ms, and `checksum` is the CRC-32C of
 /// all bytes before it. The keys are those of [MetaKeys], except for the members, which belong to
-/// the new PD, and the Regions, which the stores know better.
+/// the new PD, and the Regions, which the stores know better. The log backup task has no
+/// credentials.
 public final class MetadataFile implements MetaView {
   /// The largest file that fits a request to PD.
   public static final int BYTES_MAX = 180 << 20;
@@ -60,6 +62,7 @@ public final class MetadataFile implements MetaView {
         entries.put(entry.key(), entry.value());
       }
     }
+    entries.computeIfPresent(MetaKeys.LOG_BACKUP_TASK, (_, task) -> LogBackupTasks.exported(task));
     return new MetadataFile(nowMillis, entries);
   }
 

@@ -87,8 +87,9 @@ final class LogBackupTasksTest {
             "flush interval", request().setFlushIntervalMs(999),
             "in the future", request().setStartTs(NOW + 1),
             "GC has passed", request().setStartTs(START - 11))
-        .forEach((cause, request) ->
-            assertThatThrownBy(() -> tasks.start(request.build())).hasMessageContaining(cause));
+        .forEach(
+            (cause, request) ->
+                assertThatThrownBy(() -> tasks.start(request.build())).hasMessageContaining(cause));
     assertThat(tasks.task()).isEmpty();
     assertThat(gc.globalBarriers()).isEmpty();
   }
@@ -209,6 +210,45 @@ final class LogBackupTasksTest {
     var resumed = send(report(1));
     assertThat(resumed.getPaused()).isFalse();
     assertThat(resumed.getError()).isEmpty();
+  }
+
+  @Test
+  void aPausedTaskIsSentWithoutCredentialsAndOnlyThenTakesNewOnes() {
+    tasks.start(request().build());
+    var renewed = request().setStorageUrl("s3://bucket/log?secret-access-key=new").build();
+    assertThatThrownBy(() -> tasks.start(renewed)).hasMessageContaining("already has");
+    tasks.pause(START);
+    assertThat(send(report(1)).getStorageUrl()).isEqualTo("s3://bucket/log");
+    assertThatThrownBy(() -> tasks.start(request().setStorageUrl("s3://bucket/other").build()))
+        .hasMessageContaining("already has");
+
+    tasks.start(renewed);
+    failOver();
+    tasks.resume(START);
+
+    assertThat(send(report(1)).getStorageUrl()).isEqualTo(renewed.getStorageUrl());
+  }
+
+  @Test
+  void anyPartOfAUrlThatIsNotKnownToBePublicCountsAsCredentials() {
+    Map.of(
+            "/backup/a=b", false,
+            "local:///backup/a?b", false,
+            "s3://bucket/log", false,
+            "s3://bucket/log?endpoint=http://s3:9000&region=r&force-path-style=true", false,
+            "s3://bucket/log?region=r&session-token=secret", true,
+            "s3://bucket/log?endpoint=http://id:secret@s3", true,
+            "s3://bucket/log&secret-access-key=secret", true,
+            "s3:/bucket/log?secret-access-key=secret", true,
+            "s3://id:secret@bucket/log", true)
+        .forEach(
+            (url, isSecret) -> {
+              var task = LogTaskInfo.newBuilder().setStorageUrl(url).build();
+              assertThat(LogBackupTasks.hasCredentials(task)).as(url).isEqualTo(isSecret);
+              assertThat(TaskDefinitions.withoutCredentials(task).getStorageUrl())
+                  .doesNotContain("secret");
+              assertThat(TaskDefinitions.redact(task).getStorageUrl()).doesNotContain("secret");
+            });
   }
 
   @Test

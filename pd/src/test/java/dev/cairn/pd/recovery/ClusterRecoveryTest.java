@@ -23,11 +23,14 @@ import dev.cairn.pd.meta.MetaKeys;
 import dev.cairn.pd.operator.Operator;
 import dev.cairn.pd.safepoint.GcBarrier;
 import dev.cairn.pd.safepoint.GcScope;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import kvproto.cairnpb.LogTaskHeartbeatRequest;
 import kvproto.cairnpb.LogTaskInfo;
+import kvproto.cairnpb.StartLogTaskRequest;
 import org.junit.jupiter.api.Test;
 
 final class ClusterRecoveryTest {
@@ -341,6 +344,32 @@ final class ClusterRecoveryTest {
         assertThatThrownBy(() -> tasks.resume(1)).hasMessageContaining("GC has passed");
       }
     }
+  }
+
+  @Test
+  void aSavedLogBackupTaskHasNoCredentialsAndWaitsForNewOnes() {
+    var old = recovered(onlyStore());
+    var start =
+        StartLogTaskRequest.newBuilder()
+            .setName("log")
+            .setStorageUrl("s3://bucket/log?access-key=hidden&secret-access-key=hidden")
+            .setStartTs(300)
+            .build();
+    new LogBackupTasks(old.meta, old.clock, old.gc(), old::nextTimestamp).start(start);
+    byte[] file = old.recovery.save();
+    assertThat(new String(file, StandardCharsets.ISO_8859_1)).doesNotContain("hidden");
+
+    pd.recovery.start(PLAIN, file);
+    assertServes(pd.report(onlyStore()));
+
+    assertThat(pd.recovery.status().findings()).anyMatch(line -> line.contains("resume --storage"));
+    var tasks = new LogBackupTasks(pd.meta, pd.clock, pd.gc(), pd::nextTimestamp);
+    assertThatThrownBy(() -> tasks.resume(300)).hasMessageContaining("resume --storage");
+    tasks.start(start);
+    tasks.resume(300);
+    var task = tasks.heartbeat(LogTaskHeartbeatRequest.getDefaultInstance()).orElseThrow();
+    assertThat(task.getPaused()).isFalse();
+    assertThat(task.getStorageUrl()).isEqualTo(start.getStorageUrl());
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.cairn.backup.log.FlushResult;
 import dev.cairn.backup.log.LogBackupWorker;
 import dev.cairn.backup.log.RegionCheckpoint;
 import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.net.placement.StoreToken;
 import dev.cairn.server.error.ErrorMapper;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -33,17 +34,26 @@ public final class LogBackupService extends LogBackupGrpc.LogBackupImplBase {
 
   private final Set<ServerCallStreamObserver<SubscribeFlushEventResponse>> subscribers =
       ConcurrentHashMap.newKeySet();
+  private final StoreToken token = StoreToken.random();
   private volatile @Nullable LogBackupWorker worker;
+
+  /// The token whose digest this service shows, so that PD can verify the store.
+  public StoreToken token() {
+    return token;
+  }
 
   /// Starts to serve; until then calls fail with UNAVAILABLE.
   public void attach(LogBackupWorker started) {
-    started.onFlush(checkpoints ->
-        subscribers.forEach(subscriber -> {
-          // A subscriber that does not read misses this flush; the next one replaces its events.
-          if (subscriber.isReady()) {
-            send(subscriber, checkpoints);
-          }
-        }));
+    started.onFlush(
+        checkpoints ->
+            subscribers.forEach(
+                subscriber -> {
+                  // A subscriber that does not read misses this flush; the next one replaces its
+                  // events.
+                  if (subscriber.isReady()) {
+                    send(subscriber, checkpoints);
+                  }
+                }));
     worker = started;
   }
 
@@ -65,10 +75,11 @@ public final class LogBackupService extends LogBackupGrpc.LogBackupImplBase {
     ((ServerCallStreamObserver<FlushNowResponse>) response)
         .setOnCancelHandler(() -> flush.cancel(false));
     var _ =
-        flush.thenAccept(results -> {
-          response.onNext(toResponse(results));
-          response.onCompleted();
-        });
+        flush.thenAccept(
+            results -> {
+              response.onNext(toResponse(results));
+              response.onCompleted();
+            });
   }
 
   private static FlushNowResponse toResponse(List<FlushResult> results) {
@@ -95,7 +106,7 @@ public final class LogBackupService extends LogBackupGrpc.LogBackupImplBase {
     attached
         .checkpoints()
         .forEach(checkpoint -> byRegion.put(checkpoint.region().id(), checkpoint));
-    var result = GetLastFlushTSOfRegionResponse.newBuilder();
+    var result = GetLastFlushTSOfRegionResponse.newBuilder().setUnknownFields(token.digestFields());
     for (var wanted : new LinkedHashSet<>(request.getRegionsList())) {
       var entry = result.addCheckpointsBuilder().setRegion(wanted);
       var known = byRegion.get(wanted.getId());

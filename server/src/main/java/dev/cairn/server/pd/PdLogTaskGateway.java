@@ -6,6 +6,7 @@ import dev.cairn.backup.log.LogTask;
 import dev.cairn.backup.log.LogTaskGateway;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.placement.StoreToken;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,16 +17,18 @@ import kvproto.cairnpb.LogTaskInfo;
 /// Connects a store's log backup to PD. Thread-safe.
 public final class PdLogTaskGateway implements LogTaskGateway {
   private final PdClient pd;
+  private final StoreToken token;
 
-  /// The caller owns `pd`.
-  public PdLogTaskGateway(PdClient pd) {
+  /// The caller owns `pd`. PD gives a task's credentials only in return for `token`.
+  public PdLogTaskGateway(PdClient pd, StoreToken token) {
     this.pd = pd;
+    this.token = token;
   }
 
   @Override
   public CompletableFuture<Optional<LogTask>> heartbeat(LogReport report) {
     return pd.logTask()
-        .heartbeat(encode(report))
+        .heartbeat(encode(report).toBuilder().setUnknownFields(token.tokenFields()).build())
         .thenApply(task -> task.map(PdLogTaskGateway::decode));
   }
 

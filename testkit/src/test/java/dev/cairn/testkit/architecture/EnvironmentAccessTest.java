@@ -48,12 +48,10 @@ final class EnvironmentAccessTest {
           public boolean test(JavaAccess<?> access) {
             String owner = access.getTargetOwner().getName();
             String name = access.getTarget().getName();
-            // Nonces must not repeat, so they cannot come from a source that may be seeded.
+            // Nonces and tokens cannot come from a source that may be seeded.
             if (owner.equals("java.security.SecureRandom")
-                && access
-                    .getOriginOwner()
-                    .getName()
-                    .equals(root + ".backup.storage.BackupCipher")) {
+                && Set.of(root + ".backup.storage.BackupCipher", root + ".net.placement.StoreToken")
+                    .contains(access.getOriginOwner().getName())) {
               return false;
             }
             return TYPES.contains(owner)
