@@ -71,12 +71,24 @@ final class StoreCtl implements Callable<Integer> {
     int code = flags.show(console, response, table(response));
     if (!flags.json()) {
       for (var entry : response.has("stores") ? response.path("stores") : List.of(response)) {
-        for (var reason : entry.path("status").path("health_reasons")) {
-          console.say("store " + entry.path("store").path("id").asText() + ": " + reason.asText());
+        for (var problem : problems(entry.path("status"))) {
+          console.say("store " + entry.path("store").path("id").asText() + ": " + problem);
         }
       }
     }
     return code;
+  }
+
+  private static List<String> problems(JsonNode status) {
+    var problems = new ArrayList<String>();
+    status.path("health_reasons").forEach(reason -> problems.add(reason.asText()));
+    if (status.has("format_mismatch")) {
+      problems.add(status.path("format_mismatch").asText());
+    }
+    if (status.has("removal_blocked")) {
+      problems.add("its removal cannot finish: " + status.path("removal_blocked").asText());
+    }
+    return problems;
   }
 
   private String path() {

@@ -7,6 +7,7 @@ import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.embedded.internal.LocalServers;
 import dev.cairn.embedded.internal.ReadinessWaiter;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.TempDirectory;
@@ -150,11 +151,13 @@ public final class PlaygroundCommand implements Callable<Integer> {
   private int run(PlaygroundConfig config, PlaygroundCluster cluster) {
     console.note("starting PD on " + config.pdAddress());
     cluster.startPd();
-    for (int n = 0; n < stores; n++) {
-      var server = config.stores().get(n).server();
-      console.note("starting store " + (n + 1) + " on " + server.addr());
-      cluster.startStore(n);
-    }
+    LocalServers.startStores(
+        stores,
+        n -> {
+          var server = config.stores().get(n).server();
+          console.note("starting store " + (n + 1) + " on " + server.addr());
+          cluster.startStore(n);
+        });
     awaitReady(config, cluster);
     if (rehearse != null) {
       AotTrainingRun.run(config.pdAddress(), rehearse);

@@ -1,6 +1,7 @@
 package dev.cairn.cli.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.Main;
@@ -10,12 +11,17 @@ import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
 import kvproto.metapb.RegionEpoch;
@@ -35,8 +41,14 @@ final class StoreCtlTest {
   @TempDir private Path dir;
   private PdServer pd;
 
+  /// Ports that accept PD's probes and never answer.
+  private final Map<Long, ServerSocket> ports = new TreeMap<>();
+
   @BeforeEach
-  void start() {
+  void start() throws IOException {
+    for (long id : List.of(1L, 4L)) {
+      ports.put(id, new ServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1")));
+    }
     var config = PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0").withMaxReplicas(1);
     pd = PdServer.start(SystemEnv.create(), config);
     try (var cluster =
@@ -56,13 +68,20 @@ final class StoreCtlTest {
     }
   }
 
-  private static Store store(long id) {
-    return Store.newBuilder().setId(id).setAddress("h" + id + ":20160").build();
+  private Store store(long id) {
+    return Store.newBuilder().setId(id).setAddress(address(id)).build();
+  }
+
+  private String address(long store) {
+    return "127.0.0.1:" + ports.get(store).getLocalPort();
   }
 
   @AfterEach
-  void stop() {
+  void stop() throws IOException {
     pd.close();
+    for (var port : ports.values()) {
+      port.close();
+    }
   }
 
   private String store(int code, String... arguments) {
@@ -83,7 +102,7 @@ final class StoreCtlTest {
     assertThat(store(Exit.OK, "1")).contains("Offline");
     assertThat(store(Exit.OK, "cancel-delete", "1"))
         .startsWith("store 1 is no longer being removed");
-    assertThat(store(Exit.OK, "--state", "up")).contains("h1:20160").contains("h4:20160");
+    assertThat(store(Exit.OK, "--state", "up")).contains(address(1)).contains(address(4));
     assertThat(store(Exit.OK, "delete", "1", "--force"))
         .startsWith("store 1 is marked as destroyed");
     assertThat(store(Exit.FAILED, "cancel-delete", "1"))
@@ -92,6 +111,22 @@ final class StoreCtlTest {
     assertThat(store(Exit.FAILED, "delete", "4")).contains("add a store first");
     assertThat(store(Exit.FAILED, "delete", "9")).contains("store 9 not found");
     assertThat(store(Exit.OK, "remove-tombstone")).startsWith("Remove tombstone successfully.");
+  }
+
+  @Test
+  void aDeletionThatCannotFinishIsRefusedOrExplained() {
+    var _ = store(Exit.OK, "label", "4", "engine=tiflash");
+    assertThat(store(Exit.FAILED, "delete", "1")).contains("placement rule pd/default");
+    var _ = store(Exit.OK, "delete", "1", "--force");
+    assertTimeoutPreemptively(
+        Duration.ofMinutes(1),
+        () -> {
+          String shown;
+          do {
+            shown = store(Exit.OK, "1");
+          } while (!shown.contains("store 1: its removal cannot finish: for Region 2"));
+        });
+    assertThat(store(Exit.OK, "1", "--json")).contains("\"removal_blocked\" : \"");
   }
 
   @Test

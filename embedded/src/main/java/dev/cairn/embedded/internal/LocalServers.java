@@ -5,6 +5,7 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.EventLoops;
+import dev.cairn.net.placement.PdRefusedException;
 import dev.cairn.net.status.StatusRoute;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
@@ -13,9 +14,11 @@ import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.memory.MemoryPlan;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Starts and stops PD and stores in this JVM. The stores share event loops. Thread-safe.
@@ -44,6 +47,23 @@ public final class LocalServers implements AutoCloseable {
     return server.clientAddress();
   }
 
+  /// Calls `start` with each index below `count`. When a cluster without data changes its raw
+  /// format, PD refuses all stores but the last, so those are started again.
+  public static void startStores(int count, IntConsumer start) {
+    var refused = new ArrayList<Integer>();
+    for (int index = 0; index < count; index++) {
+      try {
+        start.accept(index);
+      } catch (CairnException e) {
+        if (e.code() != ErrorCode.CONFIG_INVALID || !(e.getCause() instanceof PdRefusedException)) {
+          throw e;
+        }
+        refused.add(index);
+      }
+    }
+    refused.forEach(start::accept);
+  }
+
   /// Starts a store that uses the disk and the network directly, and returns once it serves.
   public void startStore(StoreServerConfig config, MemoryPlan memory) {
     var _ = startStore(env, config, memory, null);
@@ -70,11 +90,12 @@ public final class LocalServers implements AutoCloseable {
     var _ =
         server
             .fatal()
-            .thenAccept(cause -> {
-              if (!server.equals(aborting)) {
-                failure.complete(cause);
-              }
-            });
+            .thenAccept(
+                cause -> {
+                  if (!server.equals(aborting)) {
+                    failure.complete(cause);
+                  }
+                });
     return server;
   }
 

@@ -72,6 +72,10 @@ public final class QuorumGuard implements StepGuard {
 
   /// Waits for a live quorum, without which the leader cannot commit the conf change.
   private Verdict checkAddLearner(RegionInfo region, OperatorStep.AddLearner add) {
+    var target = informer.store(add.store());
+    if (target != null && !target.formatMatches()) {
+      return new Verdict.Wait("the store is not known to have the cluster's raw format");
+    }
     // Only once the learner exists: a slow store may be the only place for a missing replica.
     if (informer.isSlow(add.store()) && region.region().peer(add.peerId()) != null) {
       return cancelSlow(add.store());
@@ -149,8 +153,9 @@ public final class QuorumGuard implements StepGuard {
             .toList();
     return live.stream()
         .min(
-            Comparator.comparingInt((Peer peer) ->
-                    isOnRemainingStore(peer) && informer.mayLead(region, peer.store()) ? 0 : 1)
+            Comparator.comparingInt(
+                    (Peer peer) ->
+                        isOnRemainingStore(peer) && informer.mayLead(region, peer.store()) ? 0 : 1)
                 .thenComparingInt(peer -> informer.leaderCount(peer.store()))
                 .thenComparingLong(Peer::store))
         .orElse(null);

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// | a rule lacks a peer, and another peer is on a leaving store | replace-rule-gone-peer |
 /// | a rule lacks a peer | add-rule-peer |
 /// | a learner that should be a voter | promote-learner once it has caught up |
-/// | such a learner on a disconnected or slow store, and a better store is free | remove-stuck-learner |
+/// | such a learner on a disconnected or slow store, and a better store | remove-stuck-learner |
 /// | the leader's rule forbids leading, or a leader rule matches another peer | fix-leader-role |
 /// | an orphan peer that is unhealthy or on a leaving store | remove-orphan-peer |
 /// | a healthy orphan peer, and all other peers are healthy | remove-orphan-peer |
@@ -84,7 +84,7 @@ public final class RuleChecker implements PlacementChecker {
       return last.fit;
     }
     var fit = RegionFit.of(region, regionRules, informer::store);
-    // Store states change over time, so the next check clears this cache.
+    // Store states change over time, so check and isReplicated clear this cache.
     cachedFit = new CachedFit(region, regionRules, fit);
     return fit;
   }
@@ -214,9 +214,12 @@ public final class RuleChecker implements PlacementChecker {
     return fit.orphans().stream()
         .filter(peer -> allHealthy || isLeaving(peer) || !isHealthy(region, peer))
         .min(Comparator.comparingInt((Peer peer) -> isHealthy(region, peer) ? 1 : 0))
-        .map(peer ->
-            Operator.ofReplica(
-                region, "remove-orphan-peer", new OperatorStep.RemovePeer(peer.id(), peer.store())))
+        .map(
+            peer ->
+                Operator.ofReplica(
+                    region,
+                    "remove-orphan-peer",
+                    new OperatorStep.RemovePeer(peer.id(), peer.store())))
         .orElse(null);
   }
 
@@ -286,6 +289,7 @@ public final class RuleChecker implements PlacementChecker {
 
   @Override
   public boolean isReplicated(RegionInfo region) {
+    cachedFit = null;
     var regionRules = rules.get().rulesFor(region.region().range());
     if (regionRules == null
         || region.inJointState()

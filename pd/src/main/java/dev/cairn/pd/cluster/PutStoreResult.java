@@ -63,6 +63,20 @@ public sealed interface PutStoreResult {
     }
   }
 
+  /// The store's raw format differs from the cluster's.
+  ///
+  /// @param message names the settings and their values
+  record FormatMismatch(String message) implements PutStoreResult {}
+
+  /// The store is new, and the stores with replicas have not told PD the cluster's raw format yet.
+  record FormatUnknown(long id) implements PutStoreResult {
+    /// The error message.
+    public String message() {
+      return "store %d cannot join until PD knows the cluster's storage.api-version and storage.enable-ttl; start the stores that hold its data"
+          .formatted(id);
+    }
+  }
+
   /// The store has been removed and cannot rejoin under this id.
   record IsTombstone(long id) implements PutStoreResult {}
 

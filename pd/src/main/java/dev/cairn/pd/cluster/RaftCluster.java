@@ -12,6 +12,7 @@ import dev.cairn.pd.meta.MetaStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster's stores, Regions and bootstrap state. Not thread-safe.
@@ -28,6 +29,8 @@ public final class RaftCluster {
   private final IdAllocator ids;
   private final StoresInfo stores;
   private final RegionsInfo regions;
+  private final RawFormatRegistry rawFormats;
+  private final MessageLimits messageLimits;
   private boolean bootstrapped;
   private int maxReplicas;
 
@@ -42,6 +45,9 @@ public final class RaftCluster {
     this.ids = ids;
     this.stores = new StoresInfo(meta, clock, maxStoreDownTime);
     this.regions = RegionsInfo.load(meta);
+    this.rawFormats = new RawFormatRegistry(meta, stores, regions);
+    this.messageLimits = new MessageLimits(meta, stores);
+    stores.setFormatCheck(rawFormats::allowsReplicas);
     this.bootstrapped = meta.get(MetaKeys.BOOTSTRAPPED) != null;
     this.maxReplicas =
         Math.toIntExact(MetaNumberCodec.read(meta, MetaKeys.MAX_REPLICAS, maxReplicas));
@@ -53,6 +59,14 @@ public final class RaftCluster {
 
   public RegionsInfo regions() {
     return regions;
+  }
+
+  public RawFormatRegistry rawFormats() {
+    return rawFormats;
+  }
+
+  public MessageLimits messageLimits() {
+    return messageLimits;
   }
 
   /// Whether the first store and the first Region exist.
@@ -113,10 +127,15 @@ public final class RaftCluster {
   /// An old store at the same address becomes a tombstone, with two exceptions in which it keeps
   /// the address: a Region would lose its live quorum, so the store's data is needed; or the store
   /// may still lead a Region, since another leader would have been elected by now if it were dead.
-  public PutStoreResult putStore(StoreMeta store) {
+  public PutStoreResult putStore(StoreMeta store, StoreSettings settings) {
     var outcome = stores.checkPut(store);
     if (!(outcome instanceof PutStoreResult.Accepted accepted)) {
       return outcome;
+    }
+    var format = settings.rawFormat();
+    var refusal = format == null ? null : rawFormats.checkPut(store.id(), format);
+    if (refusal != null) {
+      return refusal;
     }
     for (long old : accepted.replaced()) {
       for (RegionInfo info : regions.scan(KeyRange.ALL, 0)) {
@@ -136,17 +155,34 @@ public final class RaftCluster {
     var batch = new MetaBatch();
     boolean small = regions.size() < SMALL_CLUSTER_REGIONS;
     stores.register(store, small ? StoreMeta.State.UP : StoreMeta.State.PREPARING, accepted, batch);
+    messageLimits.report(store.id(), settings.messageLimit());
+    messageLimits.collectUnsaved(batch);
     meta.apply(batch);
+    rawFormats.onRegistered(store.id(), format);
     return outcome;
   }
 
+  /// Notes the settings of a registered store.
+  public void reportSettings(long store, StoreSettings settings) {
+    var format = settings.rawFormat();
+    if (format != null) {
+      rawFormats.report(store, format);
+    }
+    messageLimits.report(store, settings.messageLimit());
+  }
+
   /// Starts removing a store, which becomes a tombstone once it is empty. With `force`, its data is
-  /// treated as lost and the number of remaining stores is not checked. Durable when this returns.
-  public StoreChangeResult removeStore(long id, boolean force) {
+  /// treated as lost and the remaining stores are not checked. Durable when this returns.
+  ///
+  /// @param obstacle says why a store's replicas cannot be moved; returns null if they can
+  public StoreChangeResult removeStore(
+      long id, boolean force, Function<StoreInfo, @Nullable String> obstacle) {
     var event = force ? StoreEvent.DESTROYED : StoreEvent.DELETED;
     var store = stores.get(id);
-    boolean notOffline = store != null && store.condition() != StoreInfo.Condition.OFFLINE;
-    if (notOffline && !force && stores.previewEvent(id, event) instanceof StoreChangeResult.Done) {
+    if (store != null
+        && store.condition() != StoreInfo.Condition.OFFLINE
+        && !force
+        && stores.previewEvent(id, event) instanceof StoreChangeResult.Done) {
       long remaining =
           stores.all().stream()
               .filter(other -> other.id() != id && other.condition() == StoreInfo.Condition.UP)
@@ -156,6 +192,11 @@ public final class RaftCluster {
             "store %d cannot be removed: %d stores would be left for %d replicas; add a store first"
                 .formatted(id, remaining, maxReplicas));
       }
+      var reason = obstacle.apply(store);
+      if (reason != null) {
+        return new StoreChangeResult.Refused(
+            "store %d cannot be removed: %s".formatted(id, reason));
+      }
     }
     return stores.applyEvent(id, event);
   }
@@ -163,6 +204,7 @@ public final class RaftCluster {
   /// Applies pending state transitions: empty Offline stores become tombstones, Preparing stores
   /// that hold their share of peers start serving, and old tombstones are purged.
   public void checkStores() {
+    rawFormats.update();
     boolean hasExpiredTombstone = false;
     for (StoreInfo store : stores.all()) {
       long id = store.id();
@@ -231,6 +273,7 @@ public final class RaftCluster {
   public void saveStores() {
     var batch = new MetaBatch();
     stores.collectUnsaved(batch);
+    messageLimits.collectUnsaved(batch);
     meta.apply(batch);
   }
 

@@ -291,6 +291,11 @@ public final class RegionsInfo {
     }
   }
 
+  /// The ids of the stores that have a peer.
+  List<Long> storeIds() {
+    return storeIndex.storeIds().stream().filter(id -> storeTotals(id).peers() > 0).toList();
+  }
+
   /// Returns an error message, or null if the Region has an id and at least one peer, every peer
   /// has an id and a store, and no store appears twice.
   public static @Nullable String validate(Region region) {

@@ -10,6 +10,7 @@ import java.util.List;
 /// @param millisSinceHeartbeat time since the last contact, or since this PD started
 /// @param tuning the configured weights and store limits
 /// @param withinLimit whether the store limit allows adding a replica of any size now
+/// @param formatMatches false if its raw format differs from the cluster's, or is yet to be checked
 public record StoreInfo(
     StoreMeta meta,
     StoreStats stats,
@@ -17,7 +18,8 @@ public record StoreInfo(
     long millisSinceHeartbeat,
     Condition condition,
     StoreTuning tuning,
-    boolean withinLimit) {
+    boolean withinLimit,
+    boolean formatMatches) {
 
   /// Creates a store with the default weights and limits.
   public StoreInfo(
@@ -26,7 +28,15 @@ public record StoreInfo(
       boolean heartbeatSeen,
       long millisSinceHeartbeat,
       Condition condition) {
-    this(meta, stats, heartbeatSeen, millisSinceHeartbeat, condition, StoreTuning.DEFAULT, true);
+    this(
+        meta,
+        stats,
+        heartbeatSeen,
+        millisSinceHeartbeat,
+        condition,
+        StoreTuning.DEFAULT,
+        true,
+        true);
   }
 
   /// A placeholder tombstone for a store whose record was purged.
@@ -95,6 +105,10 @@ public record StoreInfo(
 
   /// Whether the store may receive another replica.
   public boolean acceptsReplicas() {
-    return condition == Condition.UP && heartbeatSeen && !stats.busy() && !stats.isLowOnSpace();
+    return condition == Condition.UP
+        && heartbeatSeen
+        && formatMatches
+        && !stats.busy()
+        && !stats.isLowOnSpace();
   }
 }

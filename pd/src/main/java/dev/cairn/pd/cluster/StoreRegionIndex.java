@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 
 /// Indexes Region ids by store and by the role of the peer there. Not thread-safe.
@@ -38,6 +39,11 @@ final class StoreRegionIndex {
         store.idsForRole(region, peer).remove(region.id());
       }
     }
+  }
+
+  /// The stores that have, or have had, a peer.
+  Set<Long> storeIds() {
+    return Collections.unmodifiableSet(stores.keySet());
   }
 
   NavigableSet<Long> leaderRegionIds(long store) {

@@ -38,7 +38,12 @@ public record StoreStats(
 
   /// Whether the disk is too full for more replicas: less than 5% is free.
   public boolean isLowOnSpace() {
-    return capacity > 0 && available < capacity / 20;
+    return capacity > 0 && spaceForReplicas() < 0;
+  }
+
+  /// How much more the disk takes until it is low on space.
+  public long spaceForReplicas() {
+    return available - capacity / 20;
   }
 
   /// Whether the slow score says that a disk is slow or hung.

@@ -53,6 +53,7 @@ public final class StoresInfo {
   private final TreeSet<Long> purged = new TreeSet<>();
   private final StoreLimiter limits;
   private List<String> requiredLabels = List.of();
+  private LongPredicate formatMatches = _ -> true;
 
   /// Loads the stores from `meta`. A store is Down after `maxDownTime` without a heartbeat.
   public StoresInfo(MetaStore meta, Clock clock, Duration maxDownTime) {
@@ -81,6 +82,11 @@ public final class StoresInfo {
     requiredLabels = List.copyOf(keys);
   }
 
+  /// Sets the source of [StoreInfo#formatMatches].
+  void setFormatCheck(LongPredicate check) {
+    formatMatches = check;
+  }
+
   private @Nullable String validateLabels(long id, List<StoreMeta.Label> labels) {
     var keys = new TreeSet<String>();
     labels.stream()
@@ -107,6 +113,14 @@ public final class StoresInfo {
   /// Whether the store was removed and its record purged.
   public boolean isPurged(long id) {
     return purged.contains(id);
+  }
+
+  /// Whether the store was removed, or its data declared lost.
+  boolean isGone(long id) {
+    var entry = entries.get(id);
+    return entry == null
+        ? isPurged(id)
+        : entry.meta.state() == StoreMeta.State.TOMBSTONE || entry.meta.physicallyDestroyed();
   }
 
   /// Whether the store is unknown, a tombstone, or has sent no heartbeat for [#DISCONNECTED_AFTER].
@@ -169,11 +183,12 @@ public final class StoresInfo {
   /// The other stores whose last known address is that of `store`.
   private List<Entry> othersAt(StoreMeta store) {
     return entries.values().stream()
-        .filter(other ->
-            other.meta.id() != store.id()
-                && other.meta.state() != StoreMeta.State.TOMBSTONE
-                && !other.meta.physicallyDestroyed()
-                && other.meta.address().equals(store.address()))
+        .filter(
+            other ->
+                other.meta.id() != store.id()
+                    && other.meta.state() != StoreMeta.State.TOMBSTONE
+                    && !other.meta.physicallyDestroyed()
+                    && other.meta.address().equals(store.address()))
         .toList();
   }
 
@@ -198,8 +213,8 @@ public final class StoresInfo {
           .addKeyValue("address", store.address())
           .addKeyValue("replaced_by", store.id())
           .log(
-              "store marked as tombstone because a new store started at its address; its replicas will be"
-                  + " replaced");
+              "store marked as tombstone because a new store started at its address; its replicas"
+                  + " will be replaced");
     }
     var entry = entries.get(store.id());
     if (entry == null) {
@@ -385,7 +400,8 @@ public final class StoresInfo {
       case UP -> line.log("store is up");
       case DISCONNECTED ->
           line.log(
-              "store is disconnected; check its process. Its replicas are replaced after max-store-down-time");
+              "store is disconnected; check its process. Its replicas are replaced after"
+                  + " max-store-down-time");
       case DOWN ->
           line.log("store is down; its replicas will be replaced if other stores are available");
       case OFFLINE -> line.log("store is offline");
@@ -431,7 +447,8 @@ public final class StoresInfo {
         elapsedMillis,
         condition,
         limits.tuning(entry.meta.id()),
-        limits.allowsAnyAdd(entry.meta.id()));
+        limits.allowsAnyAdd(entry.meta.id()),
+        formatMatches.test(entry.meta.id()));
   }
 
   private long millisSinceHeartbeat(Entry entry) {

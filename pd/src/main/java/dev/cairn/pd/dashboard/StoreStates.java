@@ -8,6 +8,7 @@ import dev.cairn.pd.driver.SchedulingCoordinator;
 import dev.cairn.pd.health.HealthConfig;
 import dev.cairn.pd.health.StoreHealthStatus;
 import dev.cairn.pd.scheduler.SchedulerType;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -69,9 +70,22 @@ final class StoreStates {
         store,
         isDead(store),
         scheduling.health().healthOf(store.id()),
-        scheduling.health().reasons(store.id()),
+        reasons(store.id(), scheduling),
         driver.storeTotals(store.id()),
         eviction(store.id(), scheduling));
+  }
+
+  private List<String> reasons(long store, SchedulingCoordinator scheduling) {
+    var reasons = new ArrayList<>(scheduling.health().reasons(store));
+    var formatProblem = driver.formatProblem(store);
+    if (formatProblem != null) {
+      reasons.add(formatProblem);
+    }
+    var obstacle = driver.removalObstacle(store);
+    if (obstacle != null) {
+      reasons.add("its removal cannot finish: " + obstacle);
+    }
+    return reasons;
   }
 
   private static @Nullable String eviction(long store, SchedulingCoordinator scheduling) {

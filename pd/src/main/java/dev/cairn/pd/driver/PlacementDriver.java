@@ -18,6 +18,7 @@ import dev.cairn.pd.cluster.StoreHeartbeatResult;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreLoad;
 import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
@@ -40,6 +41,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -122,7 +124,20 @@ public final class PlacementDriver {
 
   /// Bootstraps the cluster.
   public BootstrapOutcome bootstrap(StoreMeta store, Region region) {
-    return runDurably(() -> cluster.bootstrap(store, region));
+    return bootstrap(store, region, StoreSettings.UNKNOWN);
+  }
+
+  /// Bootstraps the cluster, which takes the raw format of its first store.
+  public BootstrapOutcome bootstrap(StoreMeta store, Region region, StoreSettings settings) {
+    return runDurably(
+        () -> {
+          var outcome = cluster.bootstrap(store, region);
+          if (outcome instanceof BootstrapOutcome.Done) {
+            cluster.reportSettings(store.id(), settings);
+            cluster.rawFormats().update();
+          }
+          return outcome;
+        });
   }
 
   /// The required number of voters per Region.
@@ -154,9 +169,39 @@ public final class PlacementDriver {
     return cluster.stores().all();
   }
 
-  /// Registers a store or updates its metadata.
+  /// Registers a store that reports no settings, or updates its metadata.
   public PutStoreResult putStore(StoreMeta store) {
-    return runDurably(() -> cluster.putStore(store));
+    return putStore(store, StoreSettings.UNKNOWN);
+  }
+
+  /// Registers a store or updates its metadata.
+  public PutStoreResult putStore(StoreMeta store, StoreSettings settings) {
+    return runDurably(() -> cluster.putStore(store, settings));
+  }
+
+  /// Notes the settings of a registered store.
+  public synchronized void reportSettings(long store, StoreSettings settings) {
+    cluster.reportSettings(store, settings);
+  }
+
+  /// Whether the store has told this PD leader its raw format.
+  public synchronized boolean hasReportedFormat(long store) {
+    return cluster.rawFormats().hasReported(store);
+  }
+
+  /// How the store's raw format differs from the cluster's, or null.
+  public synchronized @Nullable String formatProblem(long store) {
+    return cluster.rawFormats().problem(store);
+  }
+
+  /// The lowest gRPC message limit of the stores other than `store`, if any is known.
+  public synchronized OptionalLong lowestMessageLimit(long store) {
+    return cluster.messageLimits().lowestExcept(store);
+  }
+
+  /// Why the store's removal cannot finish, or null.
+  public synchronized @Nullable String removalObstacle(long store) {
+    return coordinator.removals().obstacle(store);
   }
 
   /// The addresses of the stores to health-check, by store id.

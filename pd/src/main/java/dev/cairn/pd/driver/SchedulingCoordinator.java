@@ -77,6 +77,7 @@ public final class SchedulingCoordinator {
   private final RegionScatterer scatterer;
   private final SchedulerController schedulers;
   private final RecentMoves recentMoves;
+  private final StoreRemovals removals;
   private final StoreHealthTracker health = new StoreHealthTracker();
   private final LeaderEvictionPlanner offlineStoreEvictor =
       new LeaderEvictionPlanner("evict-offline-store");
@@ -121,6 +122,7 @@ public final class SchedulingCoordinator {
     this.scatterer = new RegionScatterer(view, cluster::maxReplicas, ids, clock);
     this.schedulers = new SchedulerController(meta, clock);
     this.recentMoves = new RecentMoves(clock);
+    this.removals = new StoreRemovals(this, cluster, clock);
     this.hotCache = new HotRegionCache(clock);
   }
 
@@ -171,6 +173,11 @@ public final class SchedulingCoordinator {
             });
     found.sort(Comparator.comparingDouble(hotRegion -> -hotRegion.rates().totalBytes()));
     return found;
+  }
+
+  /// The removals of stores.
+  public StoreRemovals removals() {
+    return removals;
   }
 
   RecentMoves recentMoves() {
@@ -240,6 +247,7 @@ public final class SchedulingCoordinator {
     labels.expire();
     recentMoves.expire(view.stores());
     patrolRegions();
+    removals.tick();
     hotRates = hotCache.hotRates(settings.schedule().hotRegionCacheHitsThreshold());
     runSchedulers();
     return operators.pushOperators();

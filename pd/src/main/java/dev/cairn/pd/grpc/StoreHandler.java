@@ -1,12 +1,15 @@
 package dev.cairn.pd.grpc;
 
-import dev.cairn.base.format.MemberFormat;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
+import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.placement.FormatFields;
+import dev.cairn.net.placement.StoreSettingFields;
 import dev.cairn.pd.cluster.BootstrapOutcome;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.StoreInfo;
-import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.format.FormatCoordinator;
 import dev.cairn.pd.format.FormatRefusedException;
@@ -14,6 +17,7 @@ import dev.cairn.pd.history.HistoryRecorder;
 import dev.cairn.pd.meta.IdAllocator;
 import io.grpc.Status;
 import kvproto.metapb.NodeState;
+import kvproto.metapb.Store;
 import kvproto.pdpb.AllocIDRequest;
 import kvproto.pdpb.AllocIDResponse;
 import kvproto.pdpb.BootstrapRequest;
@@ -61,7 +65,9 @@ final class StoreHandler {
   BootstrapResponse bootstrap(BootstrapRequest request) {
     var outcome =
         driver.bootstrap(
-            MetapbCodec.fromProto(request.getStore()), MetapbCodec.fromProto(request.getRegion()));
+            MetapbCodec.fromProto(request.getStore()),
+            MetapbCodec.fromProto(request.getRegion()),
+            settings(request.getStore()));
     ResponseHeader header =
         switch (outcome) {
           case BootstrapOutcome.Done _ -> dispatcher.okHeader();
@@ -139,9 +145,7 @@ final class StoreHandler {
     var header = dispatcher.bootstrapCheckedHeader();
     if (!header.hasError()) {
       try {
-        header =
-            register(
-                MetapbCodec.fromProto(request.getStore()), FormatFields.member(request.getStore()));
+        header = register(request.getStore());
       } catch (FormatRefusedException e) {
         header =
             dispatcher.errorHeader(ErrorType.INCOMPATIBLE_VERSION, String.valueOf(e.getMessage()));
@@ -149,13 +153,37 @@ final class StoreHandler {
     }
     return PutStoreResponse.newBuilder()
         .setHeader(header)
-        .setUnknownFields(FormatFields.of(formats.levels()))
+        .setUnknownFields(clusterFields(request.getStore().getId()))
         .build();
   }
 
-  private ResponseHeader register(StoreMeta store, MemberFormat format) {
-    return switch (formats.admitStore(store.id(), format, () -> driver.putStore(store))) {
+  private UnknownFieldSet clusterFields(long store) {
+    return FormatFields.of(formats.levels()).toBuilder()
+        .mergeFrom(StoreSettingFields.of(driver.lowestMessageLimit(store)))
+        .build();
+  }
+
+  /// Throws [IllegalArgumentException] for an unknown raw format.
+  private static StoreSettings settings(Message message) {
+    var code = StoreSettingFields.rawFormat(message);
+    return new StoreSettings(
+        code.isPresent() ? RawFormat.ofCode((byte) code.getAsLong()) : null,
+        StoreSettingFields.messageLimit(message).orElse(0));
+  }
+
+  private ResponseHeader register(Store request) {
+    var store = MetapbCodec.fromProto(request);
+    var outcome =
+        formats.admitStore(
+            store.id(),
+            FormatFields.member(request),
+            () -> driver.putStore(store, settings(request)));
+    return switch (outcome) {
       case PutStoreResult.Accepted _ -> dispatcher.okHeader();
+      case PutStoreResult.FormatMismatch mismatch ->
+          dispatcher.errorHeader(ErrorType.INVALID_VALUE, mismatch.message());
+      case PutStoreResult.FormatUnknown unknown ->
+          dispatcher.errorHeader(ErrorType.ENTRY_NOT_FOUND, unknown.message());
       case PutStoreResult.AddressTaken taken ->
           dispatcher.errorHeader(ErrorType.DUPLICATED_ENTRY, taken.message());
       case PutStoreResult.DuplicateStoreId elsewhere ->
@@ -181,6 +209,7 @@ final class StoreHandler {
     if (request.hasStoreReport()) {
       driver.handleStoreReport(id, RecoveryPlanCodec.fromProto(id, request.getStoreReport()));
     }
+    driver.reportSettings(id, settings(request.getStats()));
     switch (driver.storeHeartbeat(id, PdpbCodec.fromProto(request.getStats()))) {
       case ACCEPTED -> {
         formats.onStoreReport(id, FormatFields.member(request.getStats()));
@@ -188,7 +217,7 @@ final class StoreHandler {
         var store = driver.store(id);
         out.setHeader(header)
             .setClusterVersion(version)
-            .setUnknownFields(FormatFields.of(formats.levels()))
+            .setUnknownFields(clusterFields(id))
             .setState(
                 store == null ? NodeState.Removed : MetapbCodec.nodeState(store.meta().state()));
         var recoveryPlan = driver.recoveryPlan(id);

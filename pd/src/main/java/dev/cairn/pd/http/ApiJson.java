@@ -221,6 +221,14 @@ public final class ApiJson {
       var reasons = out.putArray("health_reasons");
       driver.healthReasons(store.id()).forEach(reasons::add);
     }
+    var formatProblem = driver.formatProblem(store.id());
+    if (formatProblem != null) {
+      out.put("format_mismatch", formatProblem);
+    }
+    var obstacle = driver.removalObstacle(store.id());
+    if (obstacle != null) {
+      out.put("removal_blocked", obstacle);
+    }
     putUnlessZero(out, "slow_score", stats.slowScore());
     putUnlessZero(out, "sending_snap_count", stats.snapshots().sending());
     putUnlessZero(out, "receiving_snap_count", stats.snapshots().receiving());

@@ -12,16 +12,19 @@ import java.util.HexFormat;
 /// cluster/id              number   the cluster id
 /// cluster/bootstrapped    number   bootstrap time, Unix ms
 /// cluster/max-replicas    number
+/// cluster/raw-format      number   the code of the stores' raw format; absent until it is known
 /// member/<id>             pdpb.Member   a voter
 /// learner/<id>            pdpb.Member   a joining member
 /// former-member/<id>      pdpb.Member   a removed member's last record
 /// former-member/group/<id>   text   a Raft group that was forced to end: its peer addresses
 /// former-member/cluster-id   number   the first cluster id of these members
+/// member-settings/<id>    text     key=value lines: a member's settings when it last led
 /// id/bound                number   lower ids may have been allocated
 /// tso/bound               number   timestamps with a lower physical part may have been issued
 /// tso/external            number   see tso.ExternalTimestamp
 /// store/<id>              metapb.Store
 /// store-tuning/<id>       4 doubles: weights and limits; id 0 holds the defaults for new stores
+/// message-limit/<id>      number   the largest gRPC message that a store accepts, in bytes
 /// purged-store/<id>       number   when a tombstone store's record was deleted, Unix ms
 /// region/<id>             metapb.Region
 /// gc/safe-point           number
@@ -59,6 +62,8 @@ public final class MetaKeys {
 
   public static final Key MAX_REPLICAS = Key.of("cluster/max-replicas");
 
+  public static final Key RAW_FORMAT = Key.of("cluster/raw-format");
+
   /// The first id that has certainly not been allocated.
   public static final Key ID_BOUND = Key.of("id/bound");
 
@@ -74,6 +79,8 @@ public final class MetaKeys {
   /// The voting members.
   public static final KeyRange MEMBERS = prefixRange("member");
 
+  public static final KeyRange MEMBER_SETTINGS = prefixRange("member-settings");
+
   public static final KeyRange LEARNERS = prefixRange("learner");
 
   /// The Raft groups that `--force-new-cluster` has replaced.
@@ -86,6 +93,8 @@ public final class MetaKeys {
 
   /// Per-store weights and limits.
   public static final KeyRange STORE_TUNINGS = prefixRange("store-tuning");
+
+  public static final KeyRange MESSAGE_LIMITS = prefixRange("message-limit");
 
   /// The ids of stores that were removed and purged.
   public static final KeyRange PURGED_STORES = prefixRange("purged-store");
@@ -204,6 +213,14 @@ public final class MetaKeys {
 
   public static Key storeTuning(long id) {
     return Key.of("store-tuning/" + HexFormat.of().toHexDigits(id));
+  }
+
+  public static Key memberSettings(long member) {
+    return Key.of("member-settings/" + HexFormat.of().toHexDigits(member));
+  }
+
+  public static Key messageLimit(long store) {
+    return Key.of("message-limit/" + HexFormat.of().toHexDigits(store));
   }
 
   public static Key purgedStore(long id) {

@@ -10,6 +10,7 @@ import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.RaftCluster;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.meta.IdAllocator;
 import dev.cairn.pd.meta.MapMetaStore;
 import dev.cairn.pd.meta.TestClock;
@@ -44,7 +45,8 @@ final class StoreLimitGateTest {
             StoreMeta.State.UP,
             false,
             0);
-    assertThat(cluster.putStore(store)).isInstanceOf(PutStoreResult.Accepted.class);
+    assertThat(cluster.putStore(store, StoreSettings.UNKNOWN))
+        .isInstanceOf(PutStoreResult.Accepted.class);
     return info;
   }
 

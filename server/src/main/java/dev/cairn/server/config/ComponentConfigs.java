@@ -35,6 +35,9 @@ public final class ComponentConfigs {
   private static final long UNCOMMITTED_BYTES_MAX = 64L << 20;
   private static final long OUTPUT_BYTES_MAX = 8L << 20;
 
+  /// Well below the gRPC message limit of the smallest store.
+  private static final long APPEND_BYTES_MAX = 8L << 20;
+
   /// Memtables are charged to the block cache and may use at most its size divided by this.
   private static final int MEMTABLES_DIVISOR = 2;
 
@@ -209,7 +212,7 @@ public final class ComponentConfigs {
         new RaftConfig(
             raftstore.raftElectionTimeoutTicks(),
             raftstore.raftHeartbeatTicks(),
-            raftstore.raftMaxSizePerMsg().bytes(),
+            Math.min(raftstore.raftMaxSizePerMsg().bytes(), APPEND_BYTES_MAX),
             raftstore.raftMaxInflightMsgs(),
             UNCOMMITTED_BYTES_MAX,
             OUTPUT_BYTES_MAX,

@@ -2,6 +2,7 @@ package dev.cairn.server.config;
 
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.DurationText;
+import dev.cairn.server.txn.TxnRules;
 import java.time.Duration;
 import java.util.List;
 
@@ -9,7 +10,7 @@ import java.util.List;
 /// a message that names the key.
 final class ConfigChecks {
   /// A key must leave space for its value in one Raft entry.
-  private static final ByteSize MAX_KEY_SIZE_MAX = ByteSize.ofMib(1);
+  private static final ByteSize MAX_KEY_SIZE_MAX = new ByteSize(TxnRules.KEY_BYTES_LIMIT);
 
   private static final Duration DURATION_MAX = Duration.ofDays(365);
 

@@ -1,6 +1,8 @@
 package dev.cairn.server.pd;
 
 import dev.cairn.base.env.Env;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.Deadline;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRefusedException;
@@ -12,7 +14,8 @@ import kvproto.pdpb.PutStoreResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends PutStore to PD, retrying while PD reports a duplicate.
+/// Sends PutStore to PD, retrying while PD reports a duplicate or does not know the cluster's raw
+/// format yet.
 ///
 /// A store that lost its disk returns with a new id at its old address. PD keeps the address for
 /// the old store until that has been silent for 20 seconds, so the new store must retry. So must a
@@ -40,14 +43,20 @@ final class PutStoreRetrier {
       try {
         return PdClient.await(pd.putStore(store));
       } catch (PdRefusedException refused) {
-        if (refused.type() != ErrorType.DUPLICATED_ENTRY || deadline.expired()) {
+        if (refused.type() == ErrorType.INVALID_VALUE) {
+          throw new CairnException(ErrorCode.CONFIG_INVALID, refused.reason(), refused);
+        }
+        boolean isDuplicate = refused.type() == ErrorType.DUPLICATED_ENTRY;
+        if (!(isDuplicate || refused.type() == ErrorType.ENTRY_NOT_FOUND) || deadline.expired()) {
           throw refused;
         }
         if (!logged) {
           log.atInfo()
               .addKeyValue("store", store.getId())
               .addKeyValue("reason", refused.getMessage())
-              .log("PD rejected this store as a duplicate; retrying for up to a minute");
+              .log(
+                  "PD rejected this store {}; retrying for up to a minute",
+                  isDuplicate ? "as a duplicate" : "for now");
           logged = true;
         }
       }

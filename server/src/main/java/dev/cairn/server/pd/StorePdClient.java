@@ -1,5 +1,6 @@
 package dev.cairn.server.pd;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.cairn.base.bytes.Key;
@@ -14,6 +15,7 @@ import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRefusedException;
 import dev.cairn.net.placement.RegionHeartbeats;
 import dev.cairn.net.placement.RequestTotals;
+import dev.cairn.net.placement.StoreSettingFields;
 import dev.cairn.store.command.ChangePeers;
 import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.pd.PeerReport;
@@ -57,6 +59,9 @@ public final class StorePdClient implements PdGateway {
 
   private static final long NANOS_PER_MICRO = 1_000;
 
+  /// What a batch of Raft messages may hold besides its largest entry.
+  private static final long BATCH_OVERHEAD_BYTES = 2L << 20;
+
   private final PdClient pd;
   private final Store self;
   private final PutStoreRetrier registration;
@@ -69,10 +74,11 @@ public final class StorePdClient implements PdGateway {
   private volatile @Nullable RegionHeartbeats heartbeats;
   private volatile @Nullable CommandListener commandListener;
   private volatile SystemLoad lastLoad = new SystemLoad(0, 0, 0);
+  private volatile long entryBytesMax = Long.MAX_VALUE;
   private @Nullable BucketReports bucketReports;
 
-  /// Acts for the store described by `self`, whose id is filled in later. `heartbeatStatus` is
-  /// notified of each accepted heartbeat.
+  /// Acts for the store described by `self`, whose id is filled in later and whose unknown fields
+  /// are its [StoreSettingFields]. `heartbeatStatus` is notified of each accepted heartbeat.
   public StorePdClient(
       PdClient pd,
       Store self,
@@ -122,22 +128,36 @@ public final class StorePdClient implements PdGateway {
             .addAllDamagedRegionsId(report.damagedRegions())
             .addAllPeerStats(report.flow().busiest().stream().map(StorePdClient::toProto).toList())
             .setUnknownFields(FormatFields.of(format.report()))
+            .mergeUnknownFields(self.getUnknownFields())
             .mergeUnknownFields(requestTotals(report.flow()))
             .build();
     var _ =
         pd.storeHeartbeat(stats, peers)
-            .whenComplete((response, failure) -> {
-              var listener = commandListener;
-              if (onHeartbeatResult(failure) && listener != null) {
-                listener.onStoreRemoved();
-              }
-              if (response != null) {
-                format.onHeartbeat(FormatFields.cluster(response));
-              }
-              if (response != null && response.hasRecoveryPlan() && listener != null) {
-                listener.onRecoveryPlan(UnsafeRecoveryCodec.fromProto(response.getRecoveryPlan()));
-              }
-            });
+            .whenComplete(
+                (response, failure) -> {
+                  var listener = commandListener;
+                  if (onHeartbeatResult(failure) && listener != null) {
+                    listener.onStoreRemoved();
+                  }
+                  if (response != null) {
+                    format.onHeartbeat(FormatFields.cluster(response));
+                    updateEntryLimit(response);
+                  }
+                  if (response != null && response.hasRecoveryPlan() && listener != null) {
+                    listener.onRecoveryPlan(
+                        UnsafeRecoveryCodec.fromProto(response.getRecoveryPlan()));
+                  }
+                });
+  }
+
+  private void updateEntryLimit(Message response) {
+    var lowest = StoreSettingFields.messageLimit(response);
+    entryBytesMax = lowest.isPresent() ? lowest.getAsLong() - BATCH_OVERHEAD_BYTES : Long.MAX_VALUE;
+  }
+
+  @Override
+  public long entryBytesMax() {
+    return entryBytesMax;
   }
 
   private UnknownFieldSet requestTotals(StoreFlow flow) {
@@ -339,30 +359,34 @@ public final class StorePdClient implements PdGateway {
   public void getRegionAsync(long id, Consumer<Optional<Region>> callback) {
     var _ =
         pd.region(id)
-            .thenAccept(found ->
-                callback.accept(found.map(item -> RegionCodec.fromProto(item.getRegion()))));
+            .thenAccept(
+                found ->
+                    callback.accept(found.map(item -> RegionCodec.fromProto(item.getRegion()))));
   }
 
   @Override
   public void askSplit(Region region, int count, Consumer<List<SplitRegionIds>> callback) {
     var _ =
         pd.askSplit(RegionCodec.toProto(region), count)
-            .handle((ids, failure) -> {
-              if (failure != null) {
-                log.atInfo()
-                    .addKeyValue("region", region.id())
-                    .addKeyValue("reason", failure.getMessage())
-                    .log("cannot allocate ids for a split from PD; skipping the split");
-                callback.accept(List.of());
-              } else {
-                callback.accept(
-                    ids.stream()
-                        .map(item ->
-                            new SplitRegionIds(item.getNewRegionId(), item.getNewPeerIdsList()))
-                        .toList());
-              }
-              return null;
-            });
+            .handle(
+                (ids, failure) -> {
+                  if (failure != null) {
+                    log.atInfo()
+                        .addKeyValue("region", region.id())
+                        .addKeyValue("reason", failure.getMessage())
+                        .log("cannot allocate ids for a split from PD; skipping the split");
+                    callback.accept(List.of());
+                  } else {
+                    callback.accept(
+                        ids.stream()
+                            .map(
+                                item ->
+                                    new SplitRegionIds(
+                                        item.getNewRegionId(), item.getNewPeerIdsList()))
+                            .toList());
+                  }
+                  return null;
+                });
   }
 
   @Override
@@ -405,7 +429,9 @@ public final class StorePdClient implements PdGateway {
   @Override
   public void putStore(long store) {
     var described =
-        self.toBuilder().setId(store).setUnknownFields(FormatFields.of(format.report()));
-    format.onRegistered(FormatFields.cluster(registration.putStore(described.build())));
+        self.toBuilder().setId(store).mergeUnknownFields(FormatFields.of(format.report()));
+    var response = registration.putStore(described.build());
+    format.onRegistered(FormatFields.cluster(response));
+    updateEntryLimit(response);
   }
 }

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// @param keyBytesMax the longest key that can be written, before encoding
 /// @param responseBytesMax the largest response to a multi-key read
 public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax) {
+  /// The highest `max-key-size` that a store can have.
+  public static final int KEY_BYTES_LIMIT = 1 << 20;
+
   private static final int GROUP_BYTES = 8;
 
   /// Checks the request's API version and the other enums of its context.
@@ -71,6 +74,13 @@ public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax)
       }
     }
     return invalid;
+  }
+
+  /// Checks the encoded keys of a command that acts on existing locks. The store that wrote those
+  /// may allow longer keys than this one.
+  @Nullable String validateLockedKeys(String command, Context context, Collection<Key> keys) {
+    return new TxnRules(format, KEY_BYTES_LIMIT, responseBytesMax)
+        .validateWrites(command, context, keys);
   }
 
   /// Checks a range of unencoded keys.

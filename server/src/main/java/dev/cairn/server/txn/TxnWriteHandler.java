@@ -3,8 +3,11 @@ package dev.cairn.server.txn;
 import com.google.protobuf.MessageLite;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.mvcc.TxnOutcome;
+import dev.cairn.mvcc.command.AcquirePessimisticLock;
 import dev.cairn.mvcc.command.Command;
+import dev.cairn.mvcc.command.Flush;
 import dev.cairn.mvcc.command.KeyErrors;
+import dev.cairn.mvcc.command.Prewrite;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.handler.RequestHandler;
@@ -70,11 +73,20 @@ final class TxnWriteHandler<Q extends MessageLite, R> implements RequestHandler<
     return context.apply(request);
   }
 
+  private static boolean createsLocks(Command<?> command) {
+    return command instanceof Prewrite
+        || command instanceof Flush
+        || command instanceof AcquirePessimisticLock;
+  }
+
   @Override
   public void handle(Q request, ResponseCallback<R> callback) {
     var txnCommand = command.apply(request);
     var requestContext = context.apply(request);
-    String invalid = writer.rules().validateWrites(name, requestContext, txnCommand.keys());
+    String invalid =
+        createsLocks(txnCommand)
+            ? writer.rules().validateWrites(name, requestContext, txnCommand.keys())
+            : writer.rules().validateLockedKeys(name, requestContext, txnCommand.keys());
     invalid = invalid != null ? invalid : UnsupportedFields.check(request);
     invalid = invalid != null ? invalid : writer.validateFormat(txnCommand);
     if (invalid != null) {

@@ -357,4 +357,15 @@ final class TransactionsTest {
     assertThat(client.get(key, 10).getNotFound()).isTrue();
     client.put(10, "v", key.substring(1));
   }
+
+  @Test
+  void aKeyThatOnlyAnotherStoreAllowsCanBeCommittedAndRolledBack() {
+    var key = "k".repeat((8 << 10) + 1);
+    assertThat(client.commit(10, 11, key).getError().getAbort()).doesNotContain("max key size");
+    var rollback = BatchRollbackRequest.newBuilder().setContext(CONTEXT).setStartVersion(10);
+    assertThat(calls.kvBatchRollback(rollback.addKeys(bytes(key)).build()).hasError()).isFalse();
+    var allowedNowhere = rollback.setKeys(0, bytes("k".repeat((1 << 20) + 1))).build();
+    assertThat(calls.kvBatchRollback(allowedNowhere).getError().getAbort())
+        .contains("max key size exceeded");
+  }
 }

@@ -67,10 +67,11 @@ final class SimPdClient implements PdGateway {
 
   /// Requests a timestamp; fails if PD does not respond in time.
   CompletableFuture<Long> timestamp() {
-    return request(services -> {
-      var last = services.oracle().next(1);
-      return (last.physical() << LOGICAL_BITS) + last.logical();
-    });
+    return request(
+        services -> {
+          var last = services.oracle().next(1);
+          return (last.physical() << LOGICAL_BITS) + last.logical();
+        });
   }
 
   /// Sends any request; fails if PD does not respond in time.
@@ -236,14 +237,15 @@ final class SimPdClient implements PdGateway {
 
   /// Whether the cluster still has a single Region, with a peer on this store.
   boolean canPreSplit(long store) {
-    return call(services -> {
-      var driver = services.driver();
-      var first = driver.regionOf(Key.EMPTY);
-      return driver.regionCount() == 1
-          && first != null
-          && first.region().range().equals(KeyRange.ALL)
-          && first.region().peerOn(store) != null;
-    });
+    return call(
+        services -> {
+          var driver = services.driver();
+          var first = driver.regionOf(Key.EMPTY);
+          return driver.regionCount() == 1
+              && first != null
+              && first.region().range().equals(KeyRange.ALL)
+              && first.region().peerOn(store) != null;
+        });
   }
 
   boolean isTombstone(long store) {
@@ -258,10 +260,11 @@ final class SimPdClient implements PdGateway {
   private static boolean isTombstone(SimPdServices services, long id) {
     return services
         .driver()
-        .withCluster(cluster -> {
-          var known = cluster.stores().getIncludingPurged(id);
-          return known != null && known.condition() == StoreInfo.Condition.TOMBSTONE;
-        });
+        .withCluster(
+            cluster -> {
+              var known = cluster.stores().getIncludingPurged(id);
+              return known != null && known.condition() == StoreInfo.Condition.TOMBSTONE;
+            });
   }
 
   @Override
@@ -274,10 +277,13 @@ final class SimPdClient implements PdGateway {
         case PutStoreResult.AddressTaken _,
             PutStoreResult.DuplicateStoreId _,
             PutStoreResult.OwnerNeededForQuorum _,
+            PutStoreResult.FormatUnknown _,
             PutStoreResult.OwnerMayBeLeader _ ->
             process.machine().world().fiber().sleep(RETRY_NANOS);
         case PutStoreResult.IsTombstone _ ->
             throw new CairnException(ErrorCode.DATA_DIR_FOREIGN, "store " + store + " was removed");
+        case PutStoreResult.FormatMismatch(var reason) ->
+            throw new CairnException(ErrorCode.CONFIG_INVALID, reason);
         case PutStoreResult.Invalid(var reason) ->
             throw new CairnException(ErrorCode.REQUEST_FAILED, reason);
       }

@@ -44,7 +44,6 @@ final class MergeSource {
   private final Group group;
   private final PeerServices services;
   private final RaftLog raftLog;
-  private final long tailBytesMax;
   private long compactedIndex;
   private @Nullable MergeState merge;
   private long rollbackIndex;
@@ -56,7 +55,6 @@ final class MergeSource {
     this.services = local.services();
     this.raftLog = services.log();
     this.merge = merge;
-    this.tailBytesMax = services.config().entryBytesMax() / 2;
     // The compact index from before a restart is unknown, so assume the highest possible.
     this.compactedIndex = group.applied();
   }
@@ -135,7 +133,7 @@ final class MergeSource {
         }
       }
       next = page.getLast().index() + 1;
-      if (bytes > tailBytesMax || next - minIndex > TAIL_ENTRIES_MAX) {
+      if (bytes > tailBytesMax() || next - minIndex > TAIL_ENTRIES_MAX) {
         return "a peer lags by %d entries".formatted(next - minIndex);
       }
     }
@@ -143,7 +141,11 @@ final class MergeSource {
   }
 
   private List<Entry> readEntries(long from) {
-    return group.entries(from, tailBytesMax);
+    return group.entries(from, tailBytesMax());
+  }
+
+  private long tailBytesMax() {
+    return services.entryBytesMax() / 2;
   }
 
   void onPrepared(MergeState state) {
@@ -217,7 +219,7 @@ final class MergeSource {
     }
     var tail = new ArrayList<Entry>();
     for (long next = pending.minIndex() + 1; next <= pending.commit(); ) {
-      for (var entry : raftLog.entries(id, next, pending.commit() + 1, tailBytesMax)) {
+      for (var entry : raftLog.entries(id, next, pending.commit() + 1, tailBytesMax())) {
         tail.add(new Entry(entry.term(), entry.index(), EntryKind.NORMAL, entry.data()));
         next = entry.index() + 1;
       }

@@ -56,6 +56,11 @@ public interface PdGateway {
   /// Registers this store with PD.
   void putStore(long store);
 
+  /// The size of the largest log entry that all other stores can receive, as far as PD has said.
+  default long entryBytesMax() {
+    return Long.MAX_VALUE;
+  }
+
   /// Receives PD's commands on a gateway thread. Must not block.
   interface CommandListener {
     /// Handles a command for a Region's leader. It is valid only for the epoch and leader that it

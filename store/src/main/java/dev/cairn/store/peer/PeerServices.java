@@ -47,6 +47,11 @@ public record PeerServices(
   /// The back-off that a ServerIsBusy error suggests to the client.
   public static final long BUSY_BACKOFF_MILLIS = 50;
 
+  /// The size of the largest log entry that this store may propose.
+  public long entryBytesMax() {
+    return Math.min(config.entryBytesMax(), pd.entryBytesMax());
+  }
+
   /// Queues a client's request for a peer. Returns ServerIsBusy if that fails, otherwise null.
   public @Nullable RegionError submit(long region, PeerMessage request) {
     return multiRaft.trySend(region, request)

@@ -172,7 +172,7 @@ public final class SplitHandler {
     var region = peer.region();
     var split = new SplitCommand(region.epoch(), services.config().rightDerive(), parts);
     byte[] entry = LogEntryCodec.split(split.encode());
-    long limit = services.config().entryBytesMax();
+    long limit = services.entryBytesMax();
     if (entry.length > limit) {
       return new RegionError.EntryTooLarge(region.id(), entry.length, limit);
     }

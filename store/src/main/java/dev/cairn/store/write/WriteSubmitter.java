@@ -76,7 +76,7 @@ public final class WriteSubmitter {
       Region region, RegionContext context, WriteCommand command, WriteListener callback) {
     byte[] encoded = WriteCodec.encode(command, region);
     long size = LogEntryCodec.writesSize(1, encoded.length);
-    long limit = services.config().entryBytesMax();
+    long limit = services.entryBytesMax();
     if (size > limit) {
       return new RegionError.EntryTooLarge(region.id(), size, limit);
     }
