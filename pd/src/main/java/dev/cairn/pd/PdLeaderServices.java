@@ -8,6 +8,8 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.pd.admission.MethodLimitRegistry;
+import dev.cairn.pd.cluster.StoreSettings;
+import dev.cairn.pd.config.MemberSettings;
 import dev.cairn.pd.dashboard.Dashboard;
 import dev.cairn.pd.dashboard.HistoryViews;
 import dev.cairn.pd.dashboard.LeaderState;
@@ -231,8 +233,7 @@ final class PdLeaderServices implements LeadershipListener {
     var threads = new PdService.Threads(dependencies.commitPool(), dependencies.slowQueryPool());
     dependencies.port().serveTimestamps(oracle, threads, dependencies.onFatal());
     log.atInfo().addKeyValue("term", leaderTerm.term()).log("PD leader is serving timestamps");
-    var driver =
-        new PlacementDriver(meta, oracle.clock(), ids, config.schedule(), config.replication());
+    var driver = openDriver(meta, oracle.clock(), ids);
     currentDriver = driver;
     var formats = openFormats(meta, driver);
     var keyspaces = new KeyspaceManager(meta, env.clock());
@@ -402,6 +403,15 @@ final class PdLeaderServices implements LeadershipListener {
             this::onFailure));
   }
 
+  private PlacementDriver openDriver(MetaStore meta, Clock clock, IdAllocator ids) {
+    var config = dependencies.config();
+    var members = dependencies.membership().allMembers().stream().map(Member::id).toList();
+    var settings =
+        MemberSettings.reconcile(
+            meta, dependencies.self().id(), members, config.schedule(), config.replication());
+    return new PlacementDriver(meta, clock, ids, settings.schedule(), config.replication());
+  }
+
   private FormatCoordinator openFormats(MetaStore meta, PlacementDriver driver) {
     return new FormatCoordinator(
         meta,
@@ -435,7 +445,25 @@ final class PdLeaderServices implements LeadershipListener {
             stores,
             config.timeout(),
             responded ->
-                timer.execute(() -> driver.recordHealthCheck(stores.keySet(), responded, config)));
+                timer.execute(() -> {
+                  driver.recordHealthCheck(stores.keySet(), responded, config);
+                  stores.forEach((store, address) -> {
+                    if (responded.contains(store) && !driver.hasReportedFormat(store)) {
+                      probeRawFormat(driver, store, address);
+                    }
+                  });
+                }));
+  }
+
+  private void probeRawFormat(PlacementDriver driver, long store, String address) {
+    dependencies
+        .probes()
+        .rawFormatProber()
+        .probe(
+            store,
+            address,
+            dependencies.config().health().timeout(),
+            format -> driver.reportSettings(store, new StoreSettings(format, 0)));
   }
 
   private MembershipService openMembershipService(LeaderTerm leaderTerm) {
@@ -459,11 +487,10 @@ final class PdLeaderServices implements LeadershipListener {
   }
 
   private static void scheduleRepeating(Loop loop, Duration interval, Runnable work) {
-    loop.execute(
-        () -> {
-          work.run();
-          loop.schedule(interval, () -> scheduleRepeating(loop, interval, work));
-        });
+    loop.execute(() -> {
+      work.run();
+      loop.schedule(interval, () -> scheduleRepeating(loop, interval, work));
+    });
   }
 
   /// Losing leadership is not fatal, whichever thread notices it first.

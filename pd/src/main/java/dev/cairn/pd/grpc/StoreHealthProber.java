@@ -59,6 +59,11 @@ public final class StoreHealthProber implements AutoCloseable {
         new GrpcDigestReader(channels));
   }
 
+  /// A prober of stores' raw formats that shares these connections.
+  public RawFormatProber rawFormatProber() {
+    return new RawFormatProber(channels);
+  }
+
   @Override
   public void close() {
     channels.close();
@@ -79,19 +84,18 @@ public final class StoreHealthProber implements AutoCloseable {
       return;
     }
     var remaining = new AtomicInteger(addresses.size());
-    addresses.forEach(
-        (store, address) ->
-            probe(
-                address,
-                timeout,
-                new ProbeObserver(
-                    store,
-                    serving,
-                    () -> {
-                      if (remaining.decrementAndGet() == 0) {
-                        done.accept(serving);
-                      }
-                    })));
+    addresses.forEach((store, address) ->
+        probe(
+            address,
+            timeout,
+            new ProbeObserver(
+                store,
+                serving,
+                () -> {
+                  if (remaining.decrementAndGet() == 0) {
+                    done.accept(serving);
+                  }
+                })));
   }
 
   private void probe(String address, Duration timeout, ProbeObserver observer) {
