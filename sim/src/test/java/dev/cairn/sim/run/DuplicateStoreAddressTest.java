@@ -80,12 +80,13 @@ final class DuplicateStoreAddressTest {
     return Objects.requireNonNull(node.store()).id();
   }
 
-  /// Cuts the store off from PD for 30 seconds, then registers a new store with its address.
+  /// Cuts the store off from PD until it is disconnected but not yet down, which would make PD
+  /// replace its peer. Then registers a new store with its address.
   private PutStoreResult isolateAndClaimAddress(StoreNode victim) {
     int number = victim.machine().number();
     var links = List.of(cluster.network().link(number, PD), cluster.network().link(PD, number));
     links.forEach(link -> link.cut());
-    world.runUntil(world.now() + 30 * SECOND);
+    world.runUntil(world.now() + 23 * SECOND);
     var outcome = new AtomicReference<PutStoreResult>();
     cluster
         .pd()
