@@ -76,7 +76,11 @@ public final class Simulation implements AutoCloseable {
       cluster.enableBackup(random.fork());
     }
     var timerRandom = random.fork();
-    if (plan.allowsMixedTimers() && timerRandom.nextBoolean(MIXED_TIMERS_PROBABILITY)) {
+    // Servers always use pre-vote. Without it, a peer with short timers and a short log can keep
+    // restarting the election timers of the others.
+    if (topology.preVote()
+        && plan.allowsMixedTimers()
+        && timerRandom.nextBoolean(MIXED_TIMERS_PROBABILITY)) {
       cluster.mixTimers(timerRandom);
     }
   }
