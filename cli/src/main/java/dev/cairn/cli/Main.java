@@ -59,7 +59,8 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "Run 'cairn help COMMAND' for details. The ./cairn launcher adds: test, format, build, install.",
+      "Run 'cairn help COMMAND' for details. The ./cairn launcher adds: test, format, build,"
+          + " install.",
       "Exit codes: 0 success, 1 failure, 2 usage error."
     })
 public final class Main implements Runnable {
@@ -109,6 +110,7 @@ public final class Main implements Runnable {
 
   /// Runs the command line and exits the process with its exit code.
   public static void main(String[] args) {
+    NameCache.shorten();
     var code = runProcess(Console.system(), args);
     LogSetup.flush();
     Runtime.getRuntime().exit(code);
@@ -155,11 +157,12 @@ public final class Main implements Runnable {
     return line.setDefaultValueProvider(new InheritedOptionProvider())
         .setOut(console.out())
         .setErr(console.err())
-        .setExecutionExceptionHandler((failure, command, parsed) -> {
-          // Flush first, so that the error is the last line.
-          LogSetup.flush();
-          return exit.handleExecutionException(failure, command, parsed);
-        })
+        .setExecutionExceptionHandler(
+            (failure, command, parsed) -> {
+              // Flush first, so that the error is the last line.
+              LogSetup.flush();
+              return exit.handleExecutionException(failure, command, parsed);
+            })
         .setParameterExceptionHandler(exit)
         // A key or value may begin with @.
         .setExpandAtFiles(false)

@@ -229,7 +229,7 @@ public final class PdServer implements AutoCloseable {
     if (access != null) {
       resources.add(access::close);
     }
-    var pdTls = new PdTls(tls, access);
+    var pdTls = new PdTls(tls, access, env.loops());
     resources.add(pdTls::close);
     return pdTls;
   }

@@ -31,6 +31,11 @@ import org.slf4j.LoggerFactory;
 /// Configures logging for the process. By default only errors are logged, to standard error, which
 /// suits the client commands.
 public final class LogSetup {
+  /// gRPC writes a stack trace to standard error for every failed lookup of a name, which the
+  /// failed call reports too. The field keeps the logger, and so its level, from being collected.
+  private static final java.util.logging.Logger GRPC_CHANNELS =
+      java.util.logging.Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
+
   private static volatile @Nullable NonBlockingAppender serverLog;
 
   private LogSetup() {}
@@ -172,6 +177,7 @@ public final class LogSetup {
     for (var name : new String[] {"io.grpc", "io.netty", "com.linecorp.armeria"}) {
       context.getLogger(name).setLevel(library);
     }
+    GRPC_CHANNELS.setLevel(java.util.logging.Level.SEVERE);
   }
 
   private static Level level(String name) {

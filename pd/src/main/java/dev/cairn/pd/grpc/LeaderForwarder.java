@@ -1,5 +1,6 @@
 package dev.cairn.pd.grpc;
 
+import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
@@ -33,10 +34,16 @@ final class LeaderForwarder implements HttpService {
           MediaType.PLAIN_TEXT_UTF_8,
           "no leader: this PD member knows no leader with a client URL; retry later");
     }
+    var url = URI.create(leader.clientUrls().getFirst());
+    // Armeria checks the certificate of a leader at an IP address against the request's authority.
     var headers =
-        request.headers().toBuilder().set(FORWARDED_BY_HEADER, membership.self().name()).build();
+        request.headers().toBuilder()
+            .authority(url.getAuthority())
+            .removeAndThen(HttpHeaderNames.HOST)
+            .set(FORWARDED_BY_HEADER, membership.self().name())
+            .build();
     // The client sets the deadline; watch and lease streams have none.
-    return tls.client(URI.create(leader.clientUrls().getFirst()))
+    return tls.client(url)
         .responseTimeoutMillis(0)
         .maxResponseLength(0)
         .build()

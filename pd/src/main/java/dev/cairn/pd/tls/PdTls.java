@@ -9,29 +9,40 @@ import com.linecorp.armeria.common.TlsKeyPair;
 import com.linecorp.armeria.common.TlsProvider;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServerTlsConfig;
+import dev.cairn.base.env.Loops;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.tls.Credentials;
 import dev.cairn.net.tls.Tls;
 import io.netty.handler.ssl.ClientAuth;
 import java.net.URI;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Adapts [Tls] to PD's Armeria servers and clients, which fetch the current certificates for every
 /// connection. Thread-safe.
 public final class PdTls implements AutoCloseable {
+  /// A forwarded request has no timeout. Pings end it if the other member's host falls silent.
+  private static final Duration MEMBER_PING_INTERVAL = Duration.ofSeconds(5);
+
   private final Tls tls;
   private final @Nullable AccessControl access;
   private final Certificates certificates;
-  private final @Nullable ClientFactory clients;
+  private final Loops loops;
 
-  /// The caller keeps ownership of `tls` and of `access`, which is null without roles.
-  public PdTls(Tls tls, @Nullable AccessControl access) {
+  /// By ping interval. Created on first use, because that takes a good part of PD's start time.
+  private final Map<Duration, ClientFactory> clients = new ConcurrentHashMap<>();
+
+  /// The caller keeps ownership of `tls` and of `access`, which is null without roles. `loops`
+  /// provides threads for DNS lookups.
+  public PdTls(Tls tls, @Nullable AccessControl access, Loops loops) {
     this.access = access;
     this.tls = tls;
     this.certificates = new Certificates(tls);
-    this.clients = tls.isOn() ? ClientFactory.builder().tlsProvider(certificates).build() : null;
+    this.loops = loops;
   }
 
   public Tls tls() {
@@ -66,28 +77,36 @@ public final class PdTls implements AutoCloseable {
   /// A client for the member at `pd`. The URL's scheme is ignored, as a stored URL may predate a
   /// change to TLS.
   public WebClientBuilder client(URI pd) {
-    return withFactory(WebClient.builder(tls.scheme() + "://" + pd.getAuthority()));
+    return WebClient.builder(tls.scheme() + "://" + pd.getAuthority())
+        .factory(factory(MEMBER_PING_INTERVAL));
   }
 
   /// A client for the HTTP/1.1 server at `host:port`, such as a store's status port.
   public WebClientBuilder http1Client(String address) {
-    return withFactory(WebClient.builder((tls.isOn() ? "h1://" : "h1c://") + address));
+    return WebClient.builder((tls.isOn() ? "h1://" : "h1c://") + address)
+        .factory(factory(Duration.ZERO));
   }
 
   /// A client for any of the given members.
   public WebClientBuilder client(EndpointGroup pds) {
-    return withFactory(WebClient.builder(protocol(), pds));
+    return WebClient.builder(protocol(), pds).factory(factory(MEMBER_PING_INTERVAL));
   }
 
-  private WebClientBuilder withFactory(WebClientBuilder builder) {
-    return clients == null ? builder : builder.factory(clients);
+  private ClientFactory factory(Duration pingInterval) {
+    return clients.computeIfAbsent(pingInterval, this::openFactory);
+  }
+
+  private ClientFactory openFactory(Duration pingInterval) {
+    var builder =
+        ClientFactory.builder()
+            .addressResolverGroupFactory(_ -> new JvmResolverGroup(loops))
+            .pingInterval(pingInterval);
+    return (tls.isOn() ? builder.tlsProvider(certificates) : builder).build();
   }
 
   @Override
   public void close() {
-    if (clients != null) {
-      clients.close();
-    }
+    clients.values().forEach(ClientFactory::close);
   }
 
   private static final class Certificates implements TlsProvider {

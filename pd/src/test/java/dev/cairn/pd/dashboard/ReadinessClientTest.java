@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.meta.TestClock;
 import dev.cairn.pd.tls.PdTls;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ReadinessClientTest {
   private final ReadinessClient client =
-      new ReadinessClient(new PdTls(Tls.NONE, null), new TestClock());
+      new ReadinessClient(new PdTls(Tls.NONE, null, SystemEnv.create().loops()), new TestClock());
 
   /// What the client makes of a node that responds so.
   private NodeReadiness fetch(int status, String body) throws IOException {

@@ -7,6 +7,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.cluster.RegionInfo;
@@ -96,10 +97,11 @@ final class VerdictTest {
             PlacementRule.Location.NONE);
     cluster.report(10, "", "m", 1, 2, 3);
     cluster.report(11, "m", "", 1, 2, 3);
-    cluster.driver.withCoordinator(scheduling -> {
-      scheduling.rules().update(draft -> draft.put(learner));
-      return true;
-    });
+    cluster.driver.withCoordinator(
+        scheduling -> {
+          scheduling.rules().update(draft -> draft.put(learner));
+          return true;
+        });
     assertThat(cluster.regions("filter=under-replicated").regions())
         .map(RegionJson::id)
         .containsExactly("11");
@@ -218,7 +220,7 @@ final class VerdictTest {
           "level": "%s", "since_unix_ms": 5, "last_look_unix_ms": %d, "message": "why"}}}}
         """
             .formatted(check, level, 5 + millis);
-    return new ReadinessClient(new PdTls(Tls.NONE, null), cluster.clock)
+    return new ReadinessClient(new PdTls(Tls.NONE, null, SystemEnv.create().loops()), cluster.clock)
         .parse(AggregatedHttpResponse.of(HttpStatus.OK, MediaType.JSON, report));
   }
 
@@ -230,10 +232,11 @@ final class VerdictTest {
 
   @Test
   void anEvictedStoreIsMentioned() {
-    cluster.driver.withCoordinator(scheduling -> {
-      scheduling.schedulers().addStore(SchedulerType.EVICT_LEADER.text(), 2);
-      return true;
-    });
+    cluster.driver.withCoordinator(
+        scheduling -> {
+          scheduling.schedulers().addStore(SchedulerType.EVICT_LEADER.text(), 2);
+          return true;
+        });
     assertThat(cluster.verdict())
         .containsExactly("healthy", "Store 2 gets no leaders: requested by an administrator");
   }

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.grpc.GrpcService;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.recovery.RecoveryApi;
 import dev.cairn.net.tls.Tls;
@@ -116,7 +117,7 @@ final class RequestLimitsTest {
             new HostPort("127.0.0.1", 0),
             "test",
             1,
-            new PdTls(Tls.NONE, null),
+            new PdTls(Tls.NONE, null, SystemEnv.create().loops()),
             PdPermissions.CLIENT_PORT,
             limits);
     HttpService length =

@@ -7,6 +7,8 @@ import dev.cairn.multiraft.transport.AddressBook;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.net.channel.ChannelPool;
+import dev.cairn.net.channel.StatusText;
+import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.time.Duration;
@@ -238,7 +240,7 @@ final class StoreLink {
 
     @Override
     public void onError(Throwable failure) {
-      onStreamEnded(this, target + ": " + failure.getMessage());
+      onStreamEnded(this, target + ": " + StatusText.of(Status.fromThrowable(failure)));
     }
 
     @Override
