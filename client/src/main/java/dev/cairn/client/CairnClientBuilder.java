@@ -18,8 +18,6 @@ import dev.cairn.net.tls.TlsConfig;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.api.trace.TracerProvider;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -58,10 +56,8 @@ public final class CairnClientBuilder {
 
   private static void checkAddress(String address) {
     try {
-      var parsed = HostPort.parse(address, "the PD address");
-      // gRPC refuses a host that is not valid in a URI.
-      var unused = new URI(null, null, parsed.host(), parsed.port(), null, null, null);
-    } catch (CairnException | URISyntaxException e) {
+      var unused = HostPort.parseTarget(address, "the PD address");
+    } catch (CairnException e) {
       throw new IllegalArgumentException("the PD address \"" + address + "\" is not host:port", e);
     }
   }

@@ -164,25 +164,9 @@ final class BadStartIT {
   }
 
   @Test
-  void anUnreachablePdIsNamed() {
-    var unusedAddress = freeAddress();
-    var line =
-        List.of(
-            "store",
-            "--addr",
-            freeAddress(),
-            "--status-addr",
-            freeAddress(),
-            "--data-dir",
-            home.resolve("e").toString(),
-            "--pd",
-            unusedAddress,
-            "--set",
-            "pd.call-timeout=3s");
-    assertThat(runExpectingFailure(FAILED, line))
-        .contains(unusedAddress)
-        .contains("PD")
-        .contains("--pd");
+  void aPdNameThatCannotBeConnectedToIsRefused() {
+    var line = List.of("store", "--data-dir", home.resolve("e").toString(), "--pd", "my_pd:2379");
+    assertThat(runExpectingFailure(FAILED, line)).contains("my_pd:2379", "--pd", "hyphens");
   }
 
   @Test

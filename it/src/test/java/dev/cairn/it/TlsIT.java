@@ -51,27 +51,34 @@ final class TlsIT {
     }
     RealCluster.awaiting("a successful write with a client certificate")
         .ignoreExceptionsInstanceOf(RuntimeException.class)
-        .until(() -> {
-          try (var client = client("client")) {
-            client.raw().put(KEY, KEY);
-            return true;
-          }
-        });
+        .until(
+            () -> {
+              try (var client = client("client")) {
+                client.raw().put(KEY, KEY);
+                return true;
+              }
+            });
     // That write needs only one store. A store that PD knows has opened its ports.
     RealCluster.awaiting("PD knows every store")
         .until(() -> STORES.stream().allMatch(listing()::contains));
   }
 
   private static void start(String name, String authority, List<String> arguments) {
+    var _ = start(name, authority, "server", arguments);
+  }
+
+  private static CairnProcess start(
+      String name, String authority, String certificate, List<String> arguments) {
     var line = new ArrayList<>(arguments);
     line.addAll(List.of("--data-dir", home.resolve(name).toString()));
     line.addAll(List.of("--set", "security." + authority + "=" + openssl.file("ca.pem")));
-    line.addAll(List.of("--set", "security.cert-path=" + openssl.file("server.pem")));
-    line.addAll(List.of("--set", "security.key-path=" + openssl.file("server.key")));
+    line.addAll(List.of("--set", "security.cert-path=" + openssl.file(certificate + ".pem")));
+    line.addAll(List.of("--set", "security.key-path=" + openssl.file(certificate + ".key")));
     line.addAll(List.of("--set", "security.cert-allowed-cn=cairn,tidb"));
     var process = new CairnProcess(name, home.resolve(name + ".log"), line);
     process.start();
     PROCESSES.add(process);
+    return process;
   }
 
   @AfterAll
@@ -121,6 +128,22 @@ final class TlsIT {
         .isInstanceOf(RuntimeException.class);
   }
 
+  @Test
+  void aServerWhoseCertificateIsRefusedExitsInsteadOfWaiting() {
+    var storeLine = new ArrayList<>(List.of("store", "--pd", PD, "--set", "pd.call-timeout=2s"));
+    storeLine.addAll(List.of("--addr", HOST + 0, "--status-addr", HOST + 0));
+    var pdLine = new ArrayList<>(List.of("pd", "--name", "new", "--join", "https://" + PD));
+    pdLine.addAll(List.of("--client-urls", "https://" + HOST + FreePorts.next()));
+    pdLine.addAll(List.of("--peer-urls", "https://" + HOST + FreePorts.next()));
+    for (var server :
+        List.of(
+            start("refused-store", "ca-path", "stranger", storeLine),
+            start("refused-pd", "cacert-path", "stranger", pdLine))) {
+      assertThat(server.awaitExit(RealCluster.DEADLINE)).as(server.output()).isEqualTo(1);
+      assertThat(server.logTail(1)).startsWith("cairn: ").containsIgnoringCase("certificate");
+    }
+  }
+
   private static CairnProcess cairn(String name, String... arguments) {
     var line = new ArrayList<>(List.of(arguments));
     line.addAll(List.of("--pd", PD, "--timeout", "60"));
@@ -159,10 +182,11 @@ final class TlsIT {
     servers.add(PD);
     for (var address : servers) {
       RealCluster.awaiting(address + " shows its new certificate")
-          .until(() ->
-              openssl
-                  .connect(address, "-cert client.pem -key client.key")
-                  .matches("(?s).*subject=CN ?= ?tidb.*"));
+          .until(
+              () ->
+                  openssl
+                      .connect(address, "-cert client.pem -key client.key")
+                      .matches("(?s).*subject=CN ?= ?tidb.*"));
     }
     try (var client = client("client")) {
       client.raw().put(KEY, KEY);

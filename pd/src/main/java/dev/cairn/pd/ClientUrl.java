@@ -2,6 +2,7 @@ package dev.cairn.pd;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.channel.HostPort;
 import java.net.URI;
 import java.net.URISyntaxException;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,7 @@ record ClientUrl(String scheme, String host, int port) {
 
   /// Whether the host is a wildcard address, which clients cannot connect to.
   boolean isWildcard() {
-    return host.equals("0.0.0.0") || host.equals("[::]");
+    return new HostPort(socketHost(), port).isWildcard();
   }
 
   /// The host without IPv6 brackets.
@@ -57,7 +58,11 @@ record ClientUrl(String scheme, String host, int port) {
   private static CairnException invalid(String flag, String text, @Nullable Throwable cause) {
     return new CairnException(
         ErrorCode.CONFIG_INVALID,
-        flag + " '" + text + "' must be one address of the form http://host:port",
+        flag
+            + " '"
+            + text
+            + "' must be one address of the form http://host:port; "
+            + HostPort.HOST_SYNTAX,
         cause);
   }
 }

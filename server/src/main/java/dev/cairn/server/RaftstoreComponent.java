@@ -39,12 +39,11 @@ final class RaftstoreComponent implements AutoCloseable {
       InFlightRequests inFlight) {}
 
   /// Starts the store and lets requests through to it.
-  RaftstoreComponent(ServerContext context, long storeId, Dependencies dependencies)
+  RaftstoreComponent(ServerContext context, long clusterId, long storeId, Dependencies dependencies)
       throws IOException {
     var env = context.env();
     var settings = context.settings();
     var pd = dependencies.cluster().pd();
-    long clusterId = PdClient.await(pd.clusterId());
     var storage = dependencies.storage();
     try (var opened = new Teardown()) {
       var snapshots = ComponentConfigs.snapshots(settings::get);

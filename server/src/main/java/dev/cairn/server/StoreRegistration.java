@@ -6,6 +6,7 @@ import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.StoreLookup;
 import dev.cairn.server.config.StoreServerConfig;
+import java.io.IOException;
 import java.util.TreeMap;
 import kvproto.metapb.StoreLabel;
 import org.slf4j.Logger;
@@ -37,7 +38,7 @@ final class StoreRegistration {
     if (!configured.isEmpty()) {
       return HostPort.parse(configured, flag).toString();
     }
-    if (listening.host().equals("0.0.0.0") || listening.host().equals("::")) {
+    if (listening.isWildcard()) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
           "the store listens on "
@@ -64,18 +65,15 @@ final class StoreRegistration {
   /// Loads the default keyspace, which makes PD split Regions at its bounds. Must run before
   /// clients connect: API V2 clients cannot handle a Region that extends beyond their keyspace,
   /// least of all if it is split there later.
-  static void splitAtKeyspaces(PdClient pd) {
-    var _ =
-        pd.keyspace("DEFAULT")
-            .handle((_, failed) -> {
-              if (failed != null) {
-                LOG.atWarn()
-                    .addKeyValue("reason", failed)
-                    .log(
-                        "Cannot load the default keyspace from PD; starting anyway, but some API V2 clients may fail");
-              }
-              return true;
-            })
-            .join();
+  static void splitAtKeyspaces(PdWait wait) throws IOException {
+    try {
+      var _ = wait.until(() -> PdClient.await(wait.pd().keyspace("DEFAULT")));
+    } catch (CairnException failed) {
+      LOG.atWarn()
+          .addKeyValue("reason", failed)
+          .log(
+              "Cannot load the default keyspace from PD; starting anyway, but some API V2 clients"
+                  + " may fail");
+    }
   }
 }

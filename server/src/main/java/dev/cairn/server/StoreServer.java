@@ -93,6 +93,7 @@ public final class StoreServer implements AutoCloseable {
       ClusterConnections cluster,
       @Nullable AccessControl access,
       long clusterId,
+      PdWait pdWait,
       PdHeartbeatStatus pdContact,
       HostPort statusAddress) {}
 
@@ -111,19 +112,20 @@ public final class StoreServer implements AutoCloseable {
             this::onRequestFailure);
   }
 
-  /// Starts a store with its own event loops and returns once it serves. Throws [CairnException] if
-  /// it cannot start.
+  /// Starts a store with its own event loops and returns once it serves. Waits for PD until the
+  /// thread is interrupted. Throws [CairnException] if it cannot start.
   public static StoreServer start(Env env, StoreServerConfig config) {
     var memory = plan(config);
     var settings = LiveSettings.open(env.disk(), config, memory);
     var server = new StoreServer(env, memory, settings);
     var loops = EventLoops.open("grpc", settings.get().server().grpcConcurrency());
     server.teardown.push("event loops", loops::close);
-    return server.open(loops, null);
+    return server.open(loops, null, /* waitsForPd= */ true);
   }
 
   /// Starts a store that shares its process. The caller keeps ownership of `eventLoops`, and
-  /// `memory` is this store's share.
+  /// `memory` is this store's share. Waits for PD only for `pd.call-timeout`, since the caller may
+  /// be the one to start it.
   public static StoreServer start(
       Env env, EventLoops eventLoops, MemoryPlan memory, StoreServerConfig config) {
     return start(env, eventLoops, memory, config, null);
@@ -138,7 +140,7 @@ public final class StoreServer implements AutoCloseable {
       StoreServerConfig config,
       @Nullable InetSocketAddress proxy) {
     return new StoreServer(env, memory, LiveSettings.open(env.disk(), config, memory))
-        .open(eventLoops, proxy);
+        .open(eventLoops, proxy, /* waitsForPd= */ false);
   }
 
   /// Returns the memory plan of a store that has the process to itself.
@@ -146,11 +148,12 @@ public final class StoreServer implements AutoCloseable {
     return MemoryPlan.of(config.memoryUsageLimit(), SystemMemory.read());
   }
 
-  private StoreServer open(EventLoops eventLoops, @Nullable InetSocketAddress proxy) {
+  private StoreServer open(
+      EventLoops eventLoops, @Nullable InetSocketAddress proxy, boolean waitsForPd) {
     boolean opened = false;
     try {
       watchEventLoops(eventLoops);
-      startServing(eventLoops, findCluster(eventLoops, proxy));
+      startServing(eventLoops, findCluster(eventLoops, proxy, waitsForPd));
       opened = true;
       return this;
     } catch (IOException failed) {
@@ -174,7 +177,8 @@ public final class StoreServer implements AutoCloseable {
   }
 
   /// Locks the data directory, opens the status port and waits for PD.
-  private ClusterHandles findCluster(EventLoops eventLoops, @Nullable InetSocketAddress proxy)
+  private ClusterHandles findCluster(
+      EventLoops eventLoops, @Nullable InetSocketAddress proxy, boolean waitsForPd)
       throws IOException {
     var env = context.env();
     var config = context.config();
@@ -208,11 +212,16 @@ public final class StoreServer implements AutoCloseable {
     status = statusPort;
 
     LOG.atInfo().addKeyValue("pd", config.pd().endpoints()).log("store is connecting to PD");
-    RecoveryComponent.awaitPd(context, dataDir, cluster);
-    long clusterId = PdClient.await(cluster.pd().clusterId());
+    var pdWait = new PdWait(cluster.pd(), waitsForPd);
+    long clusterId =
+        pdWait.until(
+            () -> {
+              RecoveryComponent.awaitPd(context, dataDir, cluster);
+              return PdClient.await(cluster.pd().clusterId());
+            });
     dataDir.checkCluster(clusterId);
     return new ClusterHandles(
-        dataDir, format, cluster, access, clusterId, pdContact, statusPort.address());
+        dataDir, format, cluster, access, clusterId, pdWait, pdContact, statusPort.address());
   }
 
   private @Nullable AccessControl openAccessControl(ClusterConnections cluster) {
@@ -274,10 +283,11 @@ public final class StoreServer implements AutoCloseable {
     var placement =
         new StorePdClient(
             pd, self, context.env(), handles.pdContact, handles.format, grpc::requestCounts);
-    long storeId = registerStore(handles, storage, placement);
+    long storeId = handles.pdWait.until(() -> registerStore(handles, storage, placement));
     var raftstore =
         new RaftstoreComponent(
             context,
+            handles.clusterId,
             storeId,
             new RaftstoreComponent.Dependencies(cluster, storage, txn, placement, inFlight));
     teardown.push("raftstore", raftstore::close);
@@ -295,7 +305,7 @@ public final class StoreServer implements AutoCloseable {
     watchForPdRecovery(handles, storage, txn, store, placement);
     registerMetrics(store, storage, txn, quota);
     if (context.config().storage().rawFormat() == RawFormat.V2) {
-      StoreRegistration.splitAtKeyspaces(pd);
+      StoreRegistration.splitAtKeyspaces(handles.pdWait);
     }
     addresses.refresh();
     markRunning(

@@ -1,7 +1,12 @@
 package dev.cairn.server;
 
 import dev.cairn.net.channel.EventLoops;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -10,7 +15,9 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import kvproto.metapb.Region;
 import kvproto.metapb.Store;
 import kvproto.metapb.StoreState;
@@ -49,11 +56,16 @@ final class FakePdServer extends PDGrpc.PDImplBase implements AutoCloseable {
   private final Server server;
   private final String address;
   final Map<Long, Store> stores = new ConcurrentHashMap<>();
+  final AtomicInteger registrations = new AtomicInteger();
   volatile long cluster = 4242;
   volatile @Nullable Region region;
   volatile boolean isDeaf;
   volatile long skewMillis;
   volatile String version = "8.5.0";
+
+  /// The status with which a call of the method with this name fails, or OK.
+  volatile Function<String, Status> faults = _ -> Status.OK;
+
   private final AtomicLong ids = new AtomicLong(1);
 
   FakePdServer(EventLoops eventLoops) throws IOException {
@@ -64,9 +76,23 @@ final class FakePdServer extends PDGrpc.PDImplBase implements AutoCloseable {
             .channelType(eventLoops.serverChannelType())
             .directExecutor()
             .addService(this)
+            .intercept(new Faults())
             .build()
             .start();
     address = "127.0.0.1:" + server.getPort();
+  }
+
+  private final class Faults implements ServerInterceptor {
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+        ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+      var status = faults.apply(call.getMethodDescriptor().getBareMethodName());
+      if (status.isOk()) {
+        return next.startCall(call, headers);
+      }
+      call.close(status, new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
   }
 
   String address() {
@@ -138,6 +164,7 @@ final class FakePdServer extends PDGrpc.PDImplBase implements AutoCloseable {
   @Override
   public void putStore(PutStoreRequest request, StreamObserver<PutStoreResponse> observer) {
     stores.put(request.getStore().getId(), request.getStore());
+    registrations.incrementAndGet();
     respond(observer, PutStoreResponse.newBuilder().setHeader(header()).build());
   }
 

@@ -247,7 +247,7 @@ public final class CairnProcess implements AutoCloseable {
     return line;
   }
 
-  /// On a busy machine, a store would exit because PD starts late, or would take its disk for slow
+  /// On a busy machine, a store's calls to PD would time out, or it would take its disk for slow
   /// and give up its leaders. The last release has no disk settings.
   private List<String> busyMachineSettings() {
     var settings = new ArrayList<>(List.of("--set", "pd.call-timeout=2m"));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
+import dev.cairn.net.channel.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Instant;
@@ -103,7 +104,7 @@ final class AuditLog {
   private static ObjectNode toJson(Event event) {
     var peer =
         event.caller.address() instanceof InetSocketAddress socket
-            ? socket.getHostString() + ":" + socket.getPort()
+            ? HostPort.of(socket).toString()
             : "";
     return line(event.millis)
         .put("name", event.caller.name())

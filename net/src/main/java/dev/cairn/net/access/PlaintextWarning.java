@@ -1,5 +1,6 @@
 package dev.cairn.net.access;
 
+import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.Tls;
 import java.net.InetSocketAddress;
 import org.slf4j.Logger;
@@ -16,9 +17,10 @@ public final class PlaintextWarning {
     if (isExposed(listen, tls)) {
       LOG.atWarn()
           .addKeyValue("flag", flag)
-          .addKeyValue("address", listen.getHostString() + ":" + listen.getPort())
+          .addKeyValue("address", HostPort.of(listen))
           .log(
-              "listening beyond loopback without TLS: anyone who can reach this port can use it; see docs/security.md to set up certificates");
+              "listening beyond loopback without TLS: anyone who can reach this port can use it;"
+                  + " see docs/security.md to set up certificates");
     }
   }
 

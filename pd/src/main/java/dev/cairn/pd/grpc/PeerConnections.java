@@ -157,7 +157,7 @@ public final class PeerConnections implements AutoCloseable {
     var portConfig =
         new ReconfigurableServer.Config(
             "--peer-urls",
-            new HostPort(listen.getHost(), listen.getPort()),
+            HostPort.parse(listen.toString(), "--peer-urls"),
             "pd-peer",
             EVENT_LOOPS,
             tls,

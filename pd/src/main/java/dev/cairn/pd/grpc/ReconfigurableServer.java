@@ -185,8 +185,7 @@ final class ReconfigurableServer implements AutoCloseable {
     boolean inUse = message.toLowerCase(Locale.ROOT).contains("already in use");
     return new CairnException(
         inUse ? ErrorCode.ADDRESS_IN_USE : ErrorCode.CONFIG_INVALID,
-        "PD cannot listen on %s:%d (%s): %s"
-            .formatted(config.listen().host(), config.listen().port(), config.flag(), message),
+        "PD cannot listen on %s (%s): %s".formatted(config.listen(), config.flag(), message),
         e);
   }
 }

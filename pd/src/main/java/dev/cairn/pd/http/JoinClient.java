@@ -18,6 +18,7 @@ import com.linecorp.armeria.common.MediaType;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.net.tls.TlsAlerts;
 import dev.cairn.pd.raft.JoinState;
 import dev.cairn.pd.tls.PdTls;
 import java.net.URI;
@@ -25,6 +26,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The blocking client with which a new member joins a cluster. It may contact any member, which
 /// forwards the request to the leader. Retrying is safe.
@@ -32,8 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// @param memberUrls client URLs of running members
 /// @param tls owned by the caller
 public record JoinClient(List<URI> memberUrls, PdTls tls) {
+  private static final Logger log = LoggerFactory.getLogger(JoinClient.class);
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final int ATTEMPTS_PER_WARNING = 12;
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
   private static final Duration CLUSTER_ID_TIMEOUT = Duration.ofSeconds(2);
@@ -44,19 +48,36 @@ public record JoinClient(List<URI> memberUrls, PdTls tls) {
   /// @param required the format level to mark the data directory with before anything is replicated
   public record Accepted(JoinState joinState, FormatLevel required) {}
 
-  /// Joins the cluster. Throws [CairnException]: CONFIG_INVALID if the leader rejects the request,
-  /// PD_UNREACHABLE if no leader responds within 30 seconds.
+  /// Joins the cluster, waiting for its leader until the thread is interrupted. Throws
+  /// [CairnException]: CONFIG_INVALID if the cluster rejects the request or the certificate.
   public Accepted join(String name, String peerUrl) {
+    while (true) {
+      try {
+        return tryToJoin(name, peerUrl);
+      } catch (CairnException e) {
+        if (e.code() != ErrorCode.PD_UNREACHABLE || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        log.atWarn()
+            .addKeyValue("reason", e.getMessage())
+            .log(
+                "waiting for the PD cluster; check that it is running, that --join names its client"
+                    + " URLs, and that both sides or neither use TLS");
+      }
+    }
+  }
+
+  private Accepted tryToJoin(String name, String peerUrl) {
     var backoff = Backoff.fixed(RETRY_DELAY.toMillis());
     var retryRule =
         RetryRule.of(RetryRule.onException(backoff), RetryRule.onServerErrorStatus(backoff));
-    var attempts = (int) TIMEOUT.dividedBy(RETRY_DELAY);
     var client =
         tls.client(endpointGroup())
-            .responseTimeout(TIMEOUT)
+            // A total timeout would hide why the last attempt failed.
+            .responseTimeoutMillis(0)
             .decorator(
                 RetryingClient.builder(retryRule)
-                    .maxTotalAttempts(attempts)
+                    .maxTotalAttempts(ATTEMPTS_PER_WARNING)
                     .responseTimeoutMillisForEachAttempt(ATTEMPT_TIMEOUT.toMillis())
                     .newDecorator())
             .build();
@@ -70,6 +91,11 @@ public record JoinClient(List<URI> memberUrls, PdTls tls) {
     try {
       response = client.execute(request).aggregate().join();
     } catch (CompletionException e) {
+      if (TlsAlerts.isRefusal(e)) {
+        throw rejected(
+            name,
+            "the cluster responded with " + rootCause(e).getMessage() + "; " + TlsAlerts.ADVICE);
+      }
       throw unreachable(String.valueOf(rootCause(e)), e);
     }
     if (response.status().equals(HttpStatus.OK)) {
@@ -79,9 +105,13 @@ public record JoinClient(List<URI> memberUrls, PdTls tls) {
     if (response.status().isServerError()) {
       throw unreachable(response.contentUtf8(), null);
     }
-    throw new CairnException(
-        ErrorCode.CONFIG_INVALID,
-        "PD '%s' cannot join: %s".formatted(name, parseBody(response).asText()));
+    boolean isDenied = response.status().equals(HttpStatus.FORBIDDEN);
+    throw rejected(name, isDenied ? response.contentUtf8().strip() : parseBody(response).asText());
+  }
+
+  private static CairnException rejected(String name, String reason) {
+    return new CairnException(
+        ErrorCode.CONFIG_INVALID, "PD '%s' cannot join: %s".formatted(name, reason));
   }
 
   private EndpointGroup endpointGroup() {

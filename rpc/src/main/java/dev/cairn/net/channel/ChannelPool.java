@@ -136,7 +136,7 @@ public final class ChannelPool implements AutoCloseable {
   }
 
   private ManagedChannel open(String address) {
-    HostPort target = HostPort.parse(address, "a peer's address");
+    HostPort target = HostPort.parseTarget(address, "a peer's address");
     return NettyChannelBuilder.forAddress(target.host(), target.port())
         .negotiationType(sslContext == null ? NegotiationType.PLAINTEXT : NegotiationType.TLS)
         .sslContext(sslContext)

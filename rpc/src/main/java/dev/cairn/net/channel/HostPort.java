@@ -2,12 +2,20 @@ package dev.cairn.net.channel;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
 
 /// A network address to listen on or connect to.
 ///
 /// @param host a name or an IP address; IPv6 without brackets
 /// @param port 0 to 65535; when listening, 0 means any free port
 public record HostPort(String host, int port) {
+  /// What a host to connect to must look like, for error messages.
+  public static final String HOST_SYNTAX =
+      "a host is an IPv4 address, an IPv6 address in brackets, or a name of letters, digits,"
+          + " hyphens and dots";
+
   public HostPort {
     if (host.isEmpty() || port < 0 || port > 65535) {
       throw new IllegalArgumentException("invalid address: host \"" + host + "\", port " + port);
@@ -34,6 +42,29 @@ public record HostPort(String host, int port) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, invalidMessage(text, setting), invalid);
     }
     throw new CairnException(ErrorCode.CONFIG_INVALID, invalidMessage(text, setting));
+  }
+
+  /// Like [#parse], for an address to connect to. gRPC and HTTP clients accept only a host that is
+  /// valid in a URI.
+  public static HostPort parseTarget(String text, String setting) {
+    HostPort address = parse(text, setting);
+    try {
+      var unused = new URI(null, null, address.host, address.port, null, null, null);
+      return address;
+    } catch (URISyntaxException invalid) {
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID, invalidMessage(text, setting) + "; " + HOST_SYNTAX, invalid);
+    }
+  }
+
+  /// The address of a socket, without a reverse lookup.
+  public static HostPort of(InetSocketAddress socket) {
+    return new HostPort(socket.getHostString(), socket.getPort());
+  }
+
+  /// Whether the host stands for all local addresses, so that others cannot connect to it.
+  public boolean isWildcard() {
+    return host.equals("0.0.0.0") || host.matches("[0:]*:[0:]*");
   }
 
   private static String invalidMessage(String text, String setting) {

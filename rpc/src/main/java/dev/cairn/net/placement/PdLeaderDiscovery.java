@@ -7,9 +7,11 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.channel.StatusText;
+import dev.cairn.net.tls.TlsAlerts;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import kvproto.pdpb.GetMembersRequest;
 import kvproto.pdpb.GetMembersResponse;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Membership changes, and all initial members may have left by the time the leader fails. So the
 /// member list is periodically refreshed from the leader. Members are never forgotten.
 ///
-/// Confined to the client's loop, except for [#lastFailure].
+/// Confined to the client's loop, except for [#lastFailure] and [#deniesAccess].
 final class PdLeaderDiscovery {
   /// The result of a search.
   sealed interface Result {
@@ -41,8 +43,6 @@ final class PdLeaderDiscovery {
     void onResult(Result result);
   }
 
-  private static final String NO_RESPONSE = "no response";
-
   private final Loop loop;
   private final Clock clock;
   private final ChannelPool channels;
@@ -53,7 +53,8 @@ final class PdLeaderDiscovery {
   private long membersRefreshedNanos;
   private @Nullable String leader;
   private @Nullable Search search;
-  private volatile String lastFailure = NO_RESPONSE;
+  private volatile @Nullable String lastFailure;
+  private volatile boolean deniesAccess;
 
   PdLeaderDiscovery(Loop loop, Clock clock, ChannelPool channels, PdClientConfig config) {
     this.loop = loop;
@@ -62,7 +63,7 @@ final class PdLeaderDiscovery {
     this.config = config;
     this.clusterId = config.clusterId();
     for (String endpoint : config.endpoints()) {
-      members.add(HostPort.parse(endpoint, "a PD endpoint").toString());
+      members.add(HostPort.parseTarget(endpoint, "a PD endpoint").toString());
     }
   }
 
@@ -86,12 +87,13 @@ final class PdLeaderDiscovery {
         GetMembersRequest.getDefaultInstance(),
         config.attemptTimeout(),
         (status, response) ->
-            loop.execute(() -> {
-              // If it is no longer the leader, the next call will detect that.
-              if (response != null && response.getHeader().getClusterId() == clusterId) {
-                addMembers(response);
-              }
-            }));
+            loop.execute(
+                () -> {
+                  // If it is no longer the leader, the next call will detect that.
+                  if (response != null && response.getHeader().getClusterId() == clusterId) {
+                    addMembers(response);
+                  }
+                }));
   }
 
   /// The cluster id, 0 until it is configured or learned.
@@ -125,15 +127,26 @@ final class PdLeaderDiscovery {
   }
 
   /// Why the latest attempt failed since the leader was last found.
-  String lastFailure() {
-    return lastFailure;
+  Optional<String> lastFailure() {
+    return Optional.ofNullable(lastFailure);
+  }
+
+  /// Whether the latest search found no leader, and a member refused the caller's identity.
+  boolean deniesAccess() {
+    return deniesAccess;
+  }
+
+  private static boolean isDenial(Status status) {
+    return status.getCode() == Status.Code.PERMISSION_DENIED
+        || status.getCode() == Status.Code.UNAUTHENTICATED
+        || TlsAlerts.isRefusal(status.getCause());
   }
 
   private void finish(Result result) {
     search = null;
     if (result instanceof Result.Leader found) {
       leader = found.address();
-      lastFailure = NO_RESPONSE;
+      lastFailure = null;
     }
     var listeners = List.copyOf(waiters);
     waiters.clear();
@@ -146,6 +159,7 @@ final class PdLeaderDiscovery {
     private final List<String> failures = new ArrayList<>();
     private int outstanding;
     private boolean finished;
+    private boolean denied;
 
     void start() {
       var targets = List.copyOf(members);
@@ -169,18 +183,21 @@ final class PdLeaderDiscovery {
       Result result = toResult(member, status, response);
       if (result instanceof Result.NoLeader noLeader) {
         failures.add(noLeader.reason());
+        denied |= isDenial(status);
         if (outstanding > 0) {
           return;
         }
         result = new Result.NoLeader(String.join("; ", failures));
       }
       finished = true;
+      deniesAccess = denied && result instanceof Result.NoLeader;
       finish(result);
     }
 
     private Result toResult(String member, Status status, @Nullable GetMembersResponse response) {
       if (response == null) {
-        return new Result.NoLeader(member + ": " + StatusText.of(status));
+        var advice = TlsAlerts.isRefusal(status.getCause()) ? "; " + TlsAlerts.ADVICE : "";
+        return new Result.NoLeader(member + ": " + StatusText.of(status) + advice);
       }
       if (response.getHeader().hasError()) {
         return new Result.NoLeader(member + ": " + response.getHeader().getError().getMessage());

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,5 +38,32 @@ final class HostPortTest {
             CairnException.class,
             thrown -> assertThat(thrown.code()).isEqualTo(ErrorCode.CONFIG_INVALID))
         .hasMessageContaining("--addr");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"my_pd:2379", "a b:2379", "fd00::1", "[fd00::1:2379", "[fd00::1]"})
+  void aHostThatNoClientCanConnectToIsRejectedAsATarget(String text) {
+    assertThatThrownBy(() -> HostPort.parseTarget(text, "--pd"))
+        .isInstanceOf(CairnException.class)
+        .hasMessageContainingAll("--pd", text);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0.0.0.0:1, true",
+    "[::]:1, true",
+    "[::0]:1, true",
+    "[0:0:0:0:0:0:0:0]:1, true",
+    "[::1]:1, false",
+    "10.0.0.0:1, false"
+  })
+  void aWildcardIsRecognizedInEverySpelling(String text, boolean isWildcard) {
+    assertThat(HostPort.parseTarget(text, "--addr").isWildcard()).isEqualTo(isWildcard);
+  }
+
+  @Test
+  void theIpv6AddressOfASocketIsPrintedInBrackets() {
+    assertThat(HostPort.of(new InetSocketAddress(InetAddress.ofLiteral("::1"), 7)))
+        .hasToString("[0:0:0:0:0:0:0:1]:7");
   }
 }

@@ -13,7 +13,12 @@ final class CrossSectionChecks {
     checkAddress("addr", server.addr(), server.advertiseAddr());
     checkAddress("status-addr", server.statusAddr(), server.advertiseStatusAddr());
     for (var endpoint : config.pd().endpoints()) {
-      var _ = HostPort.parse(endpoint, "pd.endpoints (--pd)");
+      var _ = HostPort.parseTarget(endpoint, "pd.endpoints (--pd)");
+    }
+    if (server.advertiseAddr().isEmpty()) {
+      var _ = HostPort.parseTarget(server.addr(), describe("addr"));
+    } else {
+      var _ = HostPort.parseTarget(server.advertiseAddr(), describe("advertise-addr"));
     }
     var _ = config.security().tls();
     checkCompactionTriggers(config.rocksdb(), config.storage().flowControl());
@@ -24,7 +29,7 @@ final class CrossSectionChecks {
     var advertiseKey = describe("advertise-" + key);
     if (!advertised.isEmpty()) {
       var _ = HostPort.parse(advertised, advertiseKey);
-    } else if (address.host().equals("0.0.0.0") || address.host().equals("::")) {
+    } else if (address.isWildcard()) {
       throw new IllegalArgumentException(
           "the store listens on %s, which clients cannot connect to; set %s to a reachable address"
               .formatted(address, advertiseKey));
@@ -44,7 +49,9 @@ final class CrossSectionChecks {
     for (var family : List.of(rocksdb.defaultcf(), rocksdb.writecf(), rocksdb.lockcf())) {
       if (flow.enable() && family.level0FileNumCompactionTrigger() > limit) {
         throw new IllegalArgumentException(
-            "level0-file-num-compaction-trigger must not be above storage.flow-control.l0-files-threshold, or writes stop before a compaction starts");
+            "level0-file-num-compaction-trigger must not be above"
+                + " storage.flow-control.l0-files-threshold, or writes stop before a compaction"
+                + " starts");
       }
     }
   }

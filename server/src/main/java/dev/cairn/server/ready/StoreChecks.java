@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | check | grade | not ready when |
 /// |---|---|---|
-/// | `storage-engine` | basic | a column family cannot be read or a write fails; the store is stopping |
+/// | `storage-engine` | basic | a column family cannot be read or a write fails; the store is
+// stopping |
 /// | `raft-log` | basic | the Raft log disk does not respond |
 /// | `connected-to-pd` | basic, until it first passes | PD accepts no heartbeats |
 /// | `raft-peers-caught-up` | basic, until it first passes | too many peers lag or have no leader |
@@ -186,7 +187,10 @@ public final class StoreChecks {
   private Finding pd() {
     var age = dependencies.heartbeatStatus.age();
     if (age.isEmpty()) {
-      return Finding.notReady("PD has not accepted a heartbeat from this store yet");
+      var failure = dependencies.pd.lastFailure();
+      return Finding.notReady(
+          "PD has not accepted a heartbeat from this store yet"
+              + failure.map(reason -> "; waiting for PD: " + reason).orElse(""));
     }
     long seconds = age.get().toSeconds();
     return Finding.unless(

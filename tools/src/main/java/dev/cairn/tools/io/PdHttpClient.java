@@ -34,7 +34,7 @@ public final class PdHttpClient {
     var json = body == null ? null : body.toString();
     var failures = new StringBuilder();
     for (var endpoint : endpoints) {
-      var address = HostPort.parse(endpoint, "--pd");
+      var address = HostPort.parseTarget(endpoint, "--pd");
       var uri = http.uri(address, path.startsWith("/pd/") ? path : "/pd/api/v1" + path);
       try {
         var response = http.send(method, uri, json);

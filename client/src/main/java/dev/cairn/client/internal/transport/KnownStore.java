@@ -84,7 +84,7 @@ final class KnownStore {
     if (result instanceof StoreLookup.Found found) {
       var current = found.store().getAddress();
       // Fails the lookup for an address that no channel could use.
-      var unused = HostPort.parse(current, "the address of store " + id);
+      var unused = HostPort.parseTarget(current, "the address of store " + id);
       address = current;
       return current;
     }
