@@ -157,12 +157,11 @@ public final class Main implements Runnable {
     return line.setDefaultValueProvider(new InheritedOptionProvider())
         .setOut(console.out())
         .setErr(console.err())
-        .setExecutionExceptionHandler(
-            (failure, command, parsed) -> {
-              // Flush first, so that the error is the last line.
-              LogSetup.flush();
-              return exit.handleExecutionException(failure, command, parsed);
-            })
+        .setExecutionExceptionHandler((failure, command, parsed) -> {
+          // Flush first, so that the error is the last line.
+          LogSetup.flush();
+          return exit.handleExecutionException(failure, command, parsed);
+        })
         .setParameterExceptionHandler(exit)
         // A key or value may begin with @.
         .setExpandAtFiles(false)

@@ -51,13 +51,12 @@ final class TlsIT {
     }
     RealCluster.awaiting("a successful write with a client certificate")
         .ignoreExceptionsInstanceOf(RuntimeException.class)
-        .until(
-            () -> {
-              try (var client = client("client")) {
-                client.raw().put(KEY, KEY);
-                return true;
-              }
-            });
+        .until(() -> {
+          try (var client = client("client")) {
+            client.raw().put(KEY, KEY);
+            return true;
+          }
+        });
     // That write needs only one store. A store that PD knows has opened its ports.
     RealCluster.awaiting("PD knows every store")
         .until(() -> STORES.stream().allMatch(listing()::contains));
@@ -182,11 +181,10 @@ final class TlsIT {
     servers.add(PD);
     for (var address : servers) {
       RealCluster.awaiting(address + " shows its new certificate")
-          .until(
-              () ->
-                  openssl
-                      .connect(address, "-cert client.pem -key client.key")
-                      .matches("(?s).*subject=CN ?= ?tidb.*"));
+          .until(() ->
+              openssl
+                  .connect(address, "-cert client.pem -key client.key")
+                  .matches("(?s).*subject=CN ?= ?tidb.*"));
     }
     try (var client = client("client")) {
       client.raw().put(KEY, KEY);

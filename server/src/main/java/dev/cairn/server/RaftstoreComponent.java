@@ -112,12 +112,11 @@ final class RaftstoreComponent implements AutoCloseable {
   private static void abortRequestsOnDiskHang(Store store, InFlightRequests inFlight) {
     store
         .health()
-        .onSample(
-            disk -> {
-              if (disk.hung()) {
-                inFlight.abort(region -> store.redirect(region) instanceof RegionError.NotLeader);
-              }
-            });
+        .onSample(disk -> {
+          if (disk.hung()) {
+            inFlight.abort(region -> store.redirect(region) instanceof RegionError.NotLeader);
+          }
+        });
   }
 
   /// Fetches the GC safe points from PD and advances those of `store`.

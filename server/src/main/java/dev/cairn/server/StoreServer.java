@@ -214,11 +214,10 @@ public final class StoreServer implements AutoCloseable {
     LOG.atInfo().addKeyValue("pd", config.pd().endpoints()).log("store is connecting to PD");
     var pdWait = new PdWait(cluster.pd(), waitsForPd);
     long clusterId =
-        pdWait.until(
-            () -> {
-              RecoveryComponent.awaitPd(context, dataDir, cluster);
-              return PdClient.await(cluster.pd().clusterId());
-            });
+        pdWait.until(() -> {
+          RecoveryComponent.awaitPd(context, dataDir, cluster);
+          return PdClient.await(cluster.pd().clusterId());
+        });
     dataDir.checkCluster(clusterId);
     return new ClusterHandles(
         dataDir, format, cluster, access, clusterId, pdWait, pdContact, statusPort.address());

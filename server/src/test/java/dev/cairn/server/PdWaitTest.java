@@ -21,8 +21,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -61,7 +63,8 @@ final class PdWaitTest {
   }
 
   @Test
-  void everyStepOfTheStartOutlastsAnOutage() throws Exception {
+  void everyStepOfTheStartOutlastsAnOutage()
+      throws ExecutionException, InterruptedException, TimeoutException {
     var steps =
         List.of("GetMembers", "AllocID", "IsBootstrapped", "Bootstrap", "GetStore", "PutStore");
     var calls = steps.stream().map(_ -> new AtomicInteger()).toList();
@@ -88,7 +91,8 @@ final class PdWaitTest {
   }
 
   @Test
-  void aStoreWithDataWaitsAndItsProbesSayWhy() throws Exception {
+  void aStoreWithDataWaitsAndItsProbesSayWhy()
+      throws ExecutionException, IOException, InterruptedException, TimeoutException {
     long id;
     try (var first = start().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       id = first.storeId();
@@ -98,11 +102,10 @@ final class PdWaitTest {
     await()
         .atMost(TIMEOUT)
         .ignoreExceptionsInstanceOf(IOException.class)
-        .untilAsserted(
-            () ->
-                assertThat(get("/ready"))
-                    .startsWith("503")
-                    .contains("waiting for PD", pd.address(), "out for a test"));
+        .untilAsserted(() ->
+            assertThat(get("/ready"))
+                .startsWith("503")
+                .contains("waiting for PD", pd.address(), "out for a test"));
     assertStillWaiting(starting);
     assertThat(get("/livez")).startsWith("200");
     pd.faults = _ -> Status.OK;
@@ -112,7 +115,8 @@ final class PdWaitTest {
   }
 
   @Test
-  void anOutageRightAfterTheRegistrationDoesNotEndTheStart() throws Exception {
+  void anOutageRightAfterTheRegistrationDoesNotEndTheStart()
+      throws ExecutionException, InterruptedException, TimeoutException {
     pd.faults = _ -> pd.registrations.get() == 0 ? Status.OK : Status.UNAVAILABLE;
     var starting = start();
     await().atMost(TIMEOUT).until(() -> pd.registrations.get() > 0);

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// One host of a [Network], with an IPv4 address, an IPv6 address and a name.
 public final class Host {
   static final String DOMAIN = "cairn.test";
+  static final int LOG_LINES = 60;
 
   private final String name;
   private final Subnet subnet;
@@ -84,6 +85,16 @@ public final class Host {
             subnet.addressCommands("delete", number, "eth0")
                 + subnet.addressCommands("add", newNumber, "eth0"));
     number = newNumber;
+  }
+
+  /// The end of the log of each `cairn` process.
+  synchronized String logTails() {
+    var text = new StringBuilder();
+    for (var process : processes) {
+      text.append("\n=== ").append(process.name()).append(" at ").append(ipv4());
+      text.append(process.isAlive() ? ", alive\n" : ", dead\n").append(process.logTail(LOG_LINES));
+    }
+    return text.toString();
   }
 
   synchronized void close() {

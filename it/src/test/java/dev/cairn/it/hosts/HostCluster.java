@@ -28,13 +28,21 @@ import org.jspecify.annotations.Nullable;
 /// advertise.
 public final class HostCluster {
   /// An HTTP response. The status is 0 if there was none, and the body then says why.
-  public record Response(int status, String body) {}
+  public record Response(int status, String body) {
+    /// The body, which must be JSON.
+    public JsonNode json() {
+      try {
+        return JSON.readTree(body);
+      } catch (JsonProcessingException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int REPLICAS = 3;
   private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
   private static final int READ_TIMEOUT_MILLIS = 10_000;
-  private static final int LOG_LINES = 60;
 
   private final List<Member> pds;
   private final List<Member> stores;
@@ -116,7 +124,7 @@ public final class HostCluster {
             () -> {
               if (!member.process().isAlive()) {
                 throw new AssertionError(
-                    member.name() + " has exited:\n" + member.process().logTail(LOG_LINES));
+                    member.name() + " has exited:\n" + member.process().logTail(Host.LOG_LINES));
               }
               return get(member, "/ready?level=full");
             },
@@ -139,25 +147,27 @@ public final class HostCluster {
         .map(pd -> get(pd, "/pd/api/v1" + path))
         .filter(response -> response.status() == 200)
         .findFirst()
-        .map(HostCluster::parse);
+        .map(Response::json);
   }
 
-  private static JsonNode parse(Response response) {
-    try {
-      return JSON.readTree(response.body());
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /// Sends a GET to the server's HTTP port; with TLS, as the holder of the servers' certificate.
+  /// Sends a GET to the server's HTTP port; with TLS, with a server's certificate.
   public Response get(Member member, String path) {
+    return send(member, "GET", path);
+  }
+
+  /// Like [#get], for a POST without a body.
+  public Response post(Member member, String path) {
+    return send(member, "POST", path);
+  }
+
+  private Response send(Member member, String method, String path) {
     try {
       var url = URI.create((tls == null ? "http://" : "https://") + member.statusAddress() + path);
       var connection = (HttpURLConnection) url.toURL().openConnection(Proxy.NO_PROXY);
       if (connection instanceof HttpsURLConnection secure) {
         secure.setSSLSocketFactory(tls);
       }
+      connection.setRequestMethod(method);
       connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
       connection.setReadTimeout(READ_TIMEOUT_MILLIS);
       int status = connection.getResponseCode();
@@ -171,12 +181,6 @@ public final class HostCluster {
 
   /// The tail of every log, for failure messages.
   public String describe() {
-    var text = new StringBuilder();
-    for (var member : members()) {
-      text.append("\n=== ").append(member.name()).append(" at ").append(member.address());
-      text.append(member.process().isAlive() ? ", alive\n" : ", dead\n");
-      text.append(member.process().logTail(LOG_LINES));
-    }
-    return text.toString();
+    return members().stream().map(this::host).map(Host::logTails).collect(Collectors.joining());
   }
 }

@@ -28,7 +28,8 @@ public final class HostClusterBuilder {
   static final int STORE_PORT = 20160;
   static final int STATUS_PORT = 20180;
 
-  private record Certificate(Openssl authority, String name) {}
+  /// @param nameOf the name of a host's certificate files
+  private record Certificate(Openssl authority, Function<Host, String> nameOf) {}
 
   private final Network network;
   private Function<String, Addressing> addressing = _ -> Addressing.IPV4;
@@ -43,8 +44,21 @@ public final class HostClusterBuilder {
 
   /// Turns on mutual TLS. All servers use the certificate `name`, which must have been issued.
   public HostClusterBuilder mutualTls(Openssl authority, String name) {
-    certificate = new Certificate(authority, name);
+    certificate = new Certificate(authority, _ -> name);
     return this;
+  }
+
+  /// Turns on mutual TLS. Each server gets a certificate with the common name `cairn` that is valid
+  /// only for its own name and first address.
+  public HostClusterBuilder mutualTlsPerHost(Openssl authority) {
+    certificate = new Certificate(authority, host -> issue(authority, host));
+    return this;
+  }
+
+  private String issue(Openssl authority, Host host) {
+    authority.useAlternativeNames(List.of("DNS:" + host.dnsName(), "IP:" + ip(host)));
+    authority.issue(host.name(), "cairn");
+    return host.name();
   }
 
   /// Chooses each server's addressing by its name. The default is IPv4.
@@ -82,7 +96,10 @@ public final class HostClusterBuilder {
       hosts.put(pds.get(i), pdHosts.get(i));
       hosts.put(stores.get(i), storeHosts.get(i));
     }
-    var tls = certificate == null ? null : certificate.authority.socketFactory(certificate.name);
+    var tls =
+        certificate == null
+            ? null
+            : certificate.authority.socketFactory(certificate.nameOf.apply(pdHosts.getFirst()));
     return new HostCluster(pds, stores, hosts, tls);
   }
 
@@ -100,7 +117,7 @@ public final class HostClusterBuilder {
         pdHosts.stream()
             .map(pd -> pd.name() + "=" + scheme + advertised(pd, PEER_PORT))
             .collect(Collectors.joining(",")));
-    arguments.addAll(tlsArguments("cacert-path"));
+    arguments.addAll(tlsArguments(host, "cacert-path"));
     arguments.addAll(pdArguments.apply(host.name()));
     return member(host, arguments, PD_PORT, PD_PORT, PEER_PORT);
   }
@@ -111,7 +128,7 @@ public final class HostClusterBuilder {
         pdHosts.stream().map(pd -> advertised(pd, PD_PORT)).collect(Collectors.joining(",")));
     arguments.addAll(listen(host, "addr", "", STORE_PORT));
     arguments.addAll(listen(host, "status-addr", "", STATUS_PORT));
-    arguments.addAll(tlsArguments("ca-path"));
+    arguments.addAll(tlsArguments(host, "ca-path"));
     arguments.addAll(storeArguments.apply(host.name()));
     return member(host, arguments, STORE_PORT, STATUS_PORT, STORE_PORT);
   }
@@ -142,18 +159,22 @@ public final class HostClusterBuilder {
   }
 
   private String literal(Host host, int port) {
-    boolean ipv6 = addressing.apply(host.name()) == Addressing.IPV6;
-    return new HostPort(ipv6 ? host.ipv6() : host.ipv4(), port).toString();
+    return new HostPort(ip(host), port).toString();
   }
 
-  private List<String> tlsArguments(String authorityKey) {
+  private String ip(Host host) {
+    return addressing.apply(host.name()) == Addressing.IPV6 ? host.ipv6() : host.ipv4();
+  }
+
+  private List<String> tlsArguments(Host host, String authorityKey) {
     if (certificate == null) {
       return List.of();
     }
     var files = certificate.authority;
+    var name = certificate.nameOf.apply(host);
     return List.of(
         "--set=security." + authorityKey + "=" + files.file("ca.pem"),
-        "--set=security.cert-path=" + files.file(certificate.name + ".pem"),
-        "--set=security.key-path=" + files.file(certificate.name + ".key"));
+        "--set=security.cert-path=" + files.file(name + ".pem"),
+        "--set=security.key-path=" + files.file(name + ".key"));
   }
 }

@@ -2,45 +2,120 @@ package dev.cairn.it.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.Member;
+import dev.cairn.it.cluster.Openssl;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.hosts.HostClusterBuilder.Addressing;
-import org.junit.jupiter.api.AfterAll;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// One cluster with mutual TLS, whose servers are found by IPv4 address, IPv6 address and name.
+/// One cluster with mutual TLS and a certificate per host. The first PD member and store listen on
+/// all addresses and advertise a name, the second use IPv6, and the third IPv4.
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MixedAddressesIT {
-  private static Network network;
+  @RegisterExtension static final NetworkExtension HOSTS = new NetworkExtension();
+
+  private static final List<Addressing> ADDRESSING =
+      List.of(Addressing.NAME, Addressing.IPV6, Addressing.IPV4);
+
+  private static Openssl authority;
   private static HostCluster cluster;
+  private static Host client;
+  private static int commands;
 
   @BeforeAll
   static void start() {
-    Network.assumeAvailable();
-    network = Network.create();
-    var authority = network.certificateAuthority();
-    authority.issue("server", "cairn");
+    authority = HOSTS.network().certificateAuthority();
+    authority.issue("client", "client");
     cluster =
-        HostCluster.on(network)
-            .mutualTls(authority, "server")
-            .addressing(_ -> Addressing.IPV4)
+        HostCluster.on(HOSTS.network())
+            .mutualTlsPerHost(authority)
+            .addressing(name -> ADDRESSING.get(name.charAt(name.length() - 1) - '1'))
             .build();
     cluster.start();
+    client = HOSTS.network().addHost("client");
   }
 
-  @AfterAll
-  static void stop() {
-    if (network != null) {
-      network.close();
+  @Test
+  @Order(1)
+  void everyPdForwardsToEveryLeaderWhichReachesEveryServer() {
+    for (var leader : cluster.pds()) {
+      makeLeader(leader);
+      cluster.pds().forEach(MixedAddressesIT::awaitAllReadyOnTheDashboardOf);
     }
   }
 
   @Test
-  void aHostThatIsCutOffDoesNotRespondUntilThePartitionEnds() {
-    var leader = cluster.pdLeader();
-    network.isolate(cluster.host(leader));
-    assertThat(cluster.get(leader, "/livez").body()).contains("timed out");
-    RealCluster.awaiting("another leader").until(() -> !cluster.pdLeader().equals(leader));
-    network.heal();
-    cluster.awaitReady(leader);
+  @Order(2)
+  void commandsReachPdAndTheStoresByEveryKindOfAddress() {
+    var byName = cluster.host(cluster.pds().get(0)).dnsName() + ":2379";
+    var byIpv6 = cluster.pds().get(1).address();
+    succeed(byIpv6, "raw", "put", "key", "over IPv6");
+    assertThat(succeed(byName, "raw", "get", "key")).contains("over IPv6");
+    // The leader's certificate does not list the name by which this request reached a follower.
+    makeLeader(cluster.pds().getLast());
+    succeed(byName, "ctl", "config", "set", "--store", "all", "slow-log-threshold", "2s");
+  }
+
+  @Test
+  @Order(3)
+  void serversAreFoundAgainWhenTheirNamesGetNewAddresses() {
+    var movingPd = cluster.pds().getFirst();
+    var stayingPd = cluster.pds().getLast();
+    makeLeader(movingPd);
+    awaitAllReadyOnTheDashboardOf(stayingPd);
+
+    HOSTS.network().moveToNewAddress(cluster.host(movingPd));
+    HOSTS.network().moveToNewAddress(cluster.host(cluster.stores().getFirst()));
+    // The remaining members of both Raft groups now need those that moved.
+    cluster.pds().get(1).process().kill();
+    cluster.stores().get(1).process().kill();
+
+    makeLeader(movingPd);
+    succeed(stayingPd.address(), "raw", "put", "moved", "yes");
+    assertThat(succeed(stayingPd.address(), "raw", "get", "moved")).contains("yes");
+  }
+
+  /// Goes through the last member, which must then forward to the new leader.
+  private static void makeLeader(Member pd) {
+    var asked = cluster.pds().getLast();
+    RealCluster.awaiting(pd.name() + " leads")
+        .until(
+            () -> {
+              var _ = cluster.post(asked, "/pd/api/v1/leader/transfer/" + pd.name());
+              return cluster.get(asked, "/pd/api/v1/leader");
+            },
+            leader ->
+                leader.status() == 200 && leader.json().path("name").asText().equals(pd.name()));
+  }
+
+  private static void awaitAllReadyOnTheDashboardOf(Member pd) {
+    RealCluster.awaiting("the dashboard of " + pd.name() + " shows all servers ready")
+        .untilAsserted(() -> {
+          var topology = cluster.get(pd, "/dashboard/api/topology");
+          assertThat(topology.status()).as(topology.body()).isEqualTo(200);
+          assertThat(topology.json().findValues("readiness"))
+              .hasSize(cluster.members().size())
+              .allMatch(readiness -> readiness.path("ready").asBoolean());
+        });
+  }
+
+  private static String succeed(String pd, String... arguments) {
+    var line = new ArrayList<>(List.of(arguments));
+    line.addAll(List.of("--pd", pd, "--timeout", "" + RealCluster.DEADLINE.toSeconds()));
+    line.addAll(List.of("--ca-path", authority.file("ca.pem")));
+    line.addAll(List.of("--cert-path", authority.file("client.pem")));
+    line.addAll(List.of("--key-path", authority.file("client.key")));
+    CairnProcess command = client.cairn("command-" + ++commands, line);
+    command.start();
+    assertThat(command.awaitExit(RealCluster.DEADLINE)).as(command.output()).isZero();
+    return command.output();
   }
 }

@@ -125,11 +125,10 @@ final class ReconfigurableServer implements AutoCloseable {
         .childChannelOption(
             ChannelOption.RECVBUF_ALLOCATOR,
             new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(1))
-        .childChannelPipelineCustomizer(
-            pipeline -> {
-              TargetRewriter.install(pipeline, tls.protocol().isTls());
-              connections.adopt(pipeline.channel());
-            })
+        .childChannelPipelineCustomizer(pipeline -> {
+          TargetRewriter.install(pipeline, tls.protocol().isTls());
+          connections.adopt(pipeline.channel());
+        })
         // Clients legitimately cancel many short calls while stores are down.
         .http2MaxResetFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS)
         // The last decorator runs first.

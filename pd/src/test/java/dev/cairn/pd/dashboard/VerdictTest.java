@@ -97,11 +97,10 @@ final class VerdictTest {
             PlacementRule.Location.NONE);
     cluster.report(10, "", "m", 1, 2, 3);
     cluster.report(11, "m", "", 1, 2, 3);
-    cluster.driver.withCoordinator(
-        scheduling -> {
-          scheduling.rules().update(draft -> draft.put(learner));
-          return true;
-        });
+    cluster.driver.withCoordinator(scheduling -> {
+      scheduling.rules().update(draft -> draft.put(learner));
+      return true;
+    });
     assertThat(cluster.regions("filter=under-replicated").regions())
         .map(RegionJson::id)
         .containsExactly("11");
@@ -232,11 +231,10 @@ final class VerdictTest {
 
   @Test
   void anEvictedStoreIsMentioned() {
-    cluster.driver.withCoordinator(
-        scheduling -> {
-          scheduling.schedulers().addStore(SchedulerType.EVICT_LEADER.text(), 2);
-          return true;
-        });
+    cluster.driver.withCoordinator(scheduling -> {
+      scheduling.schedulers().addStore(SchedulerType.EVICT_LEADER.text(), 2);
+      return true;
+    });
     assertThat(cluster.verdict())
         .containsExactly("healthy", "Store 2 gets no leaders: requested by an administrator");
   }

@@ -221,12 +221,10 @@ final class RequestLimitsTest {
         .until(() -> held.size() + sent.stream().filter(Future::isDone).count() == sent.size());
     assertThat(held).hasSize(10);
     assertThat(sent.stream().filter(Future::isDone).map(Future::exceptionNow))
-        .allSatisfy(
-            refused -> {
-              assertThat(Status.fromThrowable(refused).getCode())
-                  .isEqualTo(Status.Code.UNAVAILABLE);
-              assertThat(refused).hasMessageContaining("memory limit of 33554432 bytes");
-            });
+        .allSatisfy(refused -> {
+          assertThat(Status.fromThrowable(refused).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+          assertThat(refused).hasMessageContaining("memory limit of 33554432 bytes");
+        });
     assertThat(calls(compression).getRegion(lookup(100))).isNotNull();
     assertThat(calls(compression).storeHeartbeat(report(3, MIB))).isNotNull();
 

@@ -198,15 +198,14 @@ public final class PdClient implements AutoCloseable {
                         .setRegion(region)
                         .build(),
                 BootstrapResponse::getHeader))
-        .handle(
-            (response, thrown) -> {
-              if (thrown instanceof PdRefusedException refused
-                  && refused.type() == ErrorType.ALREADY_BOOTSTRAPPED) {
-                return false;
-              }
-              rethrow(thrown);
-              return true;
-            });
+        .handle((response, thrown) -> {
+          if (thrown instanceof PdRefusedException refused
+              && refused.type() == ErrorType.ALREADY_BOOTSTRAPPED) {
+            return false;
+          }
+          rethrow(thrown);
+          return true;
+        });
   }
 
   private static void rethrow(@Nullable Throwable thrown) {
@@ -392,11 +391,9 @@ public final class PdClient implements AutoCloseable {
                         .setRetryLimit(retries)
                         .build(),
                 SplitAndScatterRegionsResponse::getHeader))
-        .thenApply(
-            response ->
-                Math.min(
-                    response.getSplitFinishedPercentage(),
-                    response.getScatterFinishedPercentage()));
+        .thenApply(response ->
+            Math.min(
+                response.getSplitFinishedPercentage(), response.getScatterFinishedPercentage()));
   }
 
   /// Reports the Regions that resulted from a split, in key order.
@@ -512,19 +509,17 @@ public final class PdClient implements AutoCloseable {
   /// Opens the stream of Region heartbeats; it lives as long as the client.
   public RegionHeartbeats regionHeartbeats(RegionHeartbeats.Listener listener) {
     var heartbeats = new RegionHeartbeats(loop, discovery, listener);
-    loop.execute(
-        () ->
-            heartbeats.attach(
-                stream(PDGrpc.getRegionHeartbeatMethod(), heartbeats.new StreamListener())));
+    loop.execute(() ->
+        heartbeats.attach(
+            stream(PDGrpc.getRegionHeartbeatMethod(), heartbeats.new StreamListener())));
     return heartbeats;
   }
 
   /// Opens the stream of bucket reports; it lives as long as the client.
   public BucketReports bucketReports() {
     var reports = new BucketReports(loop, discovery);
-    loop.execute(
-        () ->
-            reports.attach(stream(PDGrpc.getReportBucketsMethod(), reports.new StreamListener())));
+    loop.execute(() ->
+        reports.attach(stream(PDGrpc.getReportBucketsMethod(), reports.new StreamListener())));
     return reports;
   }
 

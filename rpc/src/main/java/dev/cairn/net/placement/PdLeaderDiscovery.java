@@ -87,13 +87,12 @@ final class PdLeaderDiscovery {
         GetMembersRequest.getDefaultInstance(),
         config.attemptTimeout(),
         (status, response) ->
-            loop.execute(
-                () -> {
-                  // If it is no longer the leader, the next call will detect that.
-                  if (response != null && response.getHeader().getClusterId() == clusterId) {
-                    addMembers(response);
-                  }
-                }));
+            loop.execute(() -> {
+              // If it is no longer the leader, the next call will detect that.
+              if (response != null && response.getHeader().getClusterId() == clusterId) {
+                addMembers(response);
+              }
+            }));
   }
 
   /// The cluster id, 0 until it is configured or learned.

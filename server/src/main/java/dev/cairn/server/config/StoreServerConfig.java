@@ -303,7 +303,7 @@ public record StoreServerConfig(
   ///
   /// @param endpoints Client addresses (`host:port`) of the PD members. At least one.
   /// @param callTimeout How long a call is retried while PD is unavailable. A starting store then
-  // logs why, and goes on waiting.
+  ///   logs why, and goes on waiting.
   public record Pd(List<String> endpoints, Duration callTimeout) {
     public static final Pd DEFAULT = StoreDefaults.pd();
 

@@ -38,8 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | check | grade | not ready when |
 /// |---|---|---|
-/// | `storage-engine` | basic | a column family cannot be read or a write fails; the store is
-// stopping |
+/// | `storage-engine` | basic | a column family cannot be read or a write fails; the store is stopping |
 /// | `raft-log` | basic | the Raft log disk does not respond |
 /// | `connected-to-pd` | basic, until it first passes | PD accepts no heartbeats |
 /// | `raft-peers-caught-up` | basic, until it first passes | too many peers lag or have no leader |

@@ -1,0 +1,64 @@
+package dev.cairn.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.cairn.client.Range;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.regex.Pattern;
+
+/// Builds the programs in `examples/go`, which use client-go, and checks a run of `bank`.
+public final class GoExamples {
+  public static final Path SOURCES = Path.of("..", "examples", "go");
+
+  private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(20);
+  private static final Pattern DONE = Pattern.compile("done: (\\d+) transfers");
+
+  private GoExamples() {}
+
+  /// Builds the packages that match `pattern` into `directory`, or skips the test.
+  public static void build(String pattern, Path directory) {
+    assumeTrue(ExternalProgram.isInstalled("go"), "Go is not installed");
+    try (var build =
+        ExternalProgram.start(
+            "go",
+            "-C",
+            SOURCES.toString(),
+            "build",
+            "-buildvcs=false",
+            "-o",
+            directory + "/",
+            pattern)) {
+      build.awaitSuccess(BUILD_TIMEOUT);
+    }
+  }
+
+  /// Waits for two reports, since the transfers of the first may be earlier ones.
+  public static void awaitTransfers(ExternalProgram bank) {
+    long before = reports(bank);
+    RealCluster.awaiting("more transfers")
+        .until(() -> bank.hasExited() || reports(bank) >= before + 2);
+    assertThat(bank.hasExited()).as(bank.output()).isFalse();
+  }
+
+  private static long reports(ExternalProgram bank) {
+    return bank.output().lines().filter(line -> line.endsWith("transfers so far")).count();
+  }
+
+  /// Stops the bank, and asserts that the cluster has each of its transfers and the same total.
+  public static void stopAndAudit(ExternalProgram bank, String pdAddresses) {
+    bank.terminate();
+    var done = DONE.matcher(bank.awaitSuccess(RealCluster.DEADLINE));
+    assertThat(done.find()).isTrue();
+    try (var client = CairnClients.patient(pdAddresses).connect()) {
+      var snapshot = client.txn().snapshot();
+      assertThat(snapshot.scan(Range.prefix("transfer/"))).hasSize(Integer.parseInt(done.group(1)));
+      assertThat(
+              snapshot.scan(Range.prefix("account/")).stream()
+                  .mapToInt(account -> Integer.parseInt(account.valueString()))
+                  .sum())
+          .isEqualTo(1_000);
+    }
+  }
+}
