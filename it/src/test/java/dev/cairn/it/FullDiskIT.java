@@ -4,21 +4,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.Replica;
 import io.grpc.StatusRuntimeException;
+import java.io.File;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import kvproto.kvrpcpb.Mutation;
+import kvproto.kvrpcpb.Op;
+import kvproto.kvrpcpb.PrewriteRequest;
+import kvproto.kvrpcpb.PrewriteResponse;
 import kvproto.kvrpcpb.RawDeleteRangeRequest;
 import kvproto.kvrpcpb.RawDeleteRequest;
 import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawPutResponse;
+import kvproto.pdpb.UpdateGCSafePointRequest;
 import org.junit.jupiter.api.Test;
 
 /// Fills a store's disk, which is a small tmpfs. Skipped where mounting is not permitted.
@@ -26,6 +37,7 @@ final class FullDiskIT {
   private static final int MIB = 1 << 20;
   private static final int DISK_MIB = 512;
   private static final int RESERVE_MIB = 48;
+  private static final int TXN_VALUES = 160;
   private static final ByteString KEY = ByteString.copyFromUtf8("before the disk was full");
   private static final ByteString VALUE = random(256 << 10);
 
@@ -71,7 +83,12 @@ final class FullDiskIT {
   @Test
   void writesAreRefusedUntilSpaceIsFreedButReadsAndDeletesSucceed()
       throws IOException, InterruptedException {
-    onSmallDisk(RESERVE_MIB, FullDiskIT::fillAndFree);
+    onSmallDisk(
+        RESERVE_MIB,
+        (cluster, disk) -> {
+          fillAndFree(cluster, disk);
+          deleteInTransactionsAndCollectGarbage(cluster, disk);
+        });
   }
 
   private static void fillAndFree(RealCluster cluster, Path disk) throws IOException {
@@ -97,6 +114,79 @@ final class FullDiskIT {
     RealCluster.awaiting("writes served again")
         .until(() -> !put(replica, key(1), KEY).hasRegionError());
     assertThat(replica.get(KEY).getValue()).isEqualTo(KEY);
+  }
+
+  private static void deleteInTransactionsAndCollectGarbage(RealCluster cluster, Path disk)
+      throws IOException {
+    var replica = cluster.replica(cluster.stores().getFirst(), ByteString.EMPTY);
+    try (var client = CairnClients.patient(cluster.pdAddresses()).connect()) {
+      var txn = client.txn();
+      var keys = IntStream.range(0, TXN_VALUES).mapToObj(i -> key(i).toByteArray()).toList();
+      keys.forEach(key -> txn.execute(put -> put.put(key, VALUE.toByteArray())));
+      RealCluster.awaiting("values are flushed").until(() -> sstBytes(disk) > 16L * MIB);
+      assertThat(prewrite(replica, KEY, txn.timestamp()).hasRegionError()).isFalse();
+
+      RealCluster.awaiting("prewrites of values are refused")
+          .until(() -> {
+            keepAlmostFull(disk);
+            long startTs = txn.timestamp();
+            var key = ByteString.copyFromUtf8("new " + startTs);
+            return prewrite(replica, key, startTs).getRegionError().hasDiskFull();
+          });
+      assertThat(txn.snapshot().get(KEY.toByteArray()))
+          .as("the key with an expired lock")
+          .isEmpty();
+      txn.execute(delete -> keys.subList(0, TXN_VALUES / 2).forEach(delete::delete));
+      txn.executePessimistic(
+          delete -> keys.subList(TXN_VALUES / 2, TXN_VALUES).forEach(delete::delete));
+      keys.forEach(key -> assertThat(txn.snapshot().get(key)).isEmpty());
+
+      var pd = cluster.pdView();
+      var safePoint =
+          UpdateGCSafePointRequest.newBuilder()
+              .setHeader(pd.header())
+              .setSafePoint(txn.timestamp());
+      assertThat(pd.stub().updateGCSafePoint(safePoint.build()).getNewSafePoint())
+          .isEqualTo(safePoint.getSafePoint());
+      RealCluster.awaiting("GC has freed the space of the values")
+          .atMost(Duration.ofMinutes(3))
+          .until(() -> {
+            keepAlmostFull(disk);
+            return sstBytes(disk) < 4L * MIB;
+          });
+    }
+  }
+
+  /// Resizes the ballast, since the store frees space by compacting its Raft log.
+  private static void keepAlmostFull(Path disk) throws IOException {
+    try (var ballast = new RandomAccessFile(disk.resolve("ballast").toFile(), "rw")) {
+      long excess = Files.getFileStore(disk).getUsableSpace() - RESERVE_MIB * MIB * 3L / 4;
+      if (excess < 0) {
+        ballast.setLength(ballast.length() + excess);
+      } else {
+        ballast.seek(ballast.length());
+        ballast.write(new byte[(int) excess]);
+      }
+    }
+  }
+
+  private static long sstBytes(Path disk) {
+    var files = disk.resolve("db").toFile().listFiles((_, name) -> name.endsWith(".sst"));
+    return Arrays.stream(files).mapToLong(File::length).sum();
+  }
+
+  /// Prewrites a value with a lock that expires at once.
+  private static PrewriteResponse prewrite(Replica replica, ByteString key, long startTs) {
+    return replica
+        .stub()
+        .kvPrewrite(
+            PrewriteRequest.newBuilder()
+                .setContext(replica.leaderContext())
+                .addMutations(Mutation.newBuilder().setOp(Op.Put).setKey(key).setValue(key))
+                .setPrimaryLock(key)
+                .setStartVersion(startTs)
+                .setLockTtl(1)
+                .build());
   }
 
   @Test

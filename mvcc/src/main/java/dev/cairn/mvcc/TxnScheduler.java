@@ -7,6 +7,7 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.engine.CacheMissException;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Reads;
+import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
@@ -21,6 +22,7 @@ import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.command.MvccTxn;
 import dev.cairn.mvcc.command.PersistPessimisticLocks;
 import dev.cairn.mvcc.command.SafePointCheck;
+import dev.cairn.mvcc.concurrency.BoundedTso;
 import dev.cairn.mvcc.concurrency.Latches;
 import dev.cairn.mvcc.concurrency.MaxTsSync;
 import dev.cairn.mvcc.concurrency.PessimisticLockTable;
@@ -96,7 +98,7 @@ public final class TxnScheduler {
         new PessimisticLockTable(dependencies.clock(), dependencies.pessimisticLocks());
     this.concurrencyManager = dependencies.concurrencyManager();
     this.latestWriteCache = dependencies.latestWrites();
-    this.maxTsSync = new MaxTsSync(concurrencyManager, dependencies.tso());
+    this.maxTsSync = new MaxTsSync(concurrencyManager, new BoundedTso(timers, dependencies.tso()));
   }
 
   /// Runs a command. `done` is called once, on the caller's thread or a store thread, and must not
@@ -108,6 +110,11 @@ public final class TxnScheduler {
   /// See [ReplicatedKv#redirect].
   public @Nullable RegionError redirect(long region) {
     return kv.redirect(region);
+  }
+
+  /// The loop for the timeouts of transactional requests.
+  public Loop timers() {
+    return timers;
   }
 
   public LatestWriteCache latestWrites() {
@@ -157,9 +164,16 @@ public final class TxnScheduler {
   /// The in-memory state of one Region, as a command sees it.
   private final class RegionMemoryState implements MvccTxn.MemoryState {
     private final RegionView view;
+    private final boolean wasMaxTsSynced;
 
-    RegionMemoryState(RegionView view) {
+    RegionMemoryState(RegionView view, boolean wasMaxTsSynced) {
       this.view = view;
+      this.wasMaxTsSynced = wasMaxTsSynced;
+    }
+
+    @Override
+    public boolean isMaxTsReliable() {
+      return wasMaxTsSynced && concurrencyManager.isMaxTsConfirmed();
     }
 
     @Override
@@ -187,6 +201,10 @@ public final class TxnScheduler {
     private final long waitDeadlineNanos;
     private Latches.@Nullable Ticket ticket;
     private boolean responded;
+    private boolean hasTriedMaxTsSync;
+
+    /// Set before the command reads max_ts: a sync that ends later does not cover what it has read.
+    private boolean isMaxTsSynced;
 
     CommandTask(RegionContext context, Command<R> command, Consumer<TxnOutcome<R>> done) {
       this.context = context;
@@ -213,23 +231,14 @@ public final class TxnScheduler {
       switch (outcome) {
         case ReadOutcome.Refused(var error) -> reject(error);
         case ReadOutcome.Granted(var view) -> {
-          if (!command.needsMaxTsSync() || maxTsSync.isSynced(view)) {
+          isMaxTsSynced = command.needsMaxTsSync() && maxTsSync.isSynced(view);
+          if (!command.needsMaxTsSync() || isMaxTsSynced || hasTriedMaxTsSync) {
             run(view);
           } else {
-            maxTsSync.sync(view, this::onMaxTsSync);
+            hasTriedMaxTsSync = true;
+            maxTsSync.sync(view, () -> executeAsync(() -> kv.read(context, this::onReadOutcome)));
           }
         }
-      }
-    }
-
-    private void onMaxTsSync(boolean isSynced) {
-      if (isSynced) {
-        executeAsync(() -> kv.read(context, this::onReadOutcome));
-      } else {
-        reject(
-            new RegionError.ServerBusy(
-                "max_ts not synced after a leader or epoch change: no timestamp from PD",
-                BUSY_BACKOFF_MILLIS));
       }
     }
 
@@ -263,7 +272,8 @@ public final class TxnScheduler {
 
     private void run(RegionView view, Reads reads) {
       try (var reader = new MvccReader(reads)) {
-        var txn = new MvccTxn(reader, concurrencyManager, lockGuard, new RegionMemoryState(view));
+        var memoryState = new RegionMemoryState(view, isMaxTsSynced);
+        var txn = new MvccTxn(reader, concurrencyManager, lockGuard, memoryState);
         R response = runCommand(txn);
         var viewError = view.confirm();
         if (viewError != null) {
@@ -313,7 +323,8 @@ public final class TxnScheduler {
     private void write(RegionView view, MvccTxn txn, R response) {
       boolean isPipelined =
           command.canBePipelined() && txn.waits().isEmpty() && pessimisticLocks.isPipelined(view);
-      var guardedContext = context.restingOn(view);
+      var allowedUsage = command.writesValues() ? DiskUsage.NORMAL : DiskUsage.ALMOST_FULL;
+      var guardedContext = context.restingOn(view).allowing(allowedUsage);
       kv.write(
           isPipelined ? guardedContext.unobserved() : guardedContext,
           new WriteCommand.Mutate(txn.mutations(), command.flashback()),

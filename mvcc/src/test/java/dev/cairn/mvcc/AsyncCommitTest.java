@@ -2,9 +2,11 @@ package dev.cairn.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.mvcc.record.Timestamps;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import kvproto.kvrpcpb.PrewriteResponse;
 import org.junit.jupiter.api.Test;
 
 /// Async commit and 1PC with concurrent reads.
@@ -125,12 +127,46 @@ final class AsyncCommitTest {
   }
 
   @Test
-  void withoutMaxTsSyncOnlyTwoPhaseCommitIsServed() {
+  void withoutMaxTsSyncCommitsFallBackToTwoPhases() {
     region.pdTimestamp = null;
-    assertThat(region.txn(10).async().put("a", "1").sendPrewrite().regionError())
-        .isInstanceOf(RegionError.ServerBusy.class);
+    var none = PrewriteResponse.getDefaultInstance();
+    assertThat(region.txn(10).inOnePhase().async().put("a", "1").prewrite()).isEqualTo(none);
+    assertThat(region.txn(10).async("c").put("b", "1").prewrite()).isEqualTo(none);
+    assertThat(region.requireLock("a").isAsyncCommit()).isFalse();
+    assertThat(region.requireLock("b").isAsyncCommit()).isFalse();
     assertThat(region.memory.getLock(SingleRegionStore.stored("a"))).isNull();
-    region.txn(10).prewrites("a", "1").commitsAt(20);
+
+    region.pdTimestamp = 15L;
+    assertThat(region.txn(10).async("c").put("b", "1").prewrite()).isEqualTo(none);
+    region.txn(10).commitsAt(20, "a", "b");
+  }
+
+  /// Others may already have resolved these transactions at the timestamp of the first response.
+  @Test
+  void withoutMaxTsSyncARetryKeepsItsCommitTs() {
+    var onePhase = region.txn(10).inOnePhase().put("a", "1");
+    var async = region.txn(12).async().put("b", "1");
+    var first = List.of(onePhase.prewrite(), async.prewrite());
+    region.failOver();
+    region.pdTimestamp = null;
+    assertThat(List.of(onePhase.prewrite(), async.prewrite())).isEqualTo(first);
+    async.commitsAt(13);
+    assertThat(async.prewrite().getMinCommitTs()).isEqualTo(13);
+  }
+
+  @Test
+  void onlyTheFirstCommitWaitsForASilentPd() {
+    var late = new CompletableFuture<Long>();
+    region.pdResponse = late;
+    var waiting = region.txn(10).inOnePhase().put("a", "1").sendPrewrite();
+    assertThat(waiting.isPending()).isTrue();
+    region.advance(Duration.ofSeconds(1));
+    assertThat(waiting.get().getOnePcCommitTs()).isZero();
+    assertThat(region.txn(11).inOnePhase().put("b", "1").prewrite().getOnePcCommitTs()).isZero();
+
+    late.complete(100L);
+    assertThat(region.txn(12).inOnePhase().put("c", "1").prewrite().getOnePcCommitTs())
+        .isEqualTo(101);
   }
 
   @Test

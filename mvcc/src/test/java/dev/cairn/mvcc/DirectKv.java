@@ -6,6 +6,7 @@ import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
+import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReadOutcome;
@@ -27,6 +28,7 @@ final class DirectKv implements ReplicatedKv {
   final MemoryEngine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
   KeyRange range = KeyRange.ALL;
   long term = 5;
+  DiskUsage diskUsage = DiskUsage.NORMAL;
 
   /// The error that invalidates the Region during a read.
   @Nullable RegionError change;
@@ -65,6 +67,10 @@ final class DirectKv implements ReplicatedKv {
 
   @Override
   public void write(RegionContext context, WriteCommand command, WriteListener done) {
+    if (command.addsData() && diskUsage.compareTo(context.diskAtMost()) > 0) {
+      done.accept(new WriteOutcome.Refused(new RegionError.DiskFull(List.of(1L), "disk is full")));
+      return;
+    }
     Runnable write = () -> done.accept(apply(context, command));
     if (held == null) {
       write.run();

@@ -47,6 +47,9 @@ final class SingleRegionStore {
   /// PD's next timestamp; null if PD is unavailable.
   @Nullable Long pdTimestamp = 1L;
 
+  /// If set, PD answers every request for a timestamp with this.
+  @Nullable CompletableFuture<Long> pdResponse;
+
   SingleRegionStore() {
     transactions = store();
   }
@@ -67,6 +70,9 @@ final class SingleRegionStore {
   }
 
   private CompletionStage<Long> timestamp() {
+    if (pdResponse != null) {
+      return pdResponse;
+    }
     return pdTimestamp == null
         ? CompletableFuture.failedFuture(new IllegalStateException("no PD"))
         : CompletableFuture.completedFuture(pdTimestamp);

@@ -65,6 +65,12 @@ public record RegionContext(
         region, store, peer, epoch, term, from, diskAtMost, view.term(), moment, stages);
   }
 
+  /// A copy for a write that is attempted at least up to disk usage `usage`.
+  public RegionContext allowing(DiskUsage usage) {
+    return new RegionContext(
+        region, store, peer, epoch, term, from, diskAtMost.max(usage), readTerm, moment, stages);
+  }
+
   /// A copy without timing, for a write that continues after the response is sent.
   public RegionContext unobserved() {
     return new RegionContext(

@@ -28,6 +28,12 @@ public interface Command<R> {
     return 0;
   }
 
+  /// Whether it stores new values, which an almost full disk refuses. Every other command is needed
+  /// to delete keys or to end transactions, although it writes locks and write records.
+  default boolean writesValues() {
+    return false;
+  }
+
   /// Whether it may create a shared lock, which needs format level 2.
   default boolean createsSharedLock() {
     return false;
@@ -43,7 +49,8 @@ public interface Command<R> {
     return false;
   }
 
-  /// Whether it derives a commit ts from max_ts, which a new leader must first sync with PD.
+  /// Whether it derives a commit ts from max_ts, which a new leader must first sync with PD. It
+  /// also runs if that fails.
   default boolean needsMaxTsSync() {
     return false;
   }

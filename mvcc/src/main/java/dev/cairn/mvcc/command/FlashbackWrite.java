@@ -24,6 +24,11 @@ public record FlashbackWrite(List<Key> keys, long targetTs, long flashback, long
   }
 
   @Override
+  public boolean writesValues() {
+    return true;
+  }
+
+  @Override
   public String run(MvccTxn txn) {
     long bytes = 0;
     for (int i = 0; i < keys.size() && bytes < BATCH_BYTES; i++) {

@@ -43,6 +43,11 @@ public final class Flush implements Command<FlushResponse> {
   }
 
   @Override
+  public boolean writesValues() {
+    return prewrite.writesValues();
+  }
+
+  @Override
   public long maxTs() {
     return prewrite.maxTs();
   }

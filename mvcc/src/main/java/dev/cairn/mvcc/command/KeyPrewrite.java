@@ -335,7 +335,10 @@ final class KeyPrewrite {
                         .minCommitTs(Timestamps.max(earliest, baseLock.minCommitTs()))
                         .build());
     long maxCommitTs = request.getMaxCommitTs();
-    if (maxCommitTs != 0 && Timestamps.isAfter(asyncLock.minCommitTs(), maxCommitTs)) {
+    boolean isTooLate =
+        maxCommitTs != 0 && Timestamps.isAfter(asyncLock.minCommitTs(), maxCommitTs);
+    // Only a new lock may cause this. Existing async commit locks may already decide the commit ts.
+    if (isTooLate || !txn.isMaxTsReliable()) {
       minCommitTs.fallBackToTwoPhase();
       return unlessCommitted(new Outcome.Locked(baseLock, ownLock != null));
     }

@@ -50,6 +50,10 @@ public final class MvccTxn {
 
     /// See [SafePointCheck#key].
     @Nullable KeyError checkSafePoint(Key key, long timestamp);
+
+    /// Whether the max_ts that the command has read so far covers all reads of the Region and is
+    /// not ahead of PD.
+    boolean isMaxTsReliable();
   }
 
   /// `lockGuard` receives the locks that readers must see before they reach the engine.
@@ -74,6 +78,10 @@ public final class MvccTxn {
 
   ConcurrencyManager.LockGuard lockGuard() {
     return lockGuard;
+  }
+
+  boolean isMaxTsReliable() {
+    return memoryState.isMaxTsReliable();
   }
 
   boolean hasNoWriteSince(Key key, long timestamp) {

@@ -20,15 +20,16 @@ import org.jspecify.annotations.Nullable;
 /// | mode | effect |
 /// |---|---|
 /// | 2PC | writes locks; the client gets a commit ts from PD and sends `KvCommit` |
-/// | async commit | the primary lock lists the secondaries; the transaction is committed once all locks exist, at their highest min_commit_ts |
+/// | async commit | committed once all locks exist, at their highest min_commit_ts |
 /// | 1PC | the request holds all keys and commits them directly |
 ///
-/// A request with a shared lock uses 2PC, since two holders must not commit at the same ts.
+/// In an async commit the primary lock lists the secondaries. A request with a shared lock uses
+/// 2PC, since two holders must not commit at the same ts.
 ///
-/// If a min_commit_ts would exceed `max_commit_ts`, async commit and 1PC fall back to 2PC and the
-/// response has no timestamp. All conflicting locks are reported. Any other error ends the request
-/// immediately, except a failed assertion, which is reported only if no fatal error follows.
-/// Nothing is written on error.
+/// If a min_commit_ts would exceed `max_commit_ts`, or max_ts is not synced with PD, async commit
+/// and 1PC fall back to 2PC and the response has no timestamp. All conflicting locks are reported.
+/// Any other error ends the request immediately, except a failed assertion, which is reported only
+/// if no fatal error follows. Nothing is written on error.
 ///
 /// Source: Peng and Dabek, "Large-scale Incremental Processing Using Distributed Transactions and
 /// Notifications", OSDI 2010, section 2.2; the extensions are TiKV's.
@@ -61,6 +62,16 @@ public final class Prewrite implements Command<PrewriteResponse> {
   @Override
   public boolean needsMaxTsSync() {
     return request.getUseAsyncCommit() || request.getTryOnePc();
+  }
+
+  @Override
+  public boolean writesValues() {
+    for (var mutation : request.getMutationsList()) {
+      if (mutation.getOp() == Op.Put || mutation.getOp() == Op.Insert) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override

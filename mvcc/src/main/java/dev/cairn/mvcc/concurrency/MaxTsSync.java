@@ -5,7 +5,6 @@ import dev.cairn.mvcc.read.ConcurrencyManager;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Syncs max_ts with PD once per Region term and range change. This store does not know the reads
@@ -25,25 +24,26 @@ public final class MaxTsSync {
     this.tso = tso;
   }
 
-  /// Whether max_ts covers all earlier reads of the Region.
+  /// Whether max_ts covers all earlier reads of the Region, and PD has confirmed it.
   public boolean isSynced(RegionView view) {
-    return LeaderEpoch.of(view).equals(synced.get(view.region().id()));
+    return concurrencyManager.isMaxTsConfirmed()
+        && LeaderEpoch.of(view).equals(synced.get(view.region().id()));
   }
 
-  /// Raises max_ts to a new PD timestamp. `done` gets whether it succeeded, on a PD client thread.
-  public void sync(RegionView view, Consumer<Boolean> done) {
+  /// Raises max_ts to a new PD timestamp. `done` runs on any thread, even if that fails.
+  public void sync(RegionView view, Runnable done) {
     var epoch = LeaderEpoch.of(view);
     var _ =
         tso.get()
             .whenComplete((timestamp, failure) -> {
               if (failure == null) {
-                concurrencyManager.updateMaxTs(timestamp);
+                concurrencyManager.syncMaxTs(timestamp);
                 if (synced.size() >= SYNCED_REGIONS_MAX) {
                   synced.clear();
                 }
                 synced.put(view.region().id(), epoch);
               }
-              done.accept(failure == null);
+              done.run();
             });
   }
 }

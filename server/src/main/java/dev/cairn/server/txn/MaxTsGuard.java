@@ -4,7 +4,9 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.Stages;
 import dev.cairn.mvcc.command.KeyErrors;
+import dev.cairn.mvcc.concurrency.BoundedTso;
 import dev.cairn.mvcc.concurrency.MaxTsLimit;
+import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.error.ErrorMapper;
@@ -15,9 +17,18 @@ import kvproto.kvrpcpb.KeyError;
 
 /// Refuses requests whose timestamp is ahead of PD before they can raise max_ts.
 ///
+/// If PD does not respond, a plausible timestamp is served, and commits use 2PC until PD confirms
+/// it.
+///
+/// @param tso refreshes `limit`
 /// @param quota bounds the requests that wait for PD
 /// @param pool continues them
-record MaxTsGuard(MaxTsLimit limit, MemoryQuota quota, Loops.Pool pool) {
+record MaxTsGuard(
+    MaxTsLimit limit,
+    BoundedTso tso,
+    ConcurrencyManager concurrencyManager,
+    MemoryQuota quota,
+    Loops.Pool pool) {
   /// A request to check.
   ///
   /// @param bytes its size
@@ -48,21 +59,29 @@ record MaxTsGuard(MaxTsLimit limit, MemoryQuota quota, Loops.Pool pool) {
 
   private void askPd(Request request, Runnable work) {
     var _ =
-        limit
-            .refresh()
+        tso.get()
             .whenComplete((now, failure) -> {
               quota.releaseWrite(request.bytes());
-              if (failure != null) {
+              if (failure != null && !admitWithoutPd(request)) {
                 request.refuse(
                     new RegionError.ReadIndexNotReady(
                         request.context().getRegionId(),
                         "PD is unavailable to validate the timestamp"));
-              } else if (!limit.allows(request.timestamp())) {
+              } else if (failure == null && !limit.allows(request.timestamp())) {
                 request.onKeyError().accept(aheadOfPd(request.timestamp(), now));
               } else if (!pool.tryExecute(work)) {
                 request.refuse(quota.busyError());
               }
             });
+  }
+
+  /// A replica read raises max_ts on the leader's store, which would take it as confirmed.
+  private boolean admitWithoutPd(Request request) {
+    if (request.context().getReplicaRead() || !limit.allowsWithoutPd(request.timestamp())) {
+      return false;
+    }
+    concurrencyManager.markUnconfirmed(request.timestamp());
+    return true;
   }
 
   private static KeyError aheadOfPd(long timestamp, long now) {

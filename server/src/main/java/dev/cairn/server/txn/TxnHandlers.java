@@ -17,6 +17,7 @@ import dev.cairn.mvcc.command.Prewrite;
 import dev.cairn.mvcc.command.QuerySecondaryLocks;
 import dev.cairn.mvcc.command.ResolveLock;
 import dev.cairn.mvcc.command.TxnHeartBeat;
+import dev.cairn.mvcc.concurrency.BoundedTso;
 import dev.cairn.mvcc.concurrency.MaxTsLimit;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.server.handler.ReadExecutor;
@@ -160,12 +161,15 @@ public record TxnHandlers(
 
   static TxnReadContext readContext(
       ReadExecutor readExecutor, Dependencies dependencies, TxnRules rules) {
+    var limit = dependencies.maxTsLimit();
+    var tso = new BoundedTso(dependencies.transactions().timers(), limit::refresh);
     return new TxnReadContext(
         readExecutor,
         dependencies.memoryLocks(),
         dependencies.transactions().latestWrites(),
         rules,
-        new MaxTsGuard(dependencies.maxTsLimit(), readExecutor.quota(), dependencies.pool()));
+        new MaxTsGuard(
+            limit, tso, dependencies.memoryLocks(), readExecutor.quota(), dependencies.pool()));
   }
 
   private static RequestHandler<PrewriteRequest, PrewriteResponse> prewrite(

@@ -5,6 +5,7 @@ import static dev.cairn.server.grpc.GrpcTestServer.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.mvcc.record.Timestamps;
+import java.util.concurrent.CompletableFuture;
 import kvproto.kvrpcpb.BatchGetRequest;
 import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
 import kvproto.kvrpcpb.CheckTxnStatusRequest;
@@ -183,5 +184,30 @@ final class FutureTimestampTest {
   void aOnePhaseCommitWithAFutureMinCommitTsIsRefused() {
     var request = txn.prewriteRequest(NOW, "1", "d").setTryOnePc(true).setMinCommitTs(FUTURE);
     assertRefused(store.client().kvPrewrite(request.build()).getErrors(0));
+  }
+
+  /// As after a change of PD's leader, whose time starts some seconds ahead.
+  @Test
+  void withoutPdASmallJumpIsServedAndDisablesOnePhaseCommits() {
+    assertNextWriteIsVisible();
+    store.pdReachable = new CompletableFuture<>();
+    long jumped = NOW + Timestamps.ofMillis(9_000);
+    assertThat(txn.get("c", jumped).getValue().toStringUtf8()).isEqualTo("new");
+    assertThat(txn.commitInOnePhase(NOW + 20, "1", "d").getOnePcCommitTs()).isZero();
+    assertThat(txn.commit(NOW + 20, NOW + 21, "d").hasError()).isFalse();
+    assertThat(txn.get("d", NOW + 22).getValue().toStringUtf8()).isEqualTo("1");
+
+    store.timestamp = jumped + 1;
+    store.pdReachable.complete(null);
+    assertThat(txn.commitInOnePhase(jumped, "1", "e").getOnePcCommitTs()).isGreaterThan(jumped);
+  }
+
+  @Test
+  void withoutPdALargeJumpGetsARetryableError() {
+    assertNextWriteIsVisible();
+    store.pdReachable = new CompletableFuture<>();
+    assertThat(txn.get("c", FUTURE).getRegionError().hasReadIndexNotReady()).isTrue();
+    assertThat(store.memoryLocks.maxTs()).isLessThan(FUTURE);
+    store.awaitMemoryReleased();
   }
 }

@@ -87,6 +87,9 @@ final class GrpcTestServer implements AutoCloseable {
   /// The timestamp that PD returns.
   volatile long timestamp = 1;
 
+  /// PD answers requests for a timestamp once this has completed.
+  volatile CompletableFuture<Void> pdReachable = CompletableFuture.completedFuture(null);
+
   /// How far `clock` is ahead of PD's time, for the deletion of expired pairs.
   volatile long clockAheadMillis;
 
@@ -134,7 +137,7 @@ final class GrpcTestServer implements AutoCloseable {
         new ReadExecutor(
             kv, readPool, readPool, new QueueLoad(env.clock(), 2), admission, env.clock());
     var feedback = new HealthFeedbackSource(() -> 1, () -> slowScore);
-    var limit = new MaxTsLimit(env.clock(), () -> CompletableFuture.completedFuture(timestamp));
+    var limit = new MaxTsLimit(env.clock(), this::askPd);
     var txn =
         new TxnHandlers.Dependencies(transactions, memoryLocks, readPool, limit, () -> formatLevel);
     var rules = new TxnRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX);
@@ -201,7 +204,11 @@ final class GrpcTestServer implements AutoCloseable {
             new LatestWriteCache(0, 0),
             PessimisticLockTable.Limits.DEFAULT,
             detectorClient,
-            () -> CompletableFuture.completedFuture(timestamp)));
+            this::askPd));
+  }
+
+  private CompletableFuture<Long> askPd() {
+    return pdReachable.thenApply(_ -> timestamp);
   }
 
   TikvGrpc.TikvBlockingStub client() {
