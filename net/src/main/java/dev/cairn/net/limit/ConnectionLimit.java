@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// |---|---|---|---|
 /// | client | a gRPC call | 3/4 | the call is refused |
 /// | member | a call from a store or PD member | with the clients, 7/8 | served unassigned |
-/// | unassigned | nothing: handshakes, HTTP, health checks | the rest | one is closed |
+/// | unassigned | nothing: handshakes, HTTP, probes, discovery | the rest | one is closed |
 ///
 /// The one that is closed is the least recently used of the host that has the most on one port.
 /// Thread-safe.

@@ -1,6 +1,5 @@
 package dev.cairn.pd.grpc;
 
-import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
@@ -9,26 +8,33 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.PermissionTable;
-import dev.cairn.net.channel.MemberAgent;
 import dev.cairn.net.limit.LimitedPort;
 import io.grpc.Status;
-import io.grpc.health.v1.HealthGrpc;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses the gRPC calls on a connection for which the port has no lasting place. Health checks
-/// and HTTP requests need none, so probes and operators get through. Thread-safe.
+/// Refuses the gRPC calls on a connection for which the port has no lasting place. Discovery and
+/// HTTP requests need none, so starting stores, probes and operators get through. Thread-safe.
 ///
 /// @param access null without roles
 record ConnectionLimitDecorator(
     LimitedPort port, PermissionTable table, @Nullable AccessControl access)
     implements DecoratingHttpServiceFunction {
-  private static final String HEALTH_PATH = "/" + HealthGrpc.SERVICE_NAME + "/";
+  /// Health checks, and what a store calls before the first method that shows it to be a member.
+  private static final Set<String> PATHS_WITHOUT_PLACE =
+      Set.of(
+          "/grpc.health.v1.Health/Check",
+          "/grpc.health.v1.Health/Watch",
+          "/pdpb.PD/GetMembers",
+          "/pdpb.PD/IsBootstrapped",
+          "/pdpb.PD/GetStore",
+          "/pdpb.PD/GetRegionByID");
 
   @Override
   public HttpResponse serve(HttpService service, ServiceRequestContext context, HttpRequest request)
       throws Exception {
     var channel = context.log().partial().channel();
-    if (!AccessDecorator.isGrpc(context) || context.path().startsWith(HEALTH_PATH)) {
+    if (!AccessDecorator.isGrpc(context) || PATHS_WITHOUT_PLACE.contains(context.path())) {
       port.touch(channel);
     } else if (!port.admit(channel, () -> isMember(context, request))) {
       return AccessDecorator.refusal(context, Status.Code.UNAVAILABLE, port.refusal());
@@ -36,15 +42,11 @@ record ConnectionLimitDecorator(
     return service.serve(context, request);
   }
 
-  /// A member of an earlier release sends no user agent, and is known by its method alone.
+  /// Without roles, only the method or a follower's header shows that the caller is a member.
   private boolean isMember(ServiceRequestContext context, HttpRequest request) {
-    var headers = request.headers();
-    if (!MemberAgent.matches(headers.get(HttpHeaderNames.USER_AGENT))
-        && !headers.contains("pd-forwarded-by")
-        && table.required(AccessDecorator.route(context)) != Permission.MEMBER) {
-      return false;
-    }
     return access == null
-        || access.role(access.identify(context.sslSession(), null)).permits(Permission.MEMBER);
+        ? request.headers().contains("pd-forwarded-by")
+            || table.required(AccessDecorator.route(context)) == Permission.MEMBER
+        : access.role(access.identify(context.sslSession(), null)).permits(Permission.MEMBER);
   }
 }

@@ -2,7 +2,6 @@ package dev.cairn.server.grpc;
 
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.access.Permission;
-import dev.cairn.net.channel.MemberAgent;
 import dev.cairn.net.limit.LimitedPort;
 import dev.cairn.server.grpc.access.StorePermissions;
 import io.grpc.Grpc;
@@ -21,16 +20,13 @@ import org.jspecify.annotations.Nullable;
 record ConnectionLimitInterceptor(
     LimitedPort port, ConnectionTracker connections, @Nullable AccessControl access)
     implements ServerInterceptor {
-  private static final Metadata.Key<String> USER_AGENT =
-      Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
-
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     var channel = connections.channel(call.getAttributes());
     if (HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
       port.touch(channel);
-    } else if (!port.admit(channel, () -> isMember(call, headers))) {
+    } else if (!port.admit(channel, () -> isMember(call))) {
       call.close(Status.UNAVAILABLE.withDescription(port.refusal()), new Metadata());
       connections.resetRespondedStreams(call.getAttributes());
       return new ServerCall.Listener<>() {};
@@ -38,14 +34,13 @@ record ConnectionLimitInterceptor(
     return next.startCall(call, headers);
   }
 
-  /// A member of an earlier release sends no user agent, and is known by its method alone.
-  private boolean isMember(ServerCall<?, ?> call, Metadata headers) {
-    var route = call.getMethodDescriptor().getFullMethodName();
-    if (!MemberAgent.matches(headers.get(USER_AGENT))
-        && StorePermissions.TABLE.required(route) != Permission.MEMBER) {
-      return false;
+  /// Without roles, only the method shows that the caller is a member.
+  private boolean isMember(ServerCall<?, ?> call) {
+    if (access == null) {
+      var route = call.getMethodDescriptor().getFullMethodName();
+      return StorePermissions.TABLE.required(route) == Permission.MEMBER;
     }
     var session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-    return access == null || access.role(access.identify(session, null)).permits(Permission.MEMBER);
+    return access.role(access.identify(session, null)).permits(Permission.MEMBER);
   }
 }
