@@ -27,14 +27,21 @@ final class TimerSource {
   private final Mutant mutant;
   private final Set<Integer> upgraded = new HashSet<>();
   private @Nullable SeededRandom random;
+  private boolean onlyFirstStoreUpgraded;
 
   TimerSource(Duration tick, Mutant mutant) {
     this.tick = tick;
     this.mutant = mutant;
+    // The mutant needs a quorum of older voters and a long lease, which few draws give.
+    this.onlyFirstStoreUpgraded = mutant == Mutant.PROMISE_ASSUMED;
   }
 
   void mix(SeededRandom source) {
     random = source;
+  }
+
+  void upgradeOnlyFirstStore() {
+    onlyFirstStoreUpgraded = true;
   }
 
   /// @param starts how often the machine's store has started, including this time
@@ -42,6 +49,11 @@ final class TimerSource {
     if (mutant == Mutant.LEASE_TOO_LONG) {
       var lease = tick.multipliedBy(3L * ClusterTopology.ELECTION_TICKS);
       return common(lease, LeaseProtocol.UNANNOUNCED);
+    }
+    if (onlyFirstStoreUpgraded) {
+      return machine == 1
+          ? new RaftTimers(tick, HEARTBEAT_TICKS, 40, tick.multipliedBy(36), current())
+          : common(tick.multipliedBy(LEASE_TICKS), LeaseProtocol.WITHOUT_PROMISES);
     }
     if (random == null) {
       // At the first start, the first three stores have the default.

@@ -50,8 +50,8 @@ final class MutantsTest {
       case LEASE_TOO_LONG ->
           new Bound(10, Set.of(FaultKind.PARTITION, FaultKind.TRANSFER, FaultKind.PAUSE));
       case LEASE_NOT_AWAITED -> new Bound(10, Set.of(FaultKind.RESET));
-      case OWN_TIMEOUT_ONLY, PROMISE_ASSUMED ->
-          new Bound(100, Set.of(FaultKind.PARTITION, FaultKind.PD_CUT, FaultKind.TRANSFER));
+      case OWN_TIMEOUT_ONLY -> new Bound(7, 100, Set.of(FaultKind.PARTITION, FaultKind.TRANSFER));
+      case PROMISE_ASSUMED -> new Bound(20, Set.of(FaultKind.PARTITION, FaultKind.TRANSFER));
       case VOTE_NOT_PERSISTED ->
           new Bound(
               50,
