@@ -114,6 +114,29 @@ final class PdLeaderDiscovery {
     }
   }
 
+  /// Asks the other members whether a leader that does not respond has been replaced, and if so
+  /// runs `onReplaced`. Unlike a search, this does not wait for that leader's own answer.
+  void checkReplaced(String silent, Runnable onReplaced) {
+    for (String member : members) {
+      if (member.equals(silent)) {
+        continue;
+      }
+      UnaryAttempt.start(
+          channels.channel(member),
+          PDGrpc.getGetMembersMethod(),
+          GetMembersRequest.getDefaultInstance(),
+          config.attemptTimeout(),
+          (status, response) ->
+              loop.execute(() -> {
+                if (toResult(member, status, response) instanceof Result.Leader found
+                    && !found.address().equals(silent)) {
+                  invalidateLeader(silent);
+                  onReplaced.run();
+                }
+              }));
+    }
+  }
+
   /// Forgets the leader after a failed call to it, so that the next [#find] searches again.
   void invalidateLeader(String address) {
     if (address.equals(leader)) {
@@ -192,6 +215,7 @@ final class PdLeaderDiscovery {
       deniesAccess = denied && result instanceof Result.NoLeader;
       finish(result);
     }
+  }
 
     private Result toResult(String member, Status status, @Nullable GetMembersResponse response) {
       if (response == null) {
@@ -220,5 +244,4 @@ final class PdLeaderDiscovery {
           HostPort.parse(reportedLeader.getClientUrls(0), "PD member " + reportedLeader.getName())
               .toString());
     }
-  }
 }

@@ -108,6 +108,15 @@ final class PdStream<Q, R> {
     }
   }
 
+  /// Restarts the stream if another member has become the leader.
+  void restartIfLeaderReplaced() {
+    var attempt = current;
+    if (attempt != null) {
+      discovery.checkReplaced(
+          attempt.address, () -> attempt.call.cancel("another PD member is the leader", null));
+    }
+  }
+
   void close() {
     closed = true;
     restart("the client is closed");

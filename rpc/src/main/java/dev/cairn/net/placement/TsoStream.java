@@ -25,11 +25,14 @@ final class TsoStream implements PdStream.Listener<TsoResponse> {
   private static final int IN_FLIGHT_MAX = 1;
   private static final int BATCH_MAX = 10_000;
   private static final int LOGICAL_BITS = 18;
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+
+  /// PD's members need at least this long to replace a silent leader.
+  private static final Duration FAILOVER_MIN = Duration.ofMillis(750);
 
   private record Waiter(CompletableFuture<Long> future, Deadline deadline) {}
 
-  private record Batch(List<Waiter> waiters, Deadline deadline) {}
+  private record Batch(List<Waiter> waiters, Deadline overdue, Deadline deadline) {}
 
   private final Loop loop;
   private final Clock clock;
@@ -94,7 +97,7 @@ final class TsoStream implements PdStream.Listener<TsoResponse> {
       while (batch.size() < BATCH_MAX && !waiting.isEmpty()) {
         batch.add(waiting.remove());
       }
-      inFlight.add(new Batch(batch, Deadline.in(config.attemptTimeout(), clock)));
+      inFlight.add(new Batch(batch, Deadline.in(FAILOVER_MIN, clock), Deadline.in(config.attemptTimeout(), clock)));
       stream.send(
           TsoRequest.newBuilder()
               .setHeader(RequestHeader.newBuilder().setClusterId(discovery.clusterId()))
@@ -143,7 +146,7 @@ final class TsoStream implements PdStream.Listener<TsoResponse> {
     }
   }
 
-  /// Runs once a second while callers are waiting: restarts an unresponsive stream and fails the
+  /// Runs periodically while callers are waiting: restarts an unresponsive stream and fails the
   /// callers whose deadline has passed.
   private void scheduleTimeoutCheck() {
     if (checkScheduled) {
@@ -157,6 +160,8 @@ final class TsoStream implements PdStream.Listener<TsoResponse> {
           Batch oldest = inFlight.peek();
           if (stream != null && oldest != null && oldest.deadline.expired()) {
             stream.restart("TSO request timed out");
+          } else if (stream != null && oldest != null && oldest.overdue.expired()) {
+            stream.restartIfLeaderReplaced();
           }
           while (!waiting.isEmpty() && waiting.peek().deadline.expired()) {
             waiting.remove().future.completeExceptionally(timeoutError());

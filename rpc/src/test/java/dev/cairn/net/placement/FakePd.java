@@ -56,6 +56,10 @@ final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
   volatile long cluster = CLUSTER;
   volatile String leaderAddress;
   volatile boolean leads = true;
+
+  /// Whether it ignores requests for members and timestamps.
+  volatile boolean frozen;
+
   volatile @Nullable String newMember;
   volatile @Nullable Status failWith;
   private final Queue<Status> refusals = new ConcurrentLinkedQueue<>();
@@ -128,6 +132,9 @@ final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
 
   @Override
   public void getMembers(GetMembersRequest request, StreamObserver<GetMembersResponse> observer) {
+    if (frozen) {
+      return;
+    }
     membersAsked.incrementAndGet();
     var leader =
         Member.newBuilder()
@@ -207,6 +214,9 @@ final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
     return new Incoming<>() {
       @Override
       public void onNext(TsoRequest request) {
+        if (frozen) {
+          return;
+        }
         Status status = refuse(request.getHeader());
         if (status != null) {
           observer.onError(status.asRuntimeException());

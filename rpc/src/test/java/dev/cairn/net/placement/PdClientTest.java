@@ -111,6 +111,21 @@ final class PdClientTest {
   }
 
   @Test
+  void timestampsComeFromANewLeaderWithoutWaitingForAFrozenOne() throws IOException {
+    var first = pd();
+    var second = pd();
+    second.leaderAddress = first.address();
+    var usual = PdClientConfig.of(List.of(first.address(), second.address()));
+    var never = Duration.ofHours(1);
+    var client = client(new PdClientConfig(usual.endpoints(), 0, never, never, usual.backoffFirst(), usual.backoffMax(), usual.learnEvery()));
+    PdClient.await(client.timestamp());
+    first.frozen = true;
+    second.leaderAddress = second.address();
+    assertThat(client.timestamp()).succeedsWithin(WAIT_TIMEOUT);
+    assertThat(second.callsServed).hasValue(1);
+  }
+
+  @Test
   void newMembersAreUsedAfterAllInitialMembersLeave() throws IOException {
     var first = pd();
     var second = pd();
