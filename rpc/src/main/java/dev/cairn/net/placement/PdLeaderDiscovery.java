@@ -217,31 +217,31 @@ final class PdLeaderDiscovery {
     }
   }
 
-    private Result toResult(String member, Status status, @Nullable GetMembersResponse response) {
-      if (response == null) {
-        var advice = TlsAlerts.isRefusal(status.getCause()) ? "; " + TlsAlerts.ADVICE : "";
-        return new Result.NoLeader(member + ": " + StatusText.of(status) + advice);
-      }
-      if (response.getHeader().hasError()) {
-        return new Result.NoLeader(member + ": " + response.getHeader().getError().getMessage());
-      }
-      long cluster = response.getHeader().getClusterId();
-      if (clusterId != 0 && cluster != clusterId) {
-        return new Result.WrongCluster(
-            new CairnException(
-                ErrorCode.CLUSTER_MISMATCH,
-                "PD at " + member + " belongs to cluster " + cluster + ", expected " + clusterId));
-      }
-      Member reportedLeader = response.getLeader();
-      if (cluster == 0
-          || reportedLeader.getMemberId() == 0
-          || reportedLeader.getClientUrlsCount() == 0) {
-        return new Result.NoLeader(member + ": no known leader");
-      }
-      clusterId = cluster;
-      addMembers(response);
-      return new Result.Leader(
-          HostPort.parse(reportedLeader.getClientUrls(0), "PD member " + reportedLeader.getName())
-              .toString());
+  private Result toResult(String member, Status status, @Nullable GetMembersResponse response) {
+    if (response == null) {
+      var advice = TlsAlerts.isRefusal(status.getCause()) ? "; " + TlsAlerts.ADVICE : "";
+      return new Result.NoLeader(member + ": " + StatusText.of(status) + advice);
     }
+    if (response.getHeader().hasError()) {
+      return new Result.NoLeader(member + ": " + response.getHeader().getError().getMessage());
+    }
+    long cluster = response.getHeader().getClusterId();
+    if (clusterId != 0 && cluster != clusterId) {
+      return new Result.WrongCluster(
+          new CairnException(
+              ErrorCode.CLUSTER_MISMATCH,
+              "PD at " + member + " belongs to cluster " + cluster + ", expected " + clusterId));
+    }
+    Member reportedLeader = response.getLeader();
+    if (cluster == 0
+        || reportedLeader.getMemberId() == 0
+        || reportedLeader.getClientUrlsCount() == 0) {
+      return new Result.NoLeader(member + ": no known leader");
+    }
+    clusterId = cluster;
+    addMembers(response);
+    return new Result.Leader(
+        HostPort.parse(reportedLeader.getClientUrls(0), "PD member " + reportedLeader.getName())
+            .toString());
+  }
 }

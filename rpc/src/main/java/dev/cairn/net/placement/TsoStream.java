@@ -97,7 +97,11 @@ final class TsoStream implements PdStream.Listener<TsoResponse> {
       while (batch.size() < BATCH_MAX && !waiting.isEmpty()) {
         batch.add(waiting.remove());
       }
-      inFlight.add(new Batch(batch, Deadline.in(FAILOVER_MIN, clock), Deadline.in(config.attemptTimeout(), clock)));
+      inFlight.add(
+          new Batch(
+              batch,
+              Deadline.in(FAILOVER_MIN, clock),
+              Deadline.in(config.attemptTimeout(), clock)));
       stream.send(
           TsoRequest.newBuilder()
               .setHeader(RequestHeader.newBuilder().setClusterId(discovery.clusterId()))

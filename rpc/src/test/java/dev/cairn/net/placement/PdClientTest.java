@@ -117,7 +117,16 @@ final class PdClientTest {
     second.leaderAddress = first.address();
     var usual = PdClientConfig.of(List.of(first.address(), second.address()));
     var never = Duration.ofHours(1);
-    var client = client(new PdClientConfig(usual.endpoints(), 0, never, never, usual.backoffFirst(), usual.backoffMax(), usual.learnEvery()));
+    var client =
+        client(
+            new PdClientConfig(
+                usual.endpoints(),
+                0,
+                never,
+                never,
+                usual.backoffFirst(),
+                usual.backoffMax(),
+                usual.learnEvery()));
     PdClient.await(client.timestamp());
     first.frozen = true;
     second.leaderAddress = second.address();

@@ -273,12 +273,11 @@ public final class SimulatedCluster {
 
   /// Marks every store that ran on this node as permanently lost.
   void markLost(StoreNode node) {
-    byStoreId.forEach(
-        (id, owner) -> {
-          if (owner.equals(node)) {
-            lostAt.putIfAbsent(id, world.now());
-          }
-        });
+    byStoreId.forEach((id, owner) -> {
+      if (owner.equals(node)) {
+        lostAt.putIfAbsent(id, world.now());
+      }
+    });
   }
 
   /// How long the store has been permanently lost; 0 if it is not.
