@@ -5,6 +5,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.StoreLookup;
+import dev.cairn.net.placement.StoreSettingFields;
 import dev.cairn.server.config.StoreServerConfig;
 import java.io.IOException;
 import java.util.TreeMap;
@@ -18,8 +19,8 @@ final class StoreRegistration {
 
   private StoreRegistration() {}
 
-  static kvproto.metapb.Store describe(
-      StoreServerConfig config, HostPort address, HostPort status) {
+  static kvproto.metapb.Store describe(ServerContext context, HostPort address, HostPort status) {
+    var config = context.config();
     var server = config.server();
     var store =
         kvproto.metapb.Store.newBuilder()
@@ -27,7 +28,10 @@ final class StoreRegistration {
             .setStatusAddress(
                 advertisedAddress(server.advertiseStatusAddr(), status, "--advertise-status-addr"))
             .setVersion(StoreServer.REPORTED_VERSION)
-            .setDeployPath(config.storage().dataDir().toString());
+            .setDeployPath(config.storage().dataDir().toString())
+            .setUnknownFields(
+                StoreSettingFields.of(
+                    config.storage().rawFormat().code(), context.memory().messageMax()));
     new TreeMap<>(server.labels())
         .forEach(
             (key, value) -> store.addLabels(StoreLabel.newBuilder().setKey(key).setValue(value)));

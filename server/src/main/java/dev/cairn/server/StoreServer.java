@@ -278,7 +278,7 @@ public final class StoreServer implements AutoCloseable {
                 ExtraServices.NONE.with(logBackupService).with(restore)));
     teardown.push("gRPC", grpc::close);
 
-    var self = StoreRegistration.describe(context.config(), grpc.address(), handles.statusAddress);
+    var self = StoreRegistration.describe(context, grpc.address(), handles.statusAddress);
     var placement =
         new StorePdClient(
             pd, self, context.env(), handles.pdContact, handles.format, grpc::requestCounts);

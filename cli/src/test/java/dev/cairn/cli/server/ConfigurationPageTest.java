@@ -87,6 +87,7 @@ final class ConfigurationPageTest {
               "MethodLimitRegistry.java: GROUP, ENABLE",
               "MethodLimitRegistry.java: GROUP, METHOD_PREFIX + method",
               "OnlineConfig.java: group, name",
+              "MemberSettings.java: group, name",
               "TtlConfig.java: group, name");
     }
   }
