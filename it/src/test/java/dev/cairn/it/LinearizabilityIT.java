@@ -8,17 +8,15 @@ import dev.cairn.it.cluster.LinkState;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.load.FalsifiedHistories;
 import dev.cairn.it.load.RecordedLoad;
 import dev.cairn.sim.check.LinearizabilityChecker;
 import dev.cairn.sim.check.LinearizabilityVerdict;
-import dev.cairn.sim.history.RegisterCall;
 import dev.cairn.sim.history.RegisterOperation;
 import dev.cairn.sim.history.RegisterOutcome;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,7 +72,7 @@ final class LinearizabilityIT {
     assertThat(count(history, RegisterOutcome.Swapped.class)).isGreaterThan(1_000);
     assertThat(count(history, RegisterOutcome.Done.class)).isGreaterThan(100);
     assertThat(count(history, RegisterOutcome.Unknown.class)).isPositive();
-    assertThat(LinearizabilityChecker.check(withStaleRead(history)))
+    assertThat(LinearizabilityChecker.check(FalsifiedHistories.withStaleRead(history)))
         .isInstanceOf(LinearizabilityVerdict.Violated.class);
   }
 
@@ -133,37 +131,5 @@ final class LinearizabilityIT {
   private static long count(
       List<RegisterOperation> history, Class<? extends RegisterOutcome> kind) {
     return history.stream().filter(one -> kind.isInstance(one.outcome())).count();
-  }
-
-  /// A copy of the history in which one read returns a value overwritten before the read began.
-  private static List<RegisterOperation> withStaleRead(List<RegisterOperation> history) {
-    Map<String, RegisterOperation> replacements = new HashMap<>();
-    var wrong = new ArrayList<>(history);
-    for (var swap : history) {
-      if (swap.outcome() instanceof RegisterOutcome.Swapped(_, var previous)
-          && previous.isPresent()) {
-        replacements.putIfAbsent(swap.key(), swap);
-      }
-    }
-    for (int i = history.size() - 1; i >= 0; i--) {
-      var read = history.get(i);
-      var swap = replacements.get(read.key());
-      if (swap != null
-          && swap.call() instanceof RegisterCall.CompareAndSet(_, var replaced, _)
-          && read.outcome() instanceof RegisterOutcome.Read
-          && read.invokedAt() > swap.completedAt()) {
-        wrong.set(
-            i,
-            new RegisterOperation(
-                read.number(),
-                read.client(),
-                read.invokedAt(),
-                read.completedAt(),
-                read.call(),
-                new RegisterOutcome.Read(replaced)));
-        return wrong;
-      }
-    }
-    throw new AssertionError("no read follows a swap");
   }
 }

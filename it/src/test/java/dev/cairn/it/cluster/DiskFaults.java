@@ -22,7 +22,13 @@ public final class DiskFaults {
     arguments.addAll(List.of("--set", "disk.slow-threshold=" + disk.slow().toMillis() + "ms"));
     arguments.addAll(List.of("--set", "disk.hang-threshold=" + disk.hang().toMillis() + "ms"));
     var cluster = new RealCluster(stores, arguments);
-    String library = cluster.home().resolve("stall.so").toString();
+    install(cluster.home(), cluster.stores());
+    return cluster;
+  }
+
+  /// Compiles the library into `home`, and preloads it into the stores from their next start on.
+  public static void install(Path home, List<Member> stores) {
+    String library = home.resolve("stall.so").toString();
     try {
       var compiler =
           new ProcessBuilder(
@@ -32,7 +38,7 @@ public final class DiskFaults {
       throw new UncheckedIOException(e);
     }
     // The prefix also matches the store's log file.
-    for (var store : cluster.stores()) {
+    for (var store : stores) {
       store
           .process()
           .addEnvironment(
@@ -44,7 +50,6 @@ public final class DiskFaults {
                   "STALL_DIR",
                   store.dataDir().toString()));
     }
-    return cluster;
   }
 
   /// The file whose content selects the store's fault, such as `all` for a hang. Deleting it ends

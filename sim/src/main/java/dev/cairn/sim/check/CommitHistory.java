@@ -14,11 +14,11 @@ import java.util.TreeSet;
 /// any timestamp. An empty value is a deletion.
 public final class CommitHistory {
   private final Map<String, TreeMap<Long, Optional<String>>> committed = new TreeMap<>();
-  private final List<Undetermined> undetermined = new ArrayList<>();
+  private final Map<String, List<Undetermined>> undetermined = new TreeMap<>();
   private final SortedSet<String> keys = new TreeSet<>();
   private final List<Long> commitTimestamps = new ArrayList<>();
 
-  private record Undetermined(long startTs, Map<String, Optional<String>> writes) {}
+  private record Undetermined(long startTs, Optional<String> value) {}
 
   public void addCommitted(long commitTs, Map<String, Optional<String>> writes) {
     keys.addAll(writes.keySet());
@@ -30,7 +30,10 @@ public final class CommitHistory {
   /// Adds a transaction that may have committed at any timestamp after `startTs`.
   public void addUndetermined(long startTs, Map<String, Optional<String>> writes) {
     keys.addAll(writes.keySet());
-    undetermined.add(new Undetermined(startTs, Map.copyOf(writes)));
+    writes.forEach((key, value) ->
+        undetermined
+            .computeIfAbsent(key, _ -> new ArrayList<>())
+            .add(new Undetermined(startTs, value)));
   }
 
   /// Every key that may have been written.
@@ -48,13 +51,10 @@ public final class CommitHistory {
     var newest = committed.getOrDefault(key, new TreeMap<>()).floorEntry(ts);
     var values = new LinkedHashSet<Optional<String>>();
     values.add(newest == null ? Optional.empty() : newest.getValue());
-    for (var transaction : undetermined) {
-      var value = transaction.writes().get(key);
+    for (var write : undetermined.getOrDefault(key, List.of())) {
       // A transaction that started before a commit cannot overwrite it: that is a write conflict.
-      if (value != null
-          && transaction.startTs() < ts
-          && (newest == null || transaction.startTs() >= newest.getKey())) {
-        values.add(value);
+      if (write.startTs() < ts && (newest == null || write.startTs() >= newest.getKey())) {
+        values.add(write.value());
       }
     }
     return values;

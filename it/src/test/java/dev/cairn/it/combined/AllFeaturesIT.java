@@ -1,0 +1,230 @@
+package dev.cairn.it.combined;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.cairn.client.CairnClient;
+import dev.cairn.it.cluster.ExternalProgram;
+import dev.cairn.it.cluster.Member;
+import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.combined.RestorePoint.Data;
+import dev.cairn.it.hosts.Network;
+import dev.cairn.it.load.FalsifiedHistories;
+import dev.cairn.sim.check.Anomaly;
+import dev.cairn.sim.check.LinearizabilityChecker;
+import dev.cairn.sim.check.LinearizabilityVerdict;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Runs three PD members and three stores on their own hosts, with mutual TLS, roles, API V2, log
+/// backup and GC, under every [Fault]. Then it destroys the cluster, restores it to the end and to
+/// a time during a fault, and checks what the clients of all roles saw and what was restored.
+///
+/// The seed chooses the [Settings] and the faults. `-Dit.combined.minutes=N` repeats the faults for
+/// at least that long.
+@Tag("seeded")
+final class AllFeaturesIT {
+  private static final String PAST = "past/";
+
+  private final long seed = Long.getLong("it.seed", System.nanoTime());
+  private final Duration length = Duration.ofMinutes(Long.getLong("it.combined.minutes", 0));
+  private final Settings settings = new Settings(seed);
+  private final Progress progress = new Progress();
+  private final Map<Keyspace, History> histories =
+      Map.of(Keyspace.SHARED, new History(), Keyspace.TENANT, new History());
+
+  /// One during a fault, and one after the load.
+  private final List<RestorePoint> restorePoints = new ArrayList<>();
+
+  @Test
+  void theHistoryIsConsistentAndARestoreEqualsIt() throws IOException {
+    Network.assumeAvailable();
+    assumeTrue(ExternalProgram.isInstalled("cc"), "cc is not installed");
+    Log.info("-Dit.seed=" + seed + ", PD: " + settings.pd());
+    try (var network = Network.create();
+        var cluster = new SecuredCluster(network, settings)) {
+      try {
+        var backups = new Backups(cluster, network.home());
+        start(cluster, backups);
+        runLoad(network, cluster, backups);
+        assertConsistent();
+        restore(cluster, backups);
+      } catch (AssertionError | RuntimeException failure) {
+        var saved = saveEvidence(network.home());
+        throw new AssertionError(
+            "-Dit.seed=%d failed; the logs and histories are in %s%n%s"
+                .formatted(seed, saved, cluster.servers().describe()),
+            failure);
+      } finally {
+        progress.counts().forEach((event, count) -> Log.info(event + " " + count));
+        histories.forEach((keyspace, history) -> Log.info(keyspace + ": " + history));
+      }
+    }
+  }
+
+  private void start(SecuredCluster cluster, Backups backups) {
+    cluster
+        .servers()
+        .stores()
+        .forEach(store -> Log.info(store.name() + ": " + settings.store(store.name())));
+    cluster.servers().start();
+    for (var keyspace : Keyspace.values()) {
+      cluster.cairnUntilDone("ctl", "keyspace", "create", keyspace.toString());
+    }
+    RealCluster.awaiting("the Regions are split").until(cluster::split);
+    backups.startLog();
+  }
+
+  private void runLoad(Network network, SecuredCluster cluster, Backups backups)
+      throws IOException {
+    try (var shared = connect(cluster, Keyspace.SHARED);
+        var tenant = connect(cluster, Keyspace.TENANT);
+        var load = new Load(cluster, histories, progress, settings.random("load"))) {
+      var clients = Map.of(Keyspace.SHARED, shared, Keyspace.TENANT, tenant);
+      var nemesis = new Nemesis(network, cluster, load, progress, settings.random("faults"));
+      Log.info("starting the load");
+      load.start();
+      nemesis.awaitProgress();
+      backups.backUpFully();
+      // Not earlier: on a busy machine, GC could pass a backup's timestamp before the command has
+      // set its barrier. This life time is the shortest that the client allows for.
+      cluster.cairnUntilDone("ctl", "config", "set", "gc-life-time", "10s");
+      runFaults(cluster, backups, nemesis, clients);
+
+      Log.info("waiting for the remaining events, the checkpoint and GC");
+      long afterFaults = shared.txn().timestamp();
+      nemesis.awaitProgress();
+      nemesis.await("every expected event", progress::missing, List::isEmpty);
+      nemesis.await("the checkpoint advances", cluster::logCheckpoint, ts -> ts > afterFaults);
+      long past = restorePoints.getFirst().ts();
+      nemesis.await("GC passes the first restore point", cluster::gcSafePoint, ts -> ts > past);
+      nemesis.await("GC deletes records", cluster::hasCollectedGarbage, deleted -> deleted);
+
+      load.stop();
+      // These reads also remove the abandoned locks, which would delay the flush.
+      for (var keyspace : Keyspace.values()) {
+        long from = History.now();
+        var data = nemesis.await("a scan", () -> Data.read(clients.get(keyspace), ""), _ -> true);
+        data.addRegistersTo(histories.get(keyspace), from, History.now());
+      }
+      takeRestorePoint(nemesis, backups.flushLog(), clients);
+      backups.flushLog();
+      nemesis.assertHealthy();
+    }
+  }
+
+  private void runFaults(
+      SecuredCluster cluster, Backups backups, Nemesis nemesis, Map<Keyspace, CairnClient> clients)
+      throws IOException {
+    long start = History.now();
+    var random = settings.random("restore point");
+    long pointFrom = start + (long) (length.toNanos() * 0.8 * random.nextDouble());
+    int pointRound = random.nextInt(Fault.values().length / 2);
+    do {
+      var rounds = nemesis.drawRounds();
+      for (int i = 0; i < rounds.size(); i++) {
+        if (restorePoints.isEmpty() && i == pointRound && History.now() >= pointFrom) {
+          long flushedAt = backups.flushLog();
+          nemesis.run(rounds.get(i), () -> takeRestorePoint(nemesis, flushedAt, clients));
+        } else {
+          nemesis.run(rounds.get(i), () -> {});
+        }
+      }
+      // PD may have merged them.
+      var _ = cluster.split();
+    } while (restorePoints.isEmpty() || History.now() - start < length.toNanos());
+  }
+
+  private void takeRestorePoint(
+      Nemesis nemesis, long flushedAt, Map<Keyspace, CairnClient> clients) {
+    var point =
+        nemesis.await("a scan", () -> RestorePoint.take(flushedAt, clients::get), _ -> true);
+    Log.info("restore point " + point.ts());
+    restorePoints.add(point);
+  }
+
+  private static CairnClient connect(SecuredCluster cluster, Keyspace keyspace) {
+    return cluster.client(Role.ADMIN, keyspace).timeout(RealCluster.DEADLINE).connect();
+  }
+
+  private void restore(SecuredCluster cluster, Backups backups) {
+    Log.info("replacing the cluster");
+    cluster.replace();
+    var atEnd = restore(cluster, backups, restorePoints.getLast(), "");
+    var inPast = restore(cluster, backups, restorePoints.getFirst(), PAST);
+    assertThat(cluster.servers().members()).allMatch(member -> member.process().isAlive());
+    assertConsistent();
+    assertWrongResultsAreRejected(atEnd.get(Keyspace.SHARED), inPast.get(Keyspace.SHARED));
+  }
+
+  /// Restores the backups under `prefix`, and adds the result to the histories.
+  private Map<Keyspace, Data> restore(
+      SecuredCluster cluster, Backups backups, RestorePoint point, String prefix) {
+    Log.info("restoring to " + point.ts());
+    backups.restore(point.ts(), prefix);
+    var restored = new EnumMap<Keyspace, Data>(Keyspace.class);
+    for (var keyspace : Keyspace.values()) {
+      try (var client = connect(cluster, keyspace)) {
+        var data = Data.read(client, prefix);
+        point.addTo(histories.get(keyspace), data);
+        point.assertRestored(keyspace, data);
+        restored.put(keyspace, data);
+      }
+    }
+    return restored;
+  }
+
+  private void assertConsistent() {
+    Log.info("checking the histories");
+    histories.forEach((keyspace, history) ->
+        assertThat(history.findAnomaly()).as("an anomaly in the keyspace %s", keyspace).isEmpty());
+  }
+
+  /// The checks above must be able to fail.
+  private void assertWrongResultsAreRejected(Data atEnd, Data inPast) {
+    for (var prefix : List.of(Registers.RAW, Registers.TRANSACTIONAL)) {
+      var operations = histories.get(Keyspace.SHARED).operations(prefix);
+      assertThat(LinearizabilityChecker.check(FalsifiedHistories.withStaleRead(operations)))
+          .isInstanceOf(LinearizabilityVerdict.Violated.class);
+    }
+    // A backup that has lost the end of its log.
+    assertThat(anomalyIfRestored(new Data(inPast.raw(), atEnd.transactional())))
+        .isEqualTo("registers are linearizable");
+    assertThat(anomalyIfRestored(new Data(atEnd.raw(), inPast.transactional())))
+        .isEqualTo(History.SNAPSHOT_INVARIANT);
+
+    var withMoreMoney = new TreeMap<>(atEnd.transactional());
+    withMoreMoney.compute(Bank.MAIN.splitKey(), (_, value) -> "1" + value);
+    assertThat(anomalyIfRestored(new Data(atEnd.raw(), withMoreMoney))).contains("bank total");
+  }
+
+  private String anomalyIfRestored(Data data) {
+    var history = histories.get(Keyspace.SHARED).copy();
+    restorePoints.getLast().addTo(history, data);
+    return history.findAnomaly().map(Anomaly::invariant).orElse("none");
+  }
+
+  private Path saveEvidence(Path home) throws IOException {
+    var saved = Path.of("target", "all-features-" + seed).toAbsolutePath();
+    Member.deleteTree(saved);
+    Files.createDirectories(saved);
+    try (var logs = Files.newDirectoryStream(home, "*.log")) {
+      for (var log : logs) {
+        Files.copy(log, saved.resolve(log.getFileName()));
+      }
+    }
+    for (var keyspace : Keyspace.values()) {
+      histories.get(keyspace).save(saved.resolve(keyspace + ".history"));
+    }
+    return saved;
+  }
+}

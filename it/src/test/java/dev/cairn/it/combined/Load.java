@@ -1,0 +1,177 @@
+package dev.cairn.it.combined;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.error.RejectedException;
+import dev.cairn.it.cluster.RealCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The clients of all roles, and the threads that run their workloads. Each thread pauses between
+/// its steps, so the load needs only part of a core.
+final class Load implements AutoCloseable {
+  /// Short enough that faults leave calls undetermined.
+  static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration RAW_PAUSE = Duration.ofMillis(100);
+  private static final Duration PAUSE = Duration.ofMillis(300);
+
+  private final SecuredCluster cluster;
+  private final Map<Keyspace, History> histories;
+  private final Progress progress;
+  private final SplittableRandom random;
+  private final Map<ClientKey, CairnClient> clients = new HashMap<>();
+  private final Pacer pacer = new Pacer();
+  private final List<Thread> threads = new ArrayList<>();
+  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+  private volatile boolean isStopping;
+  private int users;
+
+  private record ClientKey(Role role, Keyspace keyspace) {}
+
+  Load(
+      SecuredCluster cluster,
+      Map<Keyspace, History> histories,
+      Progress progress,
+      SplittableRandom random) {
+    this.cluster = cluster;
+    this.histories = histories;
+    this.progress = progress;
+    this.random = random;
+  }
+
+  /// Opens the banks and starts the threads.
+  void start() {
+    RecordedTransaction.expectAllKinds(progress);
+    open(Bank.ABANDONED, user(Role.WRITER, Keyspace.SHARED));
+    var abandoned = user(Role.WRITER, Keyspace.SHARED);
+    add(abandoned, PAUSE, new AbandonedLocks(abandoned, user(Role.READER, Keyspace.SHARED)));
+
+    var raw = addWorkloads(Keyspace.SHARED, List.of(Role.WRITER, Role.ADMIN, Role.READER));
+    addWorkloads(Keyspace.TENANT, List.of(Role.TENANT));
+    for (var role : List.of(Role.READER, Role.TENANT, Role.MONITOR)) {
+      var user = user(role, Keyspace.SHARED);
+      add(user, PAUSE, new DeniedCalls(user, raw));
+    }
+    threads.forEach(Thread::start);
+  }
+
+  /// Returns the raw registers. The first role opens the bank.
+  private Registers addWorkloads(Keyspace keyspace, List<Role> roles) {
+    long openedTs = open(Bank.MAIN, user(roles.getFirst(), keyspace));
+    var raw = new Registers(Registers.RAW);
+    var transactional = new Registers(Registers.TRANSACTIONAL);
+    for (var role : roles) {
+      add(role, keyspace, RAW_PAUSE, raw::workload);
+      add(role, keyspace, PAUSE, transactional::workload);
+      add(role, keyspace, PAUSE, user -> Bank.MAIN.audits(user, openedTs));
+      if (role != Role.READER) {
+        add(role, keyspace, PAUSE, Bank.MAIN::transfers);
+      }
+    }
+    return raw;
+  }
+
+  private static long open(Bank bank, User user) {
+    return RealCluster.awaiting("the accounts are opened")
+        .ignoreExceptionsInstanceOf(CairnException.class)
+        .until(() -> bank.open(user), _ -> true);
+  }
+
+  /// A new user on the role's client.
+  private User user(Role role, Keyspace keyspace) {
+    var client =
+        clients.computeIfAbsent(
+            new ClientKey(role, keyspace),
+            _ ->
+                cluster
+                    .client(role, keyspace)
+                    .timeout(CALL_TIMEOUT)
+                    .requestTimeout(REQUEST_TIMEOUT)
+                    .connect());
+    return new User(users++, role, client, random.split(), histories.get(keyspace), progress);
+  }
+
+  private void add(
+      Role role, Keyspace keyspace, Duration pause, Function<User, Runnable> workload) {
+    var user = user(role, keyspace);
+    add(user, pause, workload.apply(user));
+  }
+
+  private void add(User user, Duration pause, Runnable step) {
+    Runnable steps =
+        () -> {
+          while (!isStopping) {
+            long start = History.now();
+            attempt(user, step);
+            sleep(pacer.pauseAfter(History.now() - start, pause, user.random()));
+          }
+        };
+    threads.add(
+        Thread.ofPlatform()
+            .name(user.role() + "-" + user.number())
+            .daemon()
+            .uncaughtExceptionHandler((thread, thrown) ->
+                failure.compareAndSet(
+                    null, new AssertionError(thread.getName() + " failed", thrown)))
+            .unstarted(steps));
+  }
+
+  /// Tolerates the errors that faults, other transactions and GC cause, but no denial.
+  private static void attempt(User user, Runnable step) {
+    try {
+      step.run();
+    } catch (CairnException e) {
+      var message = String.valueOf(e.getMessage());
+      boolean isTooOld = message.contains("below the GC safe point");
+      if (e.code() == ErrorCode.BUG
+          || message.contains("permission denied")
+          || (e instanceof RejectedException && !isTooOld)) {
+        throw e;
+      }
+      user.progress().count("errors: " + e.getClass().getSimpleName());
+    }
+  }
+
+  static void sleep(Duration time) {
+    try {
+      Thread.sleep(time);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted", e);
+    }
+  }
+
+  /// Fails if a thread has failed.
+  void assertNoFailure() {
+    var thrown = failure.get();
+    if (thrown != null) {
+      throw new AssertionError("the load has failed", thrown);
+    }
+  }
+
+  /// Stops after the steps in progress.
+  void stop() {
+    isStopping = true;
+    RealCluster.awaiting("the load ends")
+        .until(() -> threads.stream().filter(Thread::isAlive).toList(), List::isEmpty);
+  }
+
+  @Override
+  public void close() {
+    try {
+      stop();
+    } finally {
+      clients.values().forEach(CairnClient::close);
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package dev.cairn.it.combined;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.backup.cluster.LogTaskAdmin;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.cli.Main;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.CairnClientBuilder;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.it.cluster.Ctl;
+import dev.cairn.it.cluster.DiskFaults;
+import dev.cairn.it.cluster.Member;
+import dev.cairn.it.cluster.Openssl;
+import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.hosts.HostCluster;
+import dev.cairn.it.hosts.Network;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.tls.Tls;
+import dev.cairn.net.tls.TlsConfig;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Three PD members and three stores on their own hosts, with mutual TLS and roles, and an
+/// administrator's access to them.
+final class SecuredCluster implements AutoCloseable {
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
+  private static final int SPLIT_RETRIES = 8;
+
+  private final Openssl authority;
+  private final HostCluster servers;
+  private final ClusterConnection admin;
+
+  /// Starts no server.
+  SecuredCluster(Network network, Settings settings) throws IOException {
+    authority = network.certificateAuthority();
+    for (var role : Role.values()) {
+      authority.issue(role.toString(), role.toString());
+    }
+    var roles = Files.writeString(network.home().resolve("roles.toml"), Role.file());
+    servers =
+        HostCluster.on(network)
+            .mutualTls(authority, Role.MEMBER.toString())
+            .addressing(settings::addressing)
+            .pdArguments(_ -> arguments(settings.pd(), roles))
+            .storeArguments(name -> arguments(settings.store(name), roles))
+            .build();
+    DiskFaults.install(network.home(), servers.stores());
+    var tls = new TlsConfig(authorityFile(), certificate(Role.ADMIN), key(Role.ADMIN), List.of());
+    var pds = servers.pds().stream().map(Member::address).toList();
+    admin = ClusterConnection.connect(pds, QUERY_TIMEOUT, 1, Tls.once(tls));
+  }
+
+  private static List<String> arguments(List<String> settings, Path roles) {
+    return Stream.concat(settings.stream(), Stream.of("security.roles-path=" + roles))
+        .map(setting -> "--set=" + setting)
+        .toList();
+  }
+
+  private String authorityFile() {
+    return authority.file("ca.pem");
+  }
+
+  private String certificate(Role role) {
+    return authority.file(role + ".pem");
+  }
+
+  private String key(Role role) {
+    return authority.file(role + ".key");
+  }
+
+  HostCluster servers() {
+    return servers;
+  }
+
+  CairnClientBuilder client(Role role, Keyspace keyspace) {
+    return CairnClient.builder(servers.pdAddresses())
+        .tls(Path.of(authorityFile()), Path.of(certificate(role)), Path.of(key(role)))
+        .connectTimeout(RealCluster.DEADLINE)
+        .keyspace(keyspace.toString());
+  }
+
+  /// Runs a `cairn` command as the administrator, in this JVM. It must succeed.
+  void cairn(String... arguments) {
+    var result = run(arguments);
+    assertThat(result.code())
+        .as("cairn %s:%n%s", String.join(" ", arguments), result.output())
+        .isZero();
+  }
+
+  /// Repeats a command that a PD election can interrupt. An earlier attempt may have done its work.
+  void cairnUntilDone(String... arguments) {
+    RealCluster.awaiting("cairn " + String.join(" ", arguments))
+        .until(
+            () -> run(arguments),
+            result -> result.code() == 0 || result.output().contains("already exists"));
+  }
+
+  private Ctl run(String... arguments) {
+    var line = new ArrayList<>(List.of(arguments));
+    boolean takesDuration = line.contains("flush");
+    line.add("--timeout=" + RealCluster.DEADLINE.toSeconds() + (takesDuration ? "s" : ""));
+    line.addAll(List.of("--pd", servers.pdAddresses(), "--ca-path", authorityFile()));
+    line.addAll(List.of("--cert-path", certificate(Role.ADMIN), "--key-path", key(Role.ADMIN)));
+    var output = new StringWriter();
+    var writer = new PrintWriter(output, true);
+    int code = Main.run(new Console(writer, writer), line.toArray(String[]::new));
+    return new Ctl(code, output.toString());
+  }
+
+  /// Tries to split the Regions at the registers and accounts, and returns whether all are split.
+  boolean split() {
+    var keys = new ArrayList<ByteString>();
+    var raw = KeyCodec.raw(Keyspace.SHARED.id());
+    var txn = KeyCodec.txn(Keyspace.SHARED.id());
+    keys.add(stored(raw, Registers.splitKey(Registers.RAW)));
+    keys.add(stored(txn, Bank.ABANDONED.splitKey()));
+    keys.add(stored(txn, Bank.MAIN.splitKey()));
+    keys.add(stored(txn, Registers.splitKey(Registers.TRANSACTIONAL)));
+    try {
+      return PdClient.await(admin.pd().splitRegions(keys, SPLIT_RETRIES, false)) == 100;
+    } catch (CairnException _) {
+      return false;
+    }
+  }
+
+  static ByteString stored(KeyCodec codec, String key) {
+    return ByteString.copyFrom(codec.toStored(codec.toWire(ByteString.copyFromUtf8(key))).bytes());
+  }
+
+  /// The store that leads the Region of a stored key, if PD knows one. This and the other queries
+  /// throw [CairnException] if PD does not respond.
+  Optional<Member> regionLeader(ByteString key) {
+    long id =
+        PdClient.await(admin.pd().region(key)).map(led -> led.getLeader().getStoreId()).orElse(0L);
+    return PdClient.await(admin.pd().stores(false)).stream()
+        .filter(store -> store.getId() == id)
+        .flatMap(store ->
+            servers.stores().stream().filter(member -> member.address().equals(store.getAddress())))
+        .findFirst();
+  }
+
+  long gcSafePoint() {
+    return PdClient.await(admin.pd().gcSafePoint());
+  }
+
+  long logCheckpoint() {
+    return new LogTaskAdmin(admin.pd()).task().getCheckpoint();
+  }
+
+  /// Whether GC has deleted records on a store since that store started.
+  boolean hasCollectedGarbage() {
+    var sample = "cairn_garbage_records_deleted_total ";
+    return servers.stores().stream()
+        .flatMap(store -> servers.get(store, "/metrics").body().lines())
+        .filter(line -> line.startsWith(sample))
+        .anyMatch(line -> Double.parseDouble(line.substring(sample.length())) > 0);
+  }
+
+  /// Destroys all servers with their data, and starts a new cluster on the same hosts. The queries
+  /// do not work on it.
+  void replace() {
+    admin.close();
+    servers.members().forEach(member -> member.process().close());
+    servers.members().forEach(Member::wipe);
+    servers.start();
+  }
+
+  @Override
+  public void close() {
+    admin.close();
+  }
+}
