@@ -19,6 +19,7 @@ import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.mvcc.command.Command;
 import dev.cairn.mvcc.command.KeyErrors;
+import dev.cairn.mvcc.command.MaxTsNotSyncedException;
 import dev.cairn.mvcc.command.MvccTxn;
 import dev.cairn.mvcc.command.PersistPessimisticLocks;
 import dev.cairn.mvcc.command.SafePointCheck;
@@ -287,6 +288,8 @@ public final class TxnScheduler {
           txn.persistPessimisticLocks();
           write(view, txn, response);
         }
+      } catch (MaxTsNotSyncedException notSynced) {
+        reject(new RegionError.ServerBusy(String.valueOf(notSynced.getMessage()), BUSY_BACKOFF_MILLIS));
       } catch (CorruptDataException corrupt) {
         reject(RegionError.ServerBusy.of(corrupt));
       } catch (RecordException unreadable) {
@@ -310,7 +313,7 @@ public final class TxnScheduler {
         R response = command.run(txn);
         ended = true;
         return response;
-      } catch (CacheMissException | CorruptDataException handledByCaller) {
+      } catch (CacheMissException | CorruptDataException | MaxTsNotSyncedException handledByCaller) {
         ended = true;
         throw handledByCaller;
       } finally {

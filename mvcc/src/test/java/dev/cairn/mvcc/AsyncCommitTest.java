@@ -5,12 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.mvcc.record.Timestamps;
 import java.time.Duration;
 import java.util.List;
+import dev.cairn.engine.replicated.RegionError;
+import com.google.protobuf.ByteString;
+import dev.cairn.mvcc.command.AcquirePessimisticLock;
+import kvproto.kvrpcpb.Action;
+import kvproto.kvrpcpb.Op;
+import kvproto.kvrpcpb.Mutation;
+import kvproto.kvrpcpb.PessimisticLockRequest;
 import java.util.concurrent.CompletableFuture;
 import kvproto.kvrpcpb.PrewriteResponse;
 import org.junit.jupiter.api.Test;
 
 /// Async commit and 1PC with concurrent reads.
 final class AsyncCommitTest {
+  private static final ByteString A = ByteString.copyFromUtf8("a");
+
   private final SingleRegionStore region = new SingleRegionStore();
 
   @Test
@@ -130,15 +139,54 @@ final class AsyncCommitTest {
   void withoutMaxTsSyncCommitsFallBackToTwoPhases() {
     region.pdTimestamp = null;
     var none = PrewriteResponse.getDefaultInstance();
-    assertThat(region.txn(10).inOnePhase().async().put("a", "1").prewrite()).isEqualTo(none);
-    assertThat(region.txn(10).async("c").put("b", "1").prewrite()).isEqualTo(none);
+    assertThat(withLimit(10).inOnePhase().async().put("a", "1").prewrite()).isEqualTo(none);
+    assertThat(withLimit(10).async("c").put("b", "1").prewrite()).isEqualTo(none);
     assertThat(region.requireLock("a").isAsyncCommit()).isFalse();
     assertThat(region.requireLock("b").isAsyncCommit()).isFalse();
     assertThat(region.memory.getLock(SingleRegionStore.stored("a"))).isNull();
 
     region.pdTimestamp = 15L;
-    assertThat(region.txn(10).async("c").put("b", "1").prewrite()).isEqualTo(none);
+    assertThat(withLimit(10).async("c").put("b", "1").prewrite()).isEqualTo(none);
     region.txn(10).commitsAt(20, "a", "b");
+  }
+
+  /// client-rust sets no max_commit_ts, and would take the response for a successful async commit.
+  @Test
+  void aRequestWithoutMaxCommitTsNeverFallsBack() {
+    region.pdTimestamp = null;
+    for (var txn : List.of(region.txn(10).async(), region.txn(10).inOnePhase())) {
+      assertThat(txn.put("a", "1").sendPrewrite().regionError())
+          .isInstanceOf(RegionError.ServerBusy.class);
+    }
+    assertThat(region.lockOn("a")).isNull();
+    assertThat(region.memory.getLock(SingleRegionStore.stored("a"))).isNull();
+    region.txn(10).prewrites("a", "1").commitsAt(20);
+  }
+
+  /// The next leader would commit at this min_commit_ts, without knowing that it is ahead of PD.
+  @Test
+  void anUnconfirmedTimestampDoesNotPushAPessimisticLock() {
+    var lock =
+        PessimisticLockRequest.newBuilder()
+            .addMutations(Mutation.newBuilder().setOp(Op.PessimisticLock).setKey(A))
+            .setPrimaryLock(A)
+            .setStartVersion(10)
+            .setForUpdateTs(10)
+            .setMinCommitTs(11)
+            .setLockTtl(3_000);
+    assertThat(region.send(new AcquirePessimisticLock(lock.build())).get().getErrorsList()).isEmpty();
+    var txn = region.txn(10);
+    assertThat(txn.status("a", check -> check.setCallerStartTs(20)).getAction())
+        .isEqualTo(Action.MinCommitTSPushed);
+    region.memory.markUnconfirmed(500);
+    assertThat(txn.status("a", check -> check.setCallerStartTs(500)).getAction())
+        .isEqualTo(Action.NoAction);
+    assertThat(region.requireLock("a").minCommitTs()).isEqualTo(21);
+  }
+
+  /// A transaction that sets max_commit_ts, as client-go and Cairn's client do.
+  private TestTxn withLimit(long startTs) {
+    return region.txn(startTs).with(request -> request.setMaxCommitTs(1_000));
   }
 
   /// Others may already have resolved these transactions at the timestamp of the first response.
@@ -158,11 +206,11 @@ final class AsyncCommitTest {
   void onlyTheFirstCommitWaitsForASilentPd() {
     var late = new CompletableFuture<Long>();
     region.pdResponse = late;
-    var waiting = region.txn(10).inOnePhase().put("a", "1").sendPrewrite();
+    var waiting = withLimit(10).inOnePhase().put("a", "1").sendPrewrite();
     assertThat(waiting.isPending()).isTrue();
     region.advance(Duration.ofSeconds(1));
     assertThat(waiting.get().getOnePcCommitTs()).isZero();
-    assertThat(region.txn(11).inOnePhase().put("b", "1").prewrite().getOnePcCommitTs()).isZero();
+    assertThat(withLimit(11).inOnePhase().put("b", "1").prewrite().getOnePcCommitTs()).isZero();
 
     late.complete(100L);
     assertThat(region.txn(12).inOnePhase().put("c", "1").prewrite().getOnePcCommitTs())

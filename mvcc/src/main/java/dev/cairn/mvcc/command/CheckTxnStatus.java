@@ -75,6 +75,10 @@ public final class CheckTxnStatus implements Command<CheckTxnStatusResponse> {
       // The caller reads the latest committed version, and this lock is not committed.
       return aliveResponse(lock, Action.MinCommitTSPushed);
     }
+    if (lock.isPessimistic() && !txn.concurrencyManager().isMaxTsConfirmed()) {
+      // The caller's timestamp may be ahead of PD, which the next leader would not know.
+      return aliveResponse(lock, Action.NoAction);
+    }
     var pushed = lock;
     // A lock without min_commit_ts is from an old client, which cannot handle a pushed one.
     if (lock.minCommitTs() != 0 && !Timestamps.isBefore(callerStartTs, lock.minCommitTs())) {

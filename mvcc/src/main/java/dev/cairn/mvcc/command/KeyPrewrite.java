@@ -340,7 +340,12 @@ final class KeyPrewrite {
     // Only a new lock may cause this. Existing async commit locks may already decide the commit ts.
     if (isTooLate || !txn.isMaxTsReliable()) {
       minCommitTs.fallBackToTwoPhase();
-      return unlessCommitted(new Outcome.Locked(baseLock, ownLock != null));
+      var outcome = unlessCommitted(new Outcome.Locked(baseLock, ownLock != null));
+      if (maxCommitTs == 0 && outcome instanceof Outcome.Locked) {
+        // Such a client expects no fall-back: client-rust would report the commit as done.
+        throw new MaxTsNotSyncedException();
+      }
+      return outcome;
     }
     minCommitTs.include(asyncLock.minCommitTs());
     return new Outcome.Locked(asyncLock, ownLock != null);

@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// 2PC, since two holders must not commit at the same ts.
 ///
 /// If a min_commit_ts would exceed `max_commit_ts`, or max_ts is not synced with PD, async commit
-/// and 1PC fall back to 2PC and the response has no timestamp. All conflicting locks are reported.
-/// Any other error ends the request immediately, except a failed assertion, which is reported only
-/// if no fatal error follows. Nothing is written on error.
+/// and 1PC fall back to 2PC and the response has no timestamp. A request without `max_commit_ts` is
+/// refused instead. All conflicting locks are reported. Any other error ends the request
+/// immediately, except a failed assertion, which is reported only if no fatal error follows.
+/// Nothing is written on error.
 ///
 /// Source: Peng and Dabek, "Large-scale Incremental Processing Using Distributed Transactions and
 /// Notifications", OSDI 2010, section 2.2; the extensions are TiKV's.

@@ -193,7 +193,8 @@ final class FutureTimestampTest {
     store.pdReachable = new CompletableFuture<>();
     long jumped = NOW + Timestamps.ofMillis(9_000);
     assertThat(txn.get("c", jumped).getValue().toStringUtf8()).isEqualTo("new");
-    assertThat(txn.commitInOnePhase(NOW + 20, "1", "d").getOnePcCommitTs()).isZero();
+    var onePhase = txn.prewriteRequest(NOW + 20, "1", "d").setTryOnePc(true).setMaxCommitTs(FUTURE);
+    assertThat(store.client().kvPrewrite(onePhase.build()).getOnePcCommitTs()).isZero();
     assertThat(txn.commit(NOW + 20, NOW + 21, "d").hasError()).isFalse();
     assertThat(txn.get("d", NOW + 22).getValue().toStringUtf8()).isEqualTo("1");
 
