@@ -144,46 +144,42 @@ final class RunningCluster implements AutoCloseable {
     return stores.stream()
         .filter(store -> store.id() == id)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "there is no store "
-                        + id
-                        + "; the store ids are "
-                        + stores.stream().map(EmbeddedStore::id).toList()));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "there is no store "
+                    + id
+                    + "; the store ids are "
+                    + stores.stream().map(EmbeddedStore::id).toList()));
   }
 
   /// Also asks the leaders, because PD's view can be from before a fault.
   void awaitReady() {
     waiter.await(_ -> {});
-    waiter.awaitCondition(
-        () ->
-            PdClient.await(pd.scanRegions(ByteString.EMPTY, ByteString.EMPTY, 0)).stream()
-                .filter(region -> !hasConfirmedLeader(region))
-                .map(region -> "Region " + region.getRegion().getId() + " has no leader")
-                .findFirst()
-                .orElse(""));
+    waiter.awaitCondition(() ->
+        PdClient.await(pd.scanRegions(ByteString.EMPTY, ByteString.EMPTY, 0)).stream()
+            .filter(region -> !hasConfirmedLeader(region))
+            .map(region -> "Region " + region.getRegion().getId() + " has no leader")
+            .findFirst()
+            .orElse(""));
   }
 
   /// Whether the leader that PD knows is on a store that has no fault and agrees.
   boolean hasConfirmedLeader(Region region) {
     return stores.stream()
-        .anyMatch(
-            store ->
-                store.id() == region.getLeader().getStoreId()
-                    && !store.hasFault()
-                    && store.leads(region.getRegion().getId()));
+        .anyMatch(store ->
+            store.id() == region.getLeader().getStoreId()
+                && !store.hasFault()
+                && store.leads(region.getRegion().getId()));
   }
 
   /// Splits at keys in stored form.
   void split(List<ByteString> keys) {
     if (!keys.isEmpty()) {
-      waiter.awaitCondition(
-          () -> {
-            long percentage =
-                PdClient.await(pd.splitRegions(keys, SPLIT_RETRIES, /* scatter= */ false));
-            return percentage == 100 ? "" : "only " + percentage + "% of the splits are done";
-          });
+      waiter.awaitCondition(() -> {
+        long percentage =
+            PdClient.await(pd.splitRegions(keys, SPLIT_RETRIES, /* scatter= */ false));
+        return percentage == 100 ? "" : "only " + percentage + "% of the splits are done";
+      });
     }
   }
 

@@ -289,7 +289,9 @@ public final class TxnScheduler {
           write(view, txn, response);
         }
       } catch (MaxTsNotSyncedException notSynced) {
-        reject(new RegionError.ServerBusy(String.valueOf(notSynced.getMessage()), BUSY_BACKOFF_MILLIS));
+        reject(
+            new RegionError.ServerBusy(
+                String.valueOf(notSynced.getMessage()), BUSY_BACKOFF_MILLIS));
       } catch (CorruptDataException corrupt) {
         reject(RegionError.ServerBusy.of(corrupt));
       } catch (RecordException unreadable) {
@@ -313,7 +315,9 @@ public final class TxnScheduler {
         R response = command.run(txn);
         ended = true;
         return response;
-      } catch (CacheMissException | CorruptDataException | MaxTsNotSyncedException handledByCaller) {
+      } catch (CacheMissException
+          | CorruptDataException
+          | MaxTsNotSyncedException handledByCaller) {
         ended = true;
         throw handledByCaller;
       } finally {

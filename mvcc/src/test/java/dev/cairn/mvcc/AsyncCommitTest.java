@@ -2,17 +2,17 @@ package dev.cairn.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.mvcc.command.AcquirePessimisticLock;
 import dev.cairn.mvcc.record.Timestamps;
 import java.time.Duration;
 import java.util.List;
-import dev.cairn.engine.replicated.RegionError;
-import com.google.protobuf.ByteString;
-import dev.cairn.mvcc.command.AcquirePessimisticLock;
-import kvproto.kvrpcpb.Action;
-import kvproto.kvrpcpb.Op;
-import kvproto.kvrpcpb.Mutation;
-import kvproto.kvrpcpb.PessimisticLockRequest;
 import java.util.concurrent.CompletableFuture;
+import kvproto.kvrpcpb.Action;
+import kvproto.kvrpcpb.Mutation;
+import kvproto.kvrpcpb.Op;
+import kvproto.kvrpcpb.PessimisticLockRequest;
 import kvproto.kvrpcpb.PrewriteResponse;
 import org.junit.jupiter.api.Test;
 
@@ -174,7 +174,8 @@ final class AsyncCommitTest {
             .setForUpdateTs(10)
             .setMinCommitTs(11)
             .setLockTtl(3_000);
-    assertThat(region.send(new AcquirePessimisticLock(lock.build())).get().getErrorsList()).isEmpty();
+    assertThat(region.send(new AcquirePessimisticLock(lock.build())).get().getErrorsList())
+        .isEmpty();
     var txn = region.txn(10);
     assertThat(txn.status("a", check -> check.setCallerStartTs(20)).getAction())
         .isEqualTo(Action.MinCommitTSPushed);

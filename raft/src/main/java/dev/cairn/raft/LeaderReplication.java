@@ -59,8 +59,8 @@ final class LeaderReplication {
     }
   }
 
-  /// The followers may still hear this leader, and would then wait for a whole election timeout.
-  /// So a pre-vote request tells them that it has stepped down, and the one that was sent the most
+  /// The followers may still hear this leader, and would then wait for a whole election timeout. So
+  /// a pre-vote request tells them that it has stepped down, and the one that was sent the most
   /// entries is told to campaign. The replies are ignored.
   void stepDownWithoutQuorum(Leader leader) {
     state.become(new Follower(0), Transition.Cause.QUORUM_SILENT);
@@ -80,10 +80,9 @@ final class LeaderReplication {
         && !leader.reads().wantsRound()
         && state.hasCommittedInTerm(leader)
         && leader.progress().all().stream()
-            .allMatch(
-                peer ->
-                    peer.peer() == state.self()
-                        || (peer.isActive() && peer.match() == last && peer.committed() == last));
+            .allMatch(peer ->
+                peer.peer() == state.self()
+                    || (peer.isActive() && peer.match() == last && peer.committed() == last));
   }
 
   /// Restarts the quorum check, since no heartbeats were sent during hibernation.

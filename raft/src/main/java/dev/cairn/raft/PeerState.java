@@ -146,12 +146,11 @@ final class PeerState {
       case Leader leader ->
           leader
               .reads()
-              .drain(
-                  read -> {
-                    if (read.from() == self) {
-                      out.dropRead(read.id());
-                    }
-                  });
+              .drain(read -> {
+                if (read.from() == self) {
+                  out.dropRead(read.id());
+                }
+              });
       case PreCandidate _, Candidate _ -> {}
     }
     role = next;

@@ -66,8 +66,8 @@ import java.util.function.LongPredicate;
 /// When `roundConfirmed` reaches r, the lease runs until time(r) + duration, and is valid only
 /// while [#leaseAllowed]. After acknowledging a round, a voter withholds its vote for at least
 /// `electionTicks - 1` whole ticks (the first tick may come immediately), so the duration plus
-/// clock drift must stay below that. Where the peers' timers may differ, the application passes
-/// the leader's duration to each voter's [#respectLease].
+/// clock drift must stay below that. Where the peers' timers may differ, the application passes the
+/// leader's duration to each voter's [#respectLease].
 ///
 /// ## Bootstrapping
 ///

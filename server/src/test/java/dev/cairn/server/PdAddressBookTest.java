@@ -108,11 +108,10 @@ final class PdAddressBookTest {
     assertThat(find(4)).isEqualTo(new StoreAddress.At("h4:1"));
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              advanceOneMinute();
-              return find(4).equals(new StoreAddress.At("h5:1"));
-            });
+        .until(() -> {
+          advanceOneMinute();
+          return find(4).equals(new StoreAddress.At("h5:1"));
+        });
   }
 
   @Test

@@ -63,25 +63,21 @@ final class BackupJob {
     var _ =
         limit
             .refresh()
-            .whenComplete(
-                (_, failure) ->
-                    loop.execute(
-                        () -> {
-                          if (failure != null) {
-                            finishWith(
-                                busy(
-                                    KeyRange.ALL,
-                                    "PD is unavailable to validate the backup timestamp"));
-                          } else if (limit.allows(spec.backupTs())) {
-                            open(opener);
-                          } else {
-                            finishWith(
-                                new RangeOutcome.Failed(
-                                    "backup timestamp "
-                                        + Long.toUnsignedString(spec.backupTs())
-                                        + " is ahead of PD; use a timestamp from PD"));
-                          }
-                        }));
+            .whenComplete((_, failure) ->
+                loop.execute(() -> {
+                  if (failure != null) {
+                    finishWith(
+                        busy(KeyRange.ALL, "PD is unavailable to validate the backup timestamp"));
+                  } else if (limit.allows(spec.backupTs())) {
+                    open(opener);
+                  } else {
+                    finishWith(
+                        new RangeOutcome.Failed(
+                            "backup timestamp "
+                                + Long.toUnsignedString(spec.backupTs())
+                                + " is ahead of PD; use a timestamp from PD"));
+                  }
+                }));
   }
 
   private void open(Supplier<ExternalStorage> opener) {
@@ -133,12 +129,11 @@ final class BackupJob {
   private void startPart(Part part, ExternalStorage storage) {
     Consumer<RangeOutcome> done =
         outcome ->
-            loop.execute(
-                () -> {
-                  running--;
-                  report(outcome);
-                  startParts(storage);
-                });
+            loop.execute(() -> {
+              running--;
+              report(outcome);
+              startParts(storage);
+            });
     var request =
         new SnapshotRequest(
             store,

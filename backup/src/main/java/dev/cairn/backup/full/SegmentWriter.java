@@ -116,16 +116,15 @@ final class SegmentWriter {
     var scanner =
         new MvccScanner(
             snapshot.data(), snapshot.range(), snapshot.memoryLocks(), noCache, options, false);
-    scanner.scanForward(
-        (key, result) -> {
-          if (!(result instanceof GetResult.Value(var value, var commitTs))) {
-            throw new IllegalStateException("key " + key + " is blocked after the check for locks");
-          }
-          sink.accept(
-              new BackupRecord.Version(
-                  key, commitTs == 0 ? commitTsOfLock(key) : commitTs, value, false));
-          return true;
-        });
+    scanner.scanForward((key, result) -> {
+      if (!(result instanceof GetResult.Value(var value, var commitTs))) {
+        throw new IllegalStateException("key " + key + " is blocked after the check for locks");
+      }
+      sink.accept(
+          new BackupRecord.Version(
+              key, commitTs == 0 ? commitTsOfLock(key) : commitTs, value, false));
+      return true;
+    });
   }
 
   /// The commit ts of a value that was read from the lock of a committed transaction.

@@ -237,16 +237,14 @@ public final class LogBackupWorker implements AutoCloseable {
     var timeout = deps.limits().get().forceFlushTimeout();
     var timer = loop.schedule(timeout, () -> onTimeout(request, timeout));
     var _ =
-        request.whenComplete(
-            (_, _) ->
-                loop.execute(
-                    () -> {
-                      timer.cancel();
-                      var running = session;
-                      if (running != null) {
-                        running.waiters().remove(request);
-                      }
-                    }));
+        request.whenComplete((_, _) ->
+            loop.execute(() -> {
+              timer.cancel();
+              var running = session;
+              if (running != null) {
+                running.waiters().remove(request);
+              }
+            }));
     var running = session;
     if (running != null) {
       enqueue(running, request, waits);
@@ -256,26 +254,24 @@ public final class LogBackupWorker implements AutoCloseable {
     var _ =
         heartbeats
             .request()
-            .whenComplete(
-                (task, failure) -> {
-                  var started = session;
-                  if (failure != null) {
-                    request.complete(
-                        failure(
-                            "",
-                            "cannot get the log backup task from PD: "
-                                + LogSession.describe(failure)));
-                  } else if (task.isEmpty()) {
-                    request.complete(List.of());
-                  } else if (started == null) {
-                    request.complete(
-                        failure(
-                            task.get().name(),
-                            fatalError.isEmpty() ? "the log backup task is paused" : fatalError));
-                  } else {
-                    enqueue(started, request, waits);
-                  }
-                });
+            .whenComplete((task, failure) -> {
+              var started = session;
+              if (failure != null) {
+                request.complete(
+                    failure(
+                        "",
+                        "cannot get the log backup task from PD: " + LogSession.describe(failure)));
+              } else if (task.isEmpty()) {
+                request.complete(List.of());
+              } else if (started == null) {
+                request.complete(
+                    failure(
+                        task.get().name(),
+                        fatalError.isEmpty() ? "the log backup task is paused" : fatalError));
+              } else {
+                enqueue(started, request, waits);
+              }
+            });
   }
 
   private void enqueue(

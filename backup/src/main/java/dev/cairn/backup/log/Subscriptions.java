@@ -69,33 +69,30 @@ final class Subscriptions {
   int refresh() {
     var led = new TreeMap<Long, Region>();
     store.leaderRegions().forEach(view -> led.put(view.region().id(), view.region()));
-    ready.forEach(
-        (region, subscription) -> {
-          if (!subscription.isActive()) {
-            unready.add(region);
-          }
-        });
+    ready.forEach((region, subscription) -> {
+      if (!subscription.isActive()) {
+        unready.add(region);
+      }
+    });
     ready
         .entrySet()
-        .removeIf(
-            entry -> {
-              var region = led.get(entry.getKey());
-              if (region != null && entry.getValue().isComplete(region)) {
-                return false;
-              }
-              end(entry.getKey(), entry.getValue());
-              changes.addAll(entry.getValue().drain());
-              return true;
-            });
-    scanning.forEach(
-        (region, subscription) -> {
-          if (!led.containsKey(region)) {
-            subscription.cancel();
-          } else if (subscription.hasOverflowed()) {
-            // The next scan copies these changes, and other Regions need their quota now.
-            release(subscription.drain());
+        .removeIf(entry -> {
+          var region = led.get(entry.getKey());
+          if (region != null && entry.getValue().isComplete(region)) {
+            return false;
           }
+          end(entry.getKey(), entry.getValue());
+          changes.addAll(entry.getValue().drain());
+          return true;
         });
+    scanning.forEach((region, subscription) -> {
+      if (!led.containsKey(region)) {
+        subscription.cancel();
+      } else if (subscription.hasOverflowed()) {
+        // The next scan copies these changes, and other Regions need their quota now.
+        release(subscription.drain());
+      }
+    });
     overflowed.retainAll(led.keySet());
     var abandoned = unready.stream().filter(id -> !led.containsKey(id)).findFirst();
     unready.clear();

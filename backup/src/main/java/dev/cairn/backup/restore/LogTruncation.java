@@ -83,10 +83,8 @@ public final class LogTruncation {
     index.flushes().forEach(flush -> newest.put(flush.store(), flush.flushTs()));
     return index.flushes().stream()
         .filter(flush -> LogIndex.endsBy(flush, untilTs))
-        .filter(
-            flush ->
-                flush.images().isEmpty()
-                    || newest.getOrDefault(flush.store(), 0L) != flush.flushTs())
+        .filter(flush ->
+            flush.images().isEmpty() || newest.getOrDefault(flush.store(), 0L) != flush.flushTs())
         .toList();
   }
 

@@ -87,17 +87,16 @@ final class LogIndexTest {
             "does not name an earlier flush", manifest(10, "log/data/1/a", name),
             "as its previous one", manifest(10, "log/data/1/a", "backup.meta"),
             "was written as", moved)
-        .forEach(
-            (message, manifest) -> {
-              JsonFile.write(backup.log, name, manifest);
+        .forEach((message, manifest) -> {
+          JsonFile.write(backup.log, name, manifest);
 
-              assertThatThrownBy(() -> LogIndex.read(backup.log))
-                  .isInstanceOf(StorageException.class)
-                  .hasMessageContainingAll(name, message);
-              assertThatThrownBy(() -> LogIndexReader.read(backup.log))
-                  .isInstanceOf(StorageException.class)
-                  .hasMessageContainingAll(name, message);
-            });
+          assertThatThrownBy(() -> LogIndex.read(backup.log))
+              .isInstanceOf(StorageException.class)
+              .hasMessageContainingAll(name, message);
+          assertThatThrownBy(() -> LogIndexReader.read(backup.log))
+              .isInstanceOf(StorageException.class)
+              .hasMessageContainingAll(name, message);
+        });
   }
 
   private static FlushManifest manifest(long task, String file, String previous) {

@@ -161,16 +161,15 @@ public final class DrillCommand implements Callable<Integer> {
           "--stores must be at least 3, --regions 1 to 999, and --repeat and --within at least 1");
     }
     return DrillKind.of(drillName)
-        .orElseThrow(
-            () ->
-                new ParameterException(
-                    spec.commandLine(),
-                    "unknown drill '%s'; expected one of: %s"
-                        .formatted(
-                            drillName,
-                            Arrays.stream(DrillKind.values())
-                                .map(DrillKind::label)
-                                .collect(Collectors.joining(", ")))));
+        .orElseThrow(() ->
+            new ParameterException(
+                spec.commandLine(),
+                "unknown drill '%s'; expected one of: %s"
+                    .formatted(
+                        drillName,
+                        Arrays.stream(DrillKind.values())
+                            .map(DrillKind::label)
+                            .collect(Collectors.joining(", ")))));
   }
 
   private void printProgress(String line) {

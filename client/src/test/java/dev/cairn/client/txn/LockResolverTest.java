@@ -39,22 +39,20 @@ final class LockResolverTest {
 
   private void answerStatusWith(CheckTxnStatusResponse.Builder status) {
     cluster.dropsDelayedTasks = true;
-    cluster.respondWith(
-        request -> {
-          assertThat(cluster.requests(Object.class)).as("requests").hasSizeLessThan(500);
-          return new Reply.Answered<>(
-              switch (request) {
-                case GetRequest _ -> GetResponse.newBuilder().setError(LOCKED).build();
-                case PessimisticLockRequest _ ->
-                    PessimisticLockResponse.newBuilder().addErrors(LOCKED).build();
-                case CheckTxnStatusRequest _ -> status.build();
-                case CheckSecondaryLocksRequest _ ->
-                    CheckSecondaryLocksResponse.newBuilder().setError(REFUSED).build();
-                case ResolveLockRequest _ ->
-                    ResolveLockResponse.newBuilder().setError(REFUSED).build();
-                default -> throw new AssertionError("not expected: " + request);
-              });
-        });
+    cluster.respondWith(request -> {
+      assertThat(cluster.requests(Object.class)).as("requests").hasSizeLessThan(500);
+      return new Reply.Answered<>(
+          switch (request) {
+            case GetRequest _ -> GetResponse.newBuilder().setError(LOCKED).build();
+            case PessimisticLockRequest _ ->
+                PessimisticLockResponse.newBuilder().addErrors(LOCKED).build();
+            case CheckTxnStatusRequest _ -> status.build();
+            case CheckSecondaryLocksRequest _ ->
+                CheckSecondaryLocksResponse.newBuilder().setError(REFUSED).build();
+            case ResolveLockRequest _ -> ResolveLockResponse.newBuilder().setError(REFUSED).build();
+            default -> throw new AssertionError("not expected: " + request);
+          });
+    });
   }
 
   @Test

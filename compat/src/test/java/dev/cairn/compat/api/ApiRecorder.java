@@ -38,6 +38,7 @@ final class ApiRecorder {
       Pattern.compile(
           "dev\\.cairn\\.((client|embedded|raft|net\\.ready)\\..*|cli\\.raw\\.(Cluster|RawClient)"
               + "|cli\\.txn\\.GrpcTxnCluster|server\\.StoreServer|pd\\.PdServer)");
+
   /// The packages and types that are marked "Not a public API". Members that name one are left out.
   private static final Pattern INTERNAL =
       Pattern.compile(

@@ -53,27 +53,24 @@ final class ApplicationData {
   /// Writes step 1, 2 or 3, as raw pairs and, if the format allows it, in a transaction.
   static void write(FixtureCluster cluster, CairnClient client, int step) {
     var changes = new TreeMap<>(STEPS.get(step - 1));
-    changes.forEach(
-        (key, value) -> {
-          if (value.equals(DELETE)) {
-            client.raw().delete(RAW + key);
-          } else {
-            client.raw().put(RAW + key, value);
-          }
-        });
+    changes.forEach((key, value) -> {
+      if (value.equals(DELETE)) {
+        client.raw().delete(RAW + key);
+      } else {
+        client.raw().put(RAW + key, value);
+      }
+    });
     if (cluster.hasTransactions()) {
       client
           .txn()
-          .execute(
-              txn ->
-                  changes.forEach(
-                      (key, value) -> {
-                        if (value.equals(DELETE)) {
-                          txn.delete(TXN + key);
-                        } else {
-                          txn.put(TXN + key, value);
-                        }
-                      }));
+          .execute(txn ->
+              changes.forEach((key, value) -> {
+                if (value.equals(DELETE)) {
+                  txn.delete(TXN + key);
+                } else {
+                  txn.put(TXN + key, value);
+                }
+              }));
     }
   }
 

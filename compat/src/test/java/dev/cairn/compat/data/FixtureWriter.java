@@ -45,11 +45,10 @@ final class FixtureWriter {
 
   /// Writes into the working directory, by relative paths.
   static void main() throws IOException {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (_, failure) -> {
-          Console.system().note("cannot write the fixture: " + failure);
-          Runtime.getRuntime().halt(1);
-        });
+    Thread.setDefaultUncaughtExceptionHandler((_, failure) -> {
+      Console.system().note("cannot write the fixture: " + failure);
+      Runtime.getRuntime().halt(1);
+    });
     for (var format : RawFormat.values()) {
       var root = Path.of(format.name());
       try (var cluster = new FixtureCluster(root, format, WRITTEN, WRITTEN)) {

@@ -90,12 +90,11 @@ public final class LocalServers implements AutoCloseable {
     var _ =
         server
             .fatal()
-            .thenAccept(
-                cause -> {
-                  if (!server.equals(aborting)) {
-                    failure.complete(cause);
-                  }
-                });
+            .thenAccept(cause -> {
+              if (!server.equals(aborting)) {
+                failure.complete(cause);
+              }
+            });
     return server;
   }
 

@@ -250,12 +250,9 @@ abstract class RefusalCases {
     var results = readWithGo("reader", operations);
     assertThat(reads).allSatisfy(read -> assertThat(results).containsEntry(read, "[new new]"));
     assertThat(blocked)
-        .allSatisfy(
-            read -> {
-              assertThat(results.get(read)).as(read).containsOnlyDigits();
-              assertThat(Integer.parseInt(results.get(read)))
-                  .as(read)
-                  .isLessThan(BLOCKED_REQUESTS_MAX);
-            });
+        .allSatisfy(read -> {
+          assertThat(results.get(read)).as(read).containsOnlyDigits();
+          assertThat(Integer.parseInt(results.get(read))).as(read).isLessThan(BLOCKED_REQUESTS_MAX);
+        });
   }
 }

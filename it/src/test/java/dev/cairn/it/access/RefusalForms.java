@@ -35,10 +35,9 @@ final class RefusalForms {
       TABLE
           .lines()
           .map(line -> line.split(": ", 2))
-          .flatMap(
-              line ->
-                  Arrays.stream(line[1].split(" "))
-                      .map(response -> Map.entry(response, List.of(line[0].split(" ")))))
+          .flatMap(line ->
+              Arrays.stream(line[1].split(" "))
+                  .map(response -> Map.entry(response, List.of(line[0].split(" ")))))
           .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
 
   private RefusalForms() {}

@@ -104,11 +104,10 @@ final class RolesCluster implements AutoCloseable {
       assertThat(created.statusCode()).as(created.body()).isEqualTo(200);
       try (var client = client(name, name)) {
         client.raw().put("raw", name);
-        client.transact(
-            txn -> {
-              txn.put("txn", name);
-              return true;
-            });
+        client.transact(txn -> {
+          txn.put("txn", name);
+          return true;
+        });
       }
     }
     for (int keyspace = 1; keyspace <= 2; keyspace++) {
@@ -168,13 +167,12 @@ final class RolesCluster implements AutoCloseable {
   private void awaitOwnRegion(ByteString start, ByteString end) {
     await()
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              var found = region(start);
-              return found.hasLeader()
-                  && found.getRegion().getStartKey().equals(stored(start))
-                  && found.getRegion().getEndKey().equals(stored(end));
-            });
+        .until(() -> {
+          var found = region(start);
+          return found.hasLeader()
+              && found.getRegion().getStartKey().equals(stored(start))
+              && found.getRegion().getEndKey().equals(stored(end));
+        });
   }
 
   String file(String name) {

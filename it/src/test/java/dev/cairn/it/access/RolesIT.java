@@ -228,18 +228,15 @@ final class RolesIT extends RefusalCases {
     var pd = cluster.leader().clientAddress();
     await()
         .atMost(RolesCluster.TIMEOUT)
-        .untilAsserted(
-            () -> {
-              assertThat(dashboardView(pd, "topology").findValues("readiness"))
-                  .hasSize(3)
-                  .allMatch(readiness -> !readiness.path("checks").isEmpty());
-              var region = dashboardView(pd, "regions").at("/regions/0/id").asText();
-              assertThat(
-                      dashboardView(pd, "region?id=" + region)
-                          .at("/lag/peers/0/appliedIndex")
-                          .asLong())
-                  .isPositive();
-            });
+        .untilAsserted(() -> {
+          assertThat(dashboardView(pd, "topology").findValues("readiness"))
+              .hasSize(3)
+              .allMatch(readiness -> !readiness.path("checks").isEmpty());
+          var region = dashboardView(pd, "regions").at("/regions/0/id").asText();
+          assertThat(
+                  dashboardView(pd, "region?id=" + region).at("/lag/peers/0/appliedIndex").asLong())
+              .isPositive();
+        });
   }
 
   @Test
@@ -249,10 +246,9 @@ final class RolesIT extends RefusalCases {
     var leader = dashboardView(cluster.leader().clientAddress(), "overview").at("/meta/leader");
     await()
         .atMost(RolesCluster.TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.http("member", peer, route, "").body())
-                    .contains("PD member " + leader.asText() + " became the leader"));
+        .untilAsserted(() ->
+            assertThat(cluster.http("member", peer, route, "").body())
+                .contains("PD member " + leader.asText() + " became the leader"));
     for (var name : List.of("admin", "reader", "stranger")) {
       assertThat(cluster.http(name, peer, route, "").statusCode()).isEqualTo(403);
     }
@@ -425,11 +421,10 @@ final class RolesIT extends RefusalCases {
   void aClientIsConfinedToItsKeyspaces() {
     try (var own = cluster.client("one", "one");
         var other = cluster.client("one", "two")) {
-      own.transact(
-          txn -> {
-            txn.put("copy", txn.getForUpdate("txn").orElseThrow());
-            return true;
-          });
+      own.transact(txn -> {
+        txn.put("copy", txn.getForUpdate("txn").orElseThrow());
+        return true;
+      });
       assertThat(own.raw().batchGet("raw")).containsEntry("raw", "one");
       assertThatThrownBy(() -> other.raw().get("raw")).hasMessageContaining(DENIED);
       assertThatThrownBy(() -> other.transact(txn -> txn.get("txn"))).hasMessageContaining(DENIED);
@@ -450,16 +445,13 @@ final class RolesIT extends RefusalCases {
     Calls.unary(cluster.storeChannel("two", false), put(1, "audited"));
     await()
         .atMost(RolesCluster.TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.storeAuditLines())
-                    .anyMatch(line -> line.matches(auditLine("admin", "POST /config", "200")))
-                    .anyMatch(
-                        line -> line.matches(auditLine("admin", "backup.Backup/backup", "OK")))
-                    .anyMatch(
-                        line -> line.matches(auditLine("two", "tikvpb.Tikv/RawPut", "denied")))
-                    .noneMatch(
-                        line -> line.contains(VALUE.toStringUtf8()) || line.contains("audited")));
+        .untilAsserted(() ->
+            assertThat(cluster.storeAuditLines())
+                .anyMatch(line -> line.matches(auditLine("admin", "POST /config", "200")))
+                .anyMatch(line -> line.matches(auditLine("admin", "backup.Backup/backup", "OK")))
+                .anyMatch(line -> line.matches(auditLine("two", "tikvpb.Tikv/RawPut", "denied")))
+                .noneMatch(
+                    line -> line.contains(VALUE.toStringUtf8()) || line.contains("audited")));
   }
 
   @Test
@@ -476,16 +468,12 @@ final class RolesIT extends RefusalCases {
     Calls.sendEmpty(cluster.pdChannel("admin", true), "etcdserverpb.KV/Put");
     await()
         .atMost(RolesCluster.TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.auditLines(follower))
-                    .anyMatch(
-                        line ->
-                            line.matches(auditLine("admin", "POST /pd/api/v2/keyspaces", "200")))
-                    .anyMatch(
-                        line ->
-                            line.matches(
-                                auditLine("admin", "etcdserverpb.KV/Put", "INVALID_ARGUMENT"))));
+        .untilAsserted(() ->
+            assertThat(cluster.auditLines(follower))
+                .anyMatch(
+                    line -> line.matches(auditLine("admin", "POST /pd/api/v2/keyspaces", "200")))
+                .anyMatch(line ->
+                    line.matches(auditLine("admin", "etcdserverpb.KV/Put", "INVALID_ARGUMENT"))));
   }
 
   private static String auditLine(String name, String route, String result) {

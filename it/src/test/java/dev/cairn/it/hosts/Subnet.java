@@ -29,11 +29,10 @@ record Subnet(int number) {
   /// Whether a route of this machine, other than a default route, covers any of the addresses.
   boolean isRouted() {
     return Stream.of("match ", "root ")
-        .flatMap(
-            selector ->
-                Stream.of(
-                    "ip -4 route show table all " + selector + ipv4(0) + "/24",
-                    "ip -6 route show table all " + selector + ipv6(0) + "/64"))
+        .flatMap(selector ->
+            Stream.of(
+                "ip -4 route show table all " + selector + ipv4(0) + "/24",
+                "ip -6 route show table all " + selector + ipv6(0) + "/64"))
         .flatMap(line -> Command.run(line).checkedOutput().lines())
         .anyMatch(route -> !route.contains("default"));
   }

@@ -41,11 +41,10 @@ abstract class RollingUpgradeScenario {
   private static void startPds(RealCluster cluster) {
     cluster.pds().forEach(pd -> pd.process().start());
     RealCluster.awaiting("a PD leader")
-        .until(
-            () -> {
-              cluster.channels().retryNow();
-              return !cluster.pdView().leader().isEmpty();
-            });
+        .until(() -> {
+          cluster.channels().retryNow();
+          return !cluster.pdView().leader().isEmpty();
+        });
   }
 
   @Test
@@ -130,12 +129,11 @@ abstract class RollingUpgradeScenario {
   private void awaitGcRounds() {
     var seen = new HashSet<Long>();
     RealCluster.awaiting("two GC rounds")
-        .until(
-            () -> {
-              var request = GetGCSafePointRequest.newBuilder().setHeader(cluster.pdView().header());
-              seen.add(cluster.pdView().stub().getGCSafePoint(request.build()).getSafePoint());
-              return seen.size() > 2;
-            });
+        .until(() -> {
+          var request = GetGCSafePointRequest.newBuilder().setHeader(cluster.pdView().header());
+          seen.add(cluster.pdView().stub().getGCSafePoint(request.build()).getSafePoint());
+          return seen.size() > 2;
+        });
   }
 
   private boolean levelRises() {
@@ -194,13 +192,12 @@ abstract class RollingUpgradeScenario {
     var writer = new PrintWriter(output, true);
     var line = "ctl " + arguments + " --pd " + cluster.pdAddresses();
     RealCluster.awaiting(line)
-        .untilAsserted(
-            () -> {
-              output.getBuffer().setLength(0);
-              assertThat(Main.run(new Console(writer, writer), line.split(" ", -1)))
-                  .as("%s", output)
-                  .isZero();
-            });
+        .untilAsserted(() -> {
+          output.getBuffer().setLength(0);
+          assertThat(Main.run(new Console(writer, writer), line.split(" ", -1)))
+              .as("%s", output)
+              .isZero();
+        });
     return output.toString();
   }
 }

@@ -36,12 +36,11 @@ final class UpgradeLoad implements AutoCloseable {
         new AcknowledgedWrites(
             number -> rawClient.raw().put(rawKey(number), ByteString.copyFromUtf8(value(number))));
     transactions =
-        new AcknowledgedWrites(
-            number ->
-                new OfficialTransaction(
-                        txnClient, txnClient.timestamp(), txnPairs(number), LOCK_TTL_MILLIS)
-                    .prewrite()
-                    .commit());
+        new AcknowledgedWrites(number ->
+            new OfficialTransaction(
+                    txnClient, txnClient.timestamp(), txnPairs(number), LOCK_TTL_MILLIS)
+                .prewrite()
+                .commit());
   }
 
   private static ByteString rawKey(int number) {
@@ -81,11 +80,10 @@ final class UpgradeLoad implements AutoCloseable {
       for (int number : transactions.acknowledged()) {
         long now = txn.timestamp();
         txnPairs(number)
-            .forEach(
-                (key, value) ->
-                    assertThat(reader.get(ByteString.copyFromUtf8(key), now).toStringUtf8())
-                        .as(key)
-                        .isEqualTo(value));
+            .forEach((key, value) ->
+                assertThat(reader.get(ByteString.copyFromUtf8(key), now).toStringUtf8())
+                    .as(key)
+                    .isEqualTo(value));
       }
     }
   }

@@ -126,11 +126,10 @@ public final class GroupActor<C, R> implements Actor<GroupInput<C, R>> {
 
   private void onQuorumSilent(LongPredicate isStoreSilent) {
     if (ready.isRunning() && group.isLeader()) {
-      node.stepDownIfSilent(
-          id -> {
-            var peer = stateMachine.peer(id);
-            return peer != null && isStoreSilent.test(peer.store());
-          });
+      node.stepDownIfSilent(id -> {
+        var peer = stateMachine.peer(id);
+        return peer != null && isStoreSilent.test(peer.store());
+      });
       // Only now, because a leader that wakes up sends heartbeats.
       hibernation.wakeUp(group.self().id());
     }

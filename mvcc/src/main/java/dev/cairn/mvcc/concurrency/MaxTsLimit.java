@@ -37,13 +37,12 @@ public final class MaxTsLimit {
   /// Gets a new timestamp from PD and bases the limit on it.
   public CompletionStage<Long> refresh() {
     return tso.get()
-        .thenApply(
-            timestamp -> {
-              var sample = new Sample(timestamp, clock.monotonicNanos());
-              latest.updateAndGet(
-                  known -> Timestamps.isAfter(known.timestamp(), timestamp) ? known : sample);
-              return timestamp;
-            });
+        .thenApply(timestamp -> {
+          var sample = new Sample(timestamp, clock.monotonicNanos());
+          latest.updateAndGet(
+              known -> Timestamps.isAfter(known.timestamp(), timestamp) ? known : sample);
+          return timestamp;
+        });
   }
 
   /// Succeeds if PD responds. It is not asked if it has done so within the last second.

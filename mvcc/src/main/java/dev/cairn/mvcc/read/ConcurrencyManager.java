@@ -121,12 +121,11 @@ public final class ConcurrencyManager {
   public NavigableMap<Key, Lock> scanLocks(KeyRange range) {
     var found = new TreeMap<Key, Lock>();
     if (!hashedLocks.isEmpty()) {
-      hashedLocks.forEach(
-          (key, entry) -> {
-            if (range.contains(key)) {
-              entry.addTo(found, key);
-            }
-          });
+      hashedLocks.forEach((key, entry) -> {
+        if (range.contains(key)) {
+          entry.addTo(found, key);
+        }
+      });
     }
     if (!sortedLocks.isEmpty()) {
       var from = sortedLocks.tailMap(range.start(), true);

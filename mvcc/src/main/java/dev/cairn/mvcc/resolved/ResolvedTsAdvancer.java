@@ -177,13 +177,12 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
   private Map<RegionView, Long> computeResolvedTs(List<RegionView> leaderViews, long pdTs) {
     var minTs = new HashMap<RegionView, Long>();
     var byStart = new TreeMap<Key, RegionView>();
-    leaderViews.forEach(
-        view -> {
-          // A flashback in progress commits after its start ts.
-          long flashback = view.region().flashback();
-          minTs.put(view, flashback == 0 ? pdTs : min(pdTs, flashback));
-          byStart.put(view.region().range().start(), view);
-        });
+    leaderViews.forEach(view -> {
+      // A flashback in progress commits after its start ts.
+      long flashback = view.region().flashback();
+      minTs.put(view, flashback == 0 ? pdTs : min(pdTs, flashback));
+      byStart.put(view.region().range().start(), view);
+    });
     dependencies
         .concurrencyManager()
         .scanLocks(KeyRange.ALL)

@@ -17,12 +17,11 @@ public final class ConnectionMetrics {
         .name("cairn_connections")
         .help("Incoming connections of the process")
         .labelNames("kind")
-        .callback(
-            gauge -> {
-              for (var kind : Kind.values()) {
-                gauge.call(limit.count(kind), label(kind));
-              }
-            })
+        .callback(gauge -> {
+          for (var kind : Kind.values()) {
+            gauge.call(limit.count(kind), label(kind));
+          }
+        })
         .register(registry);
     GaugeWithCallback.builder()
         .name("cairn_connections_max")
@@ -33,12 +32,11 @@ public final class ConnectionMetrics {
         .name("cairn_connections_refused_total")
         .help("Connections closed and calls refused because of the connection limit")
         .labelNames("reason")
-        .callback(
-            counter -> {
-              for (var reason : Refusal.values()) {
-                counter.call((double) limit.refusals(reason), label(reason));
-              }
-            })
+        .callback(counter -> {
+          for (var reason : Refusal.values()) {
+            counter.call((double) limit.refusals(reason), label(reason));
+          }
+        })
         .register(registry);
   }
 

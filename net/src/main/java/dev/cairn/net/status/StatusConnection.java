@@ -181,14 +181,13 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
       var response = response(parsed, router.handle(parsed));
       context
           .executor()
-          .execute(
-              () -> {
-                handlerRunning = false;
-                waitingSince = now(context);
-                context
-                    .writeAndFlush(response)
-                    .addListener(sent -> onWritten(context, sent.isSuccess()));
-              });
+          .execute(() -> {
+            handlerRunning = false;
+            waitingSince = now(context);
+            context
+                .writeAndFlush(response)
+                .addListener(sent -> onWritten(context, sent.isSuccess()));
+          });
       responded = true;
     } finally {
       if (!responded) {

@@ -153,9 +153,8 @@ public final class QuorumGuard implements StepGuard {
             .toList();
     return live.stream()
         .min(
-            Comparator.comparingInt(
-                    (Peer peer) ->
-                        isOnRemainingStore(peer) && informer.mayLead(region, peer.store()) ? 0 : 1)
+            Comparator.comparingInt((Peer peer) ->
+                    isOnRemainingStore(peer) && informer.mayLead(region, peer.store()) ? 0 : 1)
                 .thenComparingInt(peer -> informer.leaderCount(peer.store()))
                 .thenComparingLong(Peer::store))
         .orElse(null);

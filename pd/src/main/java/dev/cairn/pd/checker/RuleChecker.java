@@ -214,12 +214,9 @@ public final class RuleChecker implements PlacementChecker {
     return fit.orphans().stream()
         .filter(peer -> allHealthy || isLeaving(peer) || !isHealthy(region, peer))
         .min(Comparator.comparingInt((Peer peer) -> isHealthy(region, peer) ? 1 : 0))
-        .map(
-            peer ->
-                Operator.ofReplica(
-                    region,
-                    "remove-orphan-peer",
-                    new OperatorStep.RemovePeer(peer.id(), peer.store())))
+        .map(peer ->
+            Operator.ofReplica(
+                region, "remove-orphan-peer", new OperatorStep.RemovePeer(peer.id(), peer.store())))
         .orElse(null);
   }
 

@@ -183,12 +183,11 @@ public final class StoresInfo {
   /// The other stores whose last known address is that of `store`.
   private List<Entry> othersAt(StoreMeta store) {
     return entries.values().stream()
-        .filter(
-            other ->
-                other.meta.id() != store.id()
-                    && other.meta.state() != StoreMeta.State.TOMBSTONE
-                    && !other.meta.physicallyDestroyed()
-                    && other.meta.address().equals(store.address()))
+        .filter(other ->
+            other.meta.id() != store.id()
+                && other.meta.state() != StoreMeta.State.TOMBSTONE
+                && !other.meta.physicallyDestroyed()
+                && other.meta.address().equals(store.address()))
         .toList();
   }
 

@@ -79,12 +79,11 @@ public record MemberSettings(ScheduleConfig schedule, List<String> differences) 
   private static void addUnlessSetOnline(
       Map<String, String> values, MetaStore meta, String group, Record config) {
     ConfigText.toMap(config)
-        .forEach(
-            (name, value) -> {
-              if (meta.get(MetaKeys.setting(group, name)) == null) {
-                values.put(group + "." + name, ConfigText.toFlag(value));
-              }
-            });
+        .forEach((name, value) -> {
+          if (meta.get(MetaKeys.setting(group, name)) == null) {
+            values.put(group + "." + name, ConfigText.toFlag(value));
+          }
+        });
   }
 
   private static List<String> differences(
@@ -92,14 +91,13 @@ public record MemberSettings(ScheduleConfig schedule, List<String> differences) 
     return own.entrySet().stream()
         .filter(
             each -> !each.getValue().equals(theirs.getOrDefault(each.getKey(), each.getValue())))
-        .map(
-            each ->
-                "%s is '%s' here and was '%s' on member %s"
-                    .formatted(
-                        each.getKey(),
-                        each.getValue(),
-                        theirs.get(each.getKey()),
-                        Long.toUnsignedString(member)))
+        .map(each ->
+            "%s is '%s' here and was '%s' on member %s"
+                .formatted(
+                    each.getKey(),
+                    each.getValue(),
+                    theirs.get(each.getKey()),
+                    Long.toUnsignedString(member)))
         .toList();
   }
 

@@ -129,15 +129,14 @@ public final class PlacementDriver {
 
   /// Bootstraps the cluster, which takes the raw format of its first store.
   public BootstrapOutcome bootstrap(StoreMeta store, Region region, StoreSettings settings) {
-    return runDurably(
-        () -> {
-          var outcome = cluster.bootstrap(store, region);
-          if (outcome instanceof BootstrapOutcome.Done) {
-            cluster.reportSettings(store.id(), settings);
-            cluster.rawFormats().update();
-          }
-          return outcome;
-        });
+    return runDurably(() -> {
+      var outcome = cluster.bootstrap(store, region);
+      if (outcome instanceof BootstrapOutcome.Done) {
+        cluster.reportSettings(store.id(), settings);
+        cluster.rawFormats().update();
+      }
+      return outcome;
+    });
   }
 
   /// The required number of voters per Region.
@@ -147,11 +146,10 @@ public final class PlacementDriver {
 
   /// Sets the required number of voters per Region.
   public void setMaxReplicas(int count) {
-    runDurably(
-        () -> {
-          cluster.setMaxReplicas(count);
-          return count;
-        });
+    runDurably(() -> {
+      cluster.setMaxReplicas(count);
+      return count;
+    });
   }
 
   /// The store with that id, or null.
@@ -239,11 +237,10 @@ public final class PlacementDriver {
   public synchronized Map<Long, Long> reportedMinResolvedTs() {
     var out = new TreeMap<>(minResolvedTsByStore);
     out.keySet()
-        .removeIf(
-            id -> {
-              var store = cluster.stores().get(id);
-              return store == null || store.condition() == StoreInfo.Condition.TOMBSTONE;
-            });
+        .removeIf(id -> {
+          var store = cluster.stores().get(id);
+          return store == null || store.condition() == StoreInfo.Condition.TOMBSTONE;
+        });
     return out;
   }
 
@@ -339,11 +336,9 @@ public final class PlacementDriver {
     // Filter outside the lock, because this visits every Region.
     var unreachable = new HashMap<Long, Boolean>();
     return scan(KeyRange.ALL, 0).stream()
-        .filter(
-            info ->
-                !info.region()
-                    .hasQuorumWithout(
-                        store -> unreachable.computeIfAbsent(store, this::isUnreachable)))
+        .filter(info ->
+            !info.region()
+                .hasQuorumWithout(store -> unreachable.computeIfAbsent(store, this::isUnreachable)))
         .map(this::withCurrentLiveness)
         .toList();
   }

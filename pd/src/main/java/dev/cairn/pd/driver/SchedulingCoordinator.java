@@ -163,14 +163,13 @@ public final class SchedulingCoordinator {
     var found = new ArrayList<HotRegion>();
     hotCache
         .hotRates(settings.schedule().hotRegionCacheHitsThreshold())
-        .forEach(
-            (id, rates) -> {
-              var region = cluster.regions().byId(id);
-              var hotRegion = region == null ? null : hotCache.describe(region, rates);
-              if (hotRegion != null) {
-                found.add(hotRegion);
-              }
-            });
+        .forEach((id, rates) -> {
+          var region = cluster.regions().byId(id);
+          var hotRegion = region == null ? null : hotCache.describe(region, rates);
+          if (hotRegion != null) {
+            found.add(hotRegion);
+          }
+        });
     found.sort(Comparator.comparingDouble(hotRegion -> -hotRegion.rates().totalBytes()));
     return found;
   }

@@ -73,14 +73,13 @@ public final class ClientPort implements AutoCloseable {
               .addService(service.withNotLeaderInterceptor())
               .addService(health.getHealthService()),
           grpcService ->
-              grpcService.decorate(
-                  (local, context, request) -> {
-                    boolean isForLeader =
-                        timestamps == null
-                            && request.headers().contains(FORWARDED_HOST_HEADER)
-                            && context.path().startsWith("/" + PDGrpc.SERVICE_NAME + "/");
-                    return (isForLeader ? forwarder : local).serve(context, request);
-                  }));
+              grpcService.decorate((local, context, request) -> {
+                boolean isForLeader =
+                    timestamps == null
+                        && request.headers().contains(FORWARDED_HOST_HEADER)
+                        && context.path().startsWith("/" + PDGrpc.SERVICE_NAME + "/");
+                return (isForLeader ? forwarder : local).serve(context, request);
+              }));
       statusRoutes.addTo(server);
       server.serviceUnder("/", forwarder);
     }
@@ -144,19 +143,18 @@ public final class ClientPort implements AutoCloseable {
       MethodLimitRegistry limits,
       List<BindableService> extraServices,
       Consumer<ServerBuilder> http) {
-    port.replaceServices(
-        server -> {
-          follower.requestLimits.addGrpc(
-              server,
-              GrpcService.builder()
-                  .intercept(new NamespaceInterceptor())
-                  .addService(pd)
-                  .addServices(extraServices.toArray(BindableService[]::new))
-                  .addService(health.getHealthService()),
-              service -> new RateLimitDecorator(latencyMetrics.decorate(service), limits, clock));
-          follower.statusRoutes.addTo(server);
-          http.accept(server);
-        });
+    port.replaceServices(server -> {
+      follower.requestLimits.addGrpc(
+          server,
+          GrpcService.builder()
+              .intercept(new NamespaceInterceptor())
+              .addService(pd)
+              .addServices(extraServices.toArray(BindableService[]::new))
+              .addService(health.getHealthService()),
+          service -> new RateLimitDecorator(latencyMetrics.decorate(service), limits, clock));
+      follower.statusRoutes.addTo(server);
+      http.accept(server);
+    });
   }
 
   /// Serves what a follower serves, and the HTTP routes that `http` registers.

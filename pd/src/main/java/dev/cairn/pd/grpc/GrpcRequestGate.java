@@ -24,8 +24,8 @@ import java.util.Objects;
 /// frame = compressed(1) length(4) message
 /// ```
 ///
-/// A single request holds its memory until the call ends, as it may wait in a queue. A message of
-/// a stream holds it until it is passed on.
+/// A single request holds its memory until the call ends, as it may wait in a queue. A message of a
+/// stream holds it until it is passed on.
 final class GrpcRequestGate extends RequestGate {
   private static final int PREFIX_BYTES = 5;
 

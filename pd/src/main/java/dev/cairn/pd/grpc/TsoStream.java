@@ -18,8 +18,8 @@ import kvproto.pdpb.TsoResponse;
 /// Handles a TSO stream: one response per request, in order. An error ends the stream with a gRPC
 /// status, because clients ignore header errors here.
 ///
-/// Requests are served on the receiving thread. A request waits, with those behind it, for a
-/// timer if [TsoThrottle] delays it, and on the commit pool if the oracle must save its bound.
+/// Requests are served on the receiving thread. A request waits, with those behind it, for a timer
+/// if [TsoThrottle] delays it, and on the commit pool if the oracle must save its bound.
 final class TsoStream implements StreamObserver<TsoRequest> {
   private static final int WAITING_MAX = 10_000;
 

@@ -63,8 +63,8 @@ final class ClusterRoutes {
   }
 
   /// The min resolved ts of the comma-separated stores in `scope`, or of all stores if it is absent
-  /// or `cluster`. With a scope, the response also lists each store's value. Stores without
-  /// leaders may be down, so they are listed only if named, and count only if no other is.
+  /// or `cluster`. With a scope, the response also lists each store's value. Stores without leaders
+  /// may be down, so they are listed only if named, and count only if no other is.
   private JsonResponse minResolved(@Nullable String scope) {
     boolean hasScope = scope != null && !scope.isEmpty();
     var requested = scope == null ? List.<String>of() : List.of(scope.split(","));

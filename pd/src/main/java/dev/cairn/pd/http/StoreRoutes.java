@@ -204,19 +204,18 @@ final class StoreRoutes {
     var labels = new ArrayList<StoreMeta.Label>();
     parse(body)
         .properties()
-        .forEach(
-            entry -> {
-              var value = entry.getValue().asText();
-              checkLabelKey(entry.getKey());
-              if (!LABEL_VALUE.matcher(value).matches()) {
-                throw new IllegalArgumentException(
-                    "invalid label value '"
-                        + value
-                        + "': use letters, digits and -_./, starting and ending with a letter or"
-                        + " digit");
-              }
-              labels.add(new StoreMeta.Label(entry.getKey(), value));
-            });
+        .forEach(entry -> {
+          var value = entry.getValue().asText();
+          checkLabelKey(entry.getKey());
+          if (!LABEL_VALUE.matcher(value).matches()) {
+            throw new IllegalArgumentException(
+                "invalid label value '"
+                    + value
+                    + "': use letters, digits and -_./, starting and ending with a letter or"
+                    + " digit");
+          }
+          labels.add(new StoreMeta.Label(entry.getKey(), value));
+        });
     return toResponse(
         driver.withCluster(cluster -> cluster.stores().setLabels(id, labels, replace)),
         "The store's label is updated.");
@@ -227,17 +226,16 @@ final class StoreRoutes {
     var key = parse(body).asText();
     checkLabelKey(key);
     var outcome =
-        driver.withCluster(
-            cluster -> {
-              var store = cluster.stores().get(id);
-              List<StoreMeta.Label> others =
-                  store == null
-                      ? List.of()
-                      : store.meta().labels().stream()
-                          .filter(label -> !label.key().equals(key))
-                          .toList();
-              return cluster.stores().setLabels(id, others, true);
-            });
+        driver.withCluster(cluster -> {
+          var store = cluster.stores().get(id);
+          List<StoreMeta.Label> others =
+              store == null
+                  ? List.of()
+                  : store.meta().labels().stream()
+                      .filter(label -> !label.key().equals(key))
+                      .toList();
+          return cluster.stores().setLabels(id, others, true);
+        });
     return toResponse(outcome, "The label " + key + " is deleted for store " + id + ".");
   }
 
@@ -282,12 +280,11 @@ final class StoreRoutes {
   }
 
   private void setTemporaryLimit(long store, Set<StoreLimitType> types, double rate, Duration ttl) {
-    driver.withCluster(
-        cluster -> {
-          types.forEach(
-              limitType -> cluster.stores().limits().setLimitWithTtl(store, limitType, rate, ttl));
-          return types;
-        });
+    driver.withCluster(cluster -> {
+      types.forEach(
+          limitType -> cluster.stores().limits().setLimitWithTtl(store, limitType, rate, ttl));
+      return types;
+    });
   }
 
   private JsonResponse updateTuning(
@@ -309,12 +306,10 @@ final class StoreRoutes {
       }
       setTemporaryLimit(StoreLimiter.ALL, types, rate, ttl);
     } else if (labels.isEmpty()) {
-      driver.withCluster(
-          cluster -> {
-            types.forEach(
-                limitType -> cluster.stores().limits().setAllStoresLimit(limitType, rate));
-            return types;
-          });
+      driver.withCluster(cluster -> {
+        types.forEach(limitType -> cluster.stores().limits().setAllStoresLimit(limitType, rate));
+        return types;
+      });
     } else {
       setLimitsByLabel(labels, withLimits(types, rate));
     }
@@ -323,17 +318,16 @@ final class StoreRoutes {
 
   /// Updates the stores that have at least one of the labels.
   private void setLimitsByLabel(JsonNode labels, UnaryOperator<StoreTuning> change) {
-    driver.withCluster(
-        cluster -> {
-          var stores = cluster.stores();
-          for (StoreInfo store : stores.all()) {
-            if (store.meta().labels().stream()
-                .anyMatch(label -> labels.path(label.key()).asText("").equals(label.value()))) {
-              stores.updateTuning(store.id(), change);
-            }
-          }
-          return stores;
-        });
+    driver.withCluster(cluster -> {
+      var stores = cluster.stores();
+      for (StoreInfo store : stores.all()) {
+        if (store.meta().labels().stream()
+            .anyMatch(label -> labels.path(label.key()).asText("").equals(label.value()))) {
+          stores.updateTuning(store.id(), change);
+        }
+      }
+      return stores;
+    });
   }
 
   private JsonResponse removeTombstones() {

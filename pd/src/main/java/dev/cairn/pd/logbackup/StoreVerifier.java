@@ -50,16 +50,15 @@ public final class StoreVerifier {
     // The store may have been restarted or upgraded since the last read.
     return digests
         .compute(store, (_, last) -> last == null || last.isDone() ? reader.read(address) : last)
-        .handle(
-            (digest, failure) -> {
-              if (failure != null) {
-                return Optional.of(
-                    "PD cannot verify %s at its address %s (%s); PD must be able to connect to it"
-                        .formatted(name, address, failure.getMessage()));
-              }
-              return digest.isEmpty() || digest.equals(claimed)
-                  ? Optional.empty()
-                  : Optional.of("the caller is not the process that serves " + name);
-            });
+        .handle((digest, failure) -> {
+          if (failure != null) {
+            return Optional.of(
+                "PD cannot verify %s at its address %s (%s); PD must be able to connect to it"
+                    .formatted(name, address, failure.getMessage()));
+          }
+          return digest.isEmpty() || digest.equals(claimed)
+              ? Optional.empty()
+              : Optional.of("the caller is not the process that serves " + name);
+        });
   }
 }

@@ -300,11 +300,10 @@ final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, M
     return context -> {
       pending.forEach(item -> apply(item.entry(), context));
       ReplicaStorage.putApplied(context.batch(), new AppliedPosition(last.index(), last.term()));
-      context.afterWrite(
-          () -> {
-            group.reportApplied(last.index());
-            pending.forEach(item -> item.waiting().forEach(future -> future.complete(null)));
-          });
+      context.afterWrite(() -> {
+        group.reportApplied(last.index());
+        pending.forEach(item -> item.waiting().forEach(future -> future.complete(null)));
+      });
     };
   }
 

@@ -264,16 +264,15 @@ final class MetadataRebuild {
       findings.add("warning: the log backup task is paused: " + LogBackupTasks.CREDENTIALS_MISSING);
     }
     new TreeMap<>(found.keyspaces())
-        .forEach(
-            (id, point) -> {
-              var keys = MetaKeys.keyspaceGc(id);
-              if (meta.get(keys.gcSafePoint()) == null) {
-                commit.put(keys.clientOwned(), clock.wallMillis());
-              }
-              findings.add(
-                  "GC safe point of keyspace %d: %s"
-                      .formatted(id, StoreReport.describe(raise(keys, point))));
-            });
+        .forEach((id, point) -> {
+          var keys = MetaKeys.keyspaceGc(id);
+          if (meta.get(keys.gcSafePoint()) == null) {
+            commit.put(keys.clientOwned(), clock.wallMillis());
+          }
+          findings.add(
+              "GC safe point of keyspace %d: %s"
+                  .formatted(id, StoreReport.describe(raise(keys, point))));
+        });
   }
 
   private long raise(MetaKeys.Gc keys, long found) {

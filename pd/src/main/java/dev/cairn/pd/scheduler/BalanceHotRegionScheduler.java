@@ -114,19 +114,18 @@ final class BalanceHotRegionScheduler implements SchedulingStrategy {
           keys.put(store.id(), 0.0);
         }
       }
-      rates.forEach(
-          (id, rate) -> {
-            var region = view.region(id);
-            if (region != null) {
-              var leader = region.leader();
-              if (leader != null) {
-                others.merge(leader.store(), load.otherBytes(rate), Double::sum);
-              }
-              if (load.isHot(rate)) {
-                add(region, rate);
-              }
-            }
-          });
+      rates.forEach((id, rate) -> {
+        var region = view.region(id);
+        if (region != null) {
+          var leader = region.leader();
+          if (leader != null) {
+            others.merge(leader.store(), load.otherBytes(rate), Double::sum);
+          }
+          if (load.isHot(rate)) {
+            add(region, rate);
+          }
+        }
+      });
       candidates.sort(
           Comparator.comparingDouble((Candidate candidate) -> -candidate.bytes)
               .thenComparingLong(candidate -> candidate.region.id()));

@@ -236,11 +236,10 @@ final class MultiRegionCluster {
   }
 
   MultiRegionCluster configure(Map<String, String> changes) {
-    driver.withCoordinator(
-        scheduling -> {
-          scheduling.settings().update(changes);
-          return changes;
-        });
+    driver.withCoordinator(scheduling -> {
+      scheduling.settings().update(changes);
+      return changes;
+    });
     return this;
   }
 
@@ -313,11 +312,10 @@ final class MultiRegionCluster {
       }
       if (second % 60 == 0) {
         List.copyOf(regions.keySet())
-            .forEach(
-                id -> {
-                  untold.put(id, written.getOrDefault(id, 0L));
-                  report(id);
-                });
+            .forEach(id -> {
+              untold.put(id, written.getOrDefault(id, 0L));
+              report(id);
+            });
       }
       var arrived = snapshotsArrive ? List.copyOf(snapshots) : List.<Long>of();
       snapshots.removeAll(arrived);
@@ -389,24 +387,20 @@ final class MultiRegionCluster {
         assertThat(learner.id()).isNotEqualTo(leader.id());
         var joint =
             info.region().peers().stream()
-                .map(
-                    peer ->
-                        peer.id() == voter.id()
-                            ? new Peer(peer.id(), peer.store(), Peer.Role.INCOMING_VOTER)
-                            : peer.id() == learner.id()
-                                ? new Peer(peer.id(), peer.store(), Peer.Role.DEMOTING_VOTER)
-                                : peer)
+                .map(peer ->
+                    peer.id() == voter.id()
+                        ? new Peer(peer.id(), peer.store(), Peer.Role.INCOMING_VOTER)
+                        : peer.id() == learner.id()
+                            ? new Peer(peer.id(), peer.store(), Peer.Role.DEMOTING_VOTER)
+                            : peer)
                 .toList();
         put(info, joint, leader, 2);
         report(info.id());
         var inside = Objects.requireNonNull(regions.get(info.id()));
         var settled =
             joint.stream()
-                .map(
-                    peer ->
-                        peer.id() == voter.id()
-                            ? voter
-                            : peer.id() == learner.id() ? learner : peer)
+                .map(peer ->
+                    peer.id() == voter.id() ? voter : peer.id() == learner.id() ? learner : peer)
                 .toList();
         put(inside, settled, leader, 2);
       }
@@ -461,13 +455,12 @@ final class MultiRegionCluster {
   /// For each Region, the stores that have a peer in that role.
   List<List<Long>> stores(Peer.Role role) {
     return regions().stream()
-        .map(
-            info ->
-                info.region().peers().stream()
-                    .filter(peer -> peer.role() == role)
-                    .map(Peer::store)
-                    .sorted()
-                    .toList())
+        .map(info ->
+            info.region().peers().stream()
+                .filter(peer -> peer.role() == role)
+                .map(Peer::store)
+                .sorted()
+                .toList())
         .toList();
   }
 

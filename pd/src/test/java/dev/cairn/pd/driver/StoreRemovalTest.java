@@ -70,11 +70,10 @@ final class StoreRemovalTest {
             PlacementRule.Location.NONE);
     cluster
         .driver()
-        .withCoordinator(
-            scheduling -> {
-              scheduling.rules().update(draft -> draft.put(rule));
-              return rule;
-            });
+        .withCoordinator(scheduling -> {
+          scheduling.rules().update(draft -> draft.put(rule));
+          return rule;
+        });
   }
 
   @Test
@@ -156,11 +155,10 @@ final class StoreRemovalTest {
     assertThat(obstacle(3)).contains("replica-schedule-limit is 0");
     cluster
         .driver()
-        .withCoordinator(
-            scheduling -> {
-              scheduling.pauses().pause(CheckerType.RULE, Duration.ofHours(1));
-              return cluster;
-            });
+        .withCoordinator(scheduling -> {
+          scheduling.pauses().pause(CheckerType.RULE, Duration.ofHours(1));
+          return cluster;
+        });
     cluster.configure(Map.of("replica-schedule-limit", "4")).run(A_CHECK);
     assertThat(obstacle(3)).contains("rule checker is paused");
   }

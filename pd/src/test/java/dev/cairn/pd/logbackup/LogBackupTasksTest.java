@@ -87,9 +87,8 @@ final class LogBackupTasksTest {
             "flush interval", request().setFlushIntervalMs(999),
             "in the future", request().setStartTs(NOW + 1),
             "GC has passed", request().setStartTs(START - 11))
-        .forEach(
-            (cause, request) ->
-                assertThatThrownBy(() -> tasks.start(request.build())).hasMessageContaining(cause));
+        .forEach((cause, request) ->
+            assertThatThrownBy(() -> tasks.start(request.build())).hasMessageContaining(cause));
     assertThat(tasks.task()).isEmpty();
     assertThat(gc.globalBarriers()).isEmpty();
   }
@@ -241,14 +240,13 @@ final class LogBackupTasksTest {
             "s3://bucket/log&secret-access-key=secret", true,
             "s3:/bucket/log?secret-access-key=secret", true,
             "s3://id:secret@bucket/log", true)
-        .forEach(
-            (url, isSecret) -> {
-              var task = LogTaskInfo.newBuilder().setStorageUrl(url).build();
-              assertThat(LogBackupTasks.hasCredentials(task)).as(url).isEqualTo(isSecret);
-              assertThat(TaskDefinitions.withoutCredentials(task).getStorageUrl())
-                  .doesNotContain("secret");
-              assertThat(TaskDefinitions.redact(task).getStorageUrl()).doesNotContain("secret");
-            });
+        .forEach((url, isSecret) -> {
+          var task = LogTaskInfo.newBuilder().setStorageUrl(url).build();
+          assertThat(LogBackupTasks.hasCredentials(task)).as(url).isEqualTo(isSecret);
+          assertThat(TaskDefinitions.withoutCredentials(task).getStorageUrl())
+              .doesNotContain("secret");
+          assertThat(TaskDefinitions.redact(task).getStorageUrl()).doesNotContain("secret");
+        });
   }
 
   @Test

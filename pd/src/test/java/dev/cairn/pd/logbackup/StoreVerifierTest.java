@@ -76,10 +76,8 @@ final class StoreVerifierTest {
     reads.getLast().completeExceptionally(new IOException("timed out"));
 
     assertThat(callers)
-        .allSatisfy(
-            caller ->
-                assertThat(caller.resultNow().orElseThrow())
-                    .contains("store-1:20160", "timed out"));
+        .allSatisfy(caller ->
+            assertThat(caller.resultNow().orElseThrow()).contains("store-1:20160", "timed out"));
     assertThat(refusal(token, token.digest())).isEmpty();
   }
 }

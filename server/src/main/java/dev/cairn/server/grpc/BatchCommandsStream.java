@@ -142,14 +142,13 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
   /// Sends the finished responses, then fails the stream: the protocol cannot fail a single command
   /// as an RPC. Clients retry the other open commands. Any thread.
   void fail(Status status) {
-    eventLoop.execute(
-        () -> {
-          flush();
-          if (!ended) {
-            end();
-            out.onError(status.asRuntimeException());
-          }
-        });
+    eventLoop.execute(() -> {
+      flush();
+      if (!ended) {
+        end();
+        out.onError(status.asRuntimeException());
+      }
+    });
   }
 
   /// Queues a response after a delay.

@@ -79,13 +79,12 @@ final class ConnectionTracker implements ChannelFactory<ServerChannel> {
     try {
       handler
           .connection()
-          .forEachActiveStream(
-              stream -> {
-                if (stream.state() == State.HALF_CLOSED_LOCAL) {
-                  responded.add(stream.id());
-                }
-                return true;
-              });
+          .forEachActiveStream(stream -> {
+            if (stream.state() == State.HALF_CLOSED_LOCAL) {
+              responded.add(stream.id());
+            }
+            return true;
+          });
     } catch (Http2Exception e) {
       throw new IllegalStateException(e);
     }

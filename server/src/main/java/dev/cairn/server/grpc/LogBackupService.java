@@ -44,16 +44,14 @@ public final class LogBackupService extends LogBackupGrpc.LogBackupImplBase {
 
   /// Starts to serve; until then calls fail with UNAVAILABLE.
   public void attach(LogBackupWorker started) {
-    started.onFlush(
-        checkpoints ->
-            subscribers.forEach(
-                subscriber -> {
-                  // A subscriber that does not read misses this flush; the next one replaces its
-                  // events.
-                  if (subscriber.isReady()) {
-                    send(subscriber, checkpoints);
-                  }
-                }));
+    started.onFlush(checkpoints ->
+        subscribers.forEach(subscriber -> {
+          // A subscriber that does not read misses this flush; the next one replaces its
+          // events.
+          if (subscriber.isReady()) {
+            send(subscriber, checkpoints);
+          }
+        }));
     worker = started;
   }
 
@@ -75,11 +73,10 @@ public final class LogBackupService extends LogBackupGrpc.LogBackupImplBase {
     ((ServerCallStreamObserver<FlushNowResponse>) response)
         .setOnCancelHandler(() -> flush.cancel(false));
     var _ =
-        flush.thenAccept(
-            results -> {
-              response.onNext(toResponse(results));
-              response.onCompleted();
-            });
+        flush.thenAccept(results -> {
+          response.onNext(toResponse(results));
+          response.onCompleted();
+        });
   }
 
   private static FlushNowResponse toResponse(List<FlushResult> results) {

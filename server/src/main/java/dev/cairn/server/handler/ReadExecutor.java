@@ -141,26 +141,24 @@ public record ReadExecutor(
     var target = task.regionContext(context);
     boolean queued =
         pool.tryExecute(
-            load.queued(
-                () -> {
-                  if (target.stages() != null) {
-                    target.stages().begun();
-                  }
-                  if (isPastDeadline(context, startNanos)) {
-                    finish(
-                        task.regionErrorResponse(ErrorMapper.deadlineExceeded()), permit, callback);
-                  } else {
-                    kv.read(
-                        target,
-                        outcome -> {
-                          switch (outcome) {
-                            case ReadOutcome.Refused(var error) ->
-                                finish(task.regionErrorResponse(error), permit, callback);
-                            case ReadOutcome.Granted(var view) -> onGranted.accept(view, permit);
-                          }
-                        });
-                  }
-                }));
+            load.queued(() -> {
+              if (target.stages() != null) {
+                target.stages().begun();
+              }
+              if (isPastDeadline(context, startNanos)) {
+                finish(task.regionErrorResponse(ErrorMapper.deadlineExceeded()), permit, callback);
+              } else {
+                kv.read(
+                    target,
+                    outcome -> {
+                      switch (outcome) {
+                        case ReadOutcome.Refused(var error) ->
+                            finish(task.regionErrorResponse(error), permit, callback);
+                        case ReadOutcome.Granted(var view) -> onGranted.accept(view, permit);
+                      }
+                    });
+              }
+            }));
     if (!queued) {
       load.notQueued();
       var busy = busyError("the read pool's queue is full");

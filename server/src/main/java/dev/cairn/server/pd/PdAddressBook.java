@@ -59,13 +59,12 @@ public final class PdAddressBook implements AddressBook {
   private void askPd(long store, @Nullable CachedAddress cached, Consumer<StoreAddress> found) {
     var _ =
         pd.store(store)
-            .handle(
-                (lookup, failure) -> {
-                  var address = lookup == null ? lastKnown(cached, failure) : address(lookup);
-                  putInCache(store, address);
-                  found.accept(address);
-                  return address;
-                });
+            .handle((lookup, failure) -> {
+              var address = lookup == null ? lastKnown(cached, failure) : address(lookup);
+              putInCache(store, address);
+              found.accept(address);
+              return address;
+            });
   }
 
   private boolean isFresh(CachedAddress entry) {

@@ -133,21 +133,19 @@ public final class StorePdClient implements PdGateway {
             .build();
     var _ =
         pd.storeHeartbeat(stats, peers)
-            .whenComplete(
-                (response, failure) -> {
-                  var listener = commandListener;
-                  if (onHeartbeatResult(failure) && listener != null) {
-                    listener.onStoreRemoved();
-                  }
-                  if (response != null) {
-                    format.onHeartbeat(FormatFields.cluster(response));
-                    updateEntryLimit(response);
-                  }
-                  if (response != null && response.hasRecoveryPlan() && listener != null) {
-                    listener.onRecoveryPlan(
-                        UnsafeRecoveryCodec.fromProto(response.getRecoveryPlan()));
-                  }
-                });
+            .whenComplete((response, failure) -> {
+              var listener = commandListener;
+              if (onHeartbeatResult(failure) && listener != null) {
+                listener.onStoreRemoved();
+              }
+              if (response != null) {
+                format.onHeartbeat(FormatFields.cluster(response));
+                updateEntryLimit(response);
+              }
+              if (response != null && response.hasRecoveryPlan() && listener != null) {
+                listener.onRecoveryPlan(UnsafeRecoveryCodec.fromProto(response.getRecoveryPlan()));
+              }
+            });
   }
 
   private void updateEntryLimit(Message response) {
@@ -359,34 +357,30 @@ public final class StorePdClient implements PdGateway {
   public void getRegionAsync(long id, Consumer<Optional<Region>> callback) {
     var _ =
         pd.region(id)
-            .thenAccept(
-                found ->
-                    callback.accept(found.map(item -> RegionCodec.fromProto(item.getRegion()))));
+            .thenAccept(found ->
+                callback.accept(found.map(item -> RegionCodec.fromProto(item.getRegion()))));
   }
 
   @Override
   public void askSplit(Region region, int count, Consumer<List<SplitRegionIds>> callback) {
     var _ =
         pd.askSplit(RegionCodec.toProto(region), count)
-            .handle(
-                (ids, failure) -> {
-                  if (failure != null) {
-                    log.atInfo()
-                        .addKeyValue("region", region.id())
-                        .addKeyValue("reason", failure.getMessage())
-                        .log("cannot allocate ids for a split from PD; skipping the split");
-                    callback.accept(List.of());
-                  } else {
-                    callback.accept(
-                        ids.stream()
-                            .map(
-                                item ->
-                                    new SplitRegionIds(
-                                        item.getNewRegionId(), item.getNewPeerIdsList()))
-                            .toList());
-                  }
-                  return null;
-                });
+            .handle((ids, failure) -> {
+              if (failure != null) {
+                log.atInfo()
+                    .addKeyValue("region", region.id())
+                    .addKeyValue("reason", failure.getMessage())
+                    .log("cannot allocate ids for a split from PD; skipping the split");
+                callback.accept(List.of());
+              } else {
+                callback.accept(
+                    ids.stream()
+                        .map(item ->
+                            new SplitRegionIds(item.getNewRegionId(), item.getNewPeerIdsList()))
+                        .toList());
+              }
+              return null;
+            });
   }
 
   @Override

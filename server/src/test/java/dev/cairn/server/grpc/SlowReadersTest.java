@@ -140,10 +140,9 @@ final class SlowReadersTest {
     unread.call.request(Integer.MAX_VALUE);
     await()
         .atMost(Duration.ofSeconds(30))
-        .until(
-            () ->
-                unread.answers.stream().mapToInt(BatchCommandsResponse::getRequestIdsCount).sum()
-                    == requested);
+        .until(() ->
+            unread.answers.stream().mapToInt(BatchCommandsResponse::getRequestIdsCount).sum()
+                == requested);
     var gets =
         unread.answers.stream()
             .flatMap(response -> response.getResponsesList().stream())

@@ -57,12 +57,11 @@ final class StreamMemoryInterceptorTest {
         };
     tracer
         .filterContext(Context.ROOT)
-        .run(
-            () -> {
-              var _ =
-                  interceptor.interceptCall(
-                      call, new Metadata(), (_, _) -> new ServerCall.Listener<>() {});
-            });
+        .run(() -> {
+          var _ =
+              interceptor.interceptCall(
+                  call, new Metadata(), (_, _) -> new ServerCall.Listener<>() {});
+        });
     return tracer;
   }
 

@@ -332,19 +332,18 @@ public final class PdNode implements RaftEndpoint {
             respond(from, onNotLeader);
             return;
           }
-          serving.execute(
-              () -> {
-                T response;
-                try {
-                  response = request.apply(leaderServices);
-                } catch (CairnException e) {
-                  if (isNotLeader(e)) {
-                    return;
-                  }
-                  throw e;
-                }
-                respond(from, () -> onResponse.accept(response));
-              });
+          serving.execute(() -> {
+            T response;
+            try {
+              response = request.apply(leaderServices);
+            } catch (CairnException e) {
+              if (isNotLeader(e)) {
+                return;
+              }
+              throw e;
+            }
+            respond(from, () -> onResponse.accept(response));
+          });
         });
   }
 

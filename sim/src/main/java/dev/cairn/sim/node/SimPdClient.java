@@ -67,11 +67,10 @@ final class SimPdClient implements PdGateway {
 
   /// Requests a timestamp; fails if PD does not respond in time.
   CompletableFuture<Long> timestamp() {
-    return request(
-        services -> {
-          var last = services.oracle().next(1);
-          return (last.physical() << LOGICAL_BITS) + last.logical();
-        });
+    return request(services -> {
+      var last = services.oracle().next(1);
+      return (last.physical() << LOGICAL_BITS) + last.logical();
+    });
   }
 
   /// Sends any request; fails if PD does not respond in time.
@@ -237,15 +236,14 @@ final class SimPdClient implements PdGateway {
 
   /// Whether the cluster still has a single Region, with a peer on this store.
   boolean canPreSplit(long store) {
-    return call(
-        services -> {
-          var driver = services.driver();
-          var first = driver.regionOf(Key.EMPTY);
-          return driver.regionCount() == 1
-              && first != null
-              && first.region().range().equals(KeyRange.ALL)
-              && first.region().peerOn(store) != null;
-        });
+    return call(services -> {
+      var driver = services.driver();
+      var first = driver.regionOf(Key.EMPTY);
+      return driver.regionCount() == 1
+          && first != null
+          && first.region().range().equals(KeyRange.ALL)
+          && first.region().peerOn(store) != null;
+    });
   }
 
   boolean isTombstone(long store) {
@@ -260,11 +258,10 @@ final class SimPdClient implements PdGateway {
   private static boolean isTombstone(SimPdServices services, long id) {
     return services
         .driver()
-        .withCluster(
-            cluster -> {
-              var known = cluster.stores().getIncludingPurged(id);
-              return known != null && known.condition() == StoreInfo.Condition.TOMBSTONE;
-            });
+        .withCluster(cluster -> {
+          var known = cluster.stores().getIncludingPurged(id);
+          return known != null && known.condition() == StoreInfo.Condition.TOMBSTONE;
+        });
   }
 
   @Override

@@ -184,13 +184,11 @@ public final class StoreNode implements RaftEndpoint {
       started.kv = withMutant(store, started.process);
       cluster.trace().event(machine.name(), Kind.SERVES, 0, id, "");
       if (cluster.hasBackup()) {
-        serveTxn(
-            service -> {
-              started.backup =
-                  new StoreBackup(
-                      cluster, started.process, store, service, pdClient, this::onFatal);
-              started.backup.start();
-            });
+        serveTxn(service -> {
+          started.backup =
+              new StoreBackup(cluster, started.process, store, service, pdClient, this::onFatal);
+          started.backup.start();
+        });
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start " + machine.name(), e);
@@ -278,25 +276,17 @@ public final class StoreNode implements RaftEndpoint {
     if (kv == null || pdClient == null || store == null) {
       return false;
     }
-    net.execute(
-        () -> {
-          if (current.txnService == null) {
-            var env = current.process.env();
-            current.txnService =
-                new SimTxnService(
-                    kv,
-                    store,
-                    current.indexes,
-                    env,
-                    net,
-                    pdClient,
-                    cluster.mutant(),
-                    this::onFatal);
-            store.setPreAdminHook(current.txnService::beforeChange);
-            startGc(store, current.indexes, env);
-          }
-          work.accept(current.txnService);
-        });
+    net.execute(() -> {
+      if (current.txnService == null) {
+        var env = current.process.env();
+        current.txnService =
+            new SimTxnService(
+                kv, store, current.indexes, env, net, pdClient, cluster.mutant(), this::onFatal);
+        store.setPreAdminHook(current.txnService::beforeChange);
+        startGc(store, current.indexes, env);
+      }
+      work.accept(current.txnService);
+    });
     return true;
   }
 
@@ -332,13 +322,11 @@ public final class StoreNode implements RaftEndpoint {
         && message instanceof GroupMessage.StoreAlive(_, var to, var status)) {
       cluster
           .storeIds()
-          .forEach(
-              id -> {
-                var from = new PeerRef(0, id, false);
-                runOnNetworkLoop(
-                    store ->
-                        store.inbound().deliver(new GroupMessage.StoreAlive(from, to, status)));
-              });
+          .forEach(id -> {
+            var from = new PeerRef(0, id, false);
+            runOnNetworkLoop(
+                store -> store.inbound().deliver(new GroupMessage.StoreAlive(from, to, status)));
+          });
     }
     return runOnNetworkLoop(store -> store.inbound().deliver(message));
   }
@@ -450,29 +438,27 @@ public final class StoreNode implements RaftEndpoint {
 
   /// Requests a split at these keys of a Region that this store leads.
   public void split(Region region, List<Key> keys) {
-    runOnNetworkLoop(
-        store -> {
-          var context = new RegionContext(region.id(), store.id(), 0, region.epoch(), 0, false);
-          store.split(
-              context,
-              keys,
-              outcome ->
-                  cluster
-                      .trace()
-                      .event(machine.name(), Kind.ORDER, region.id(), 0, "split: " + outcome));
-        });
+    runOnNetworkLoop(store -> {
+      var context = new RegionContext(region.id(), store.id(), 0, region.epoch(), 0, false);
+      store.split(
+          context,
+          keys,
+          outcome ->
+              cluster
+                  .trace()
+                  .event(machine.name(), Kind.ORDER, region.id(), 0, "split: " + outcome));
+    });
   }
 
   /// Requests a checksum from every peer of a Region that this store leads.
   public void takeChecksum(long region) {
-    runOnNetworkLoop(
-        store ->
-            store.computeChecksum(
-                region,
-                outcome ->
-                    cluster
-                        .trace()
-                        .event(machine.name(), Kind.ORDER, region, 0, "checksum: " + outcome)));
+    runOnNetworkLoop(store ->
+        store.computeChecksum(
+            region,
+            outcome ->
+                cluster
+                    .trace()
+                    .event(machine.name(), Kind.ORDER, region, 0, "checksum: " + outcome)));
   }
 
   /// Shuts down gracefully, transferring leaders and flushing, and then restarts.

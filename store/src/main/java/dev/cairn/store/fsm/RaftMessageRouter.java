@@ -100,12 +100,11 @@ public final class RaftMessageRouter implements TransportListener {
       discard(message);
     } else if (!replicaReads.interceptReadIndex(message) && !multiRaft.deliver(message)) {
       boolean queued =
-          absentPeerPool.tryExecute(
-              () -> {
-                if (!operations.absentPeers.onRaftMessage(message)) {
-                  discard(message);
-                }
-              });
+          absentPeerPool.tryExecute(() -> {
+            if (!operations.absentPeers.onRaftMessage(message)) {
+              discard(message);
+            }
+          });
       if (!queued) {
         discard(message);
       }

@@ -114,24 +114,22 @@ final class SilenceMonitor {
 
   void onDisconnected(long store) {
     if (disconnected.add(store)) {
-      loop.execute(
-          () -> {
-            var silence = silences.computeIfAbsent(store, Silence::new);
-            if (restartIfHeard(silence) || silence.timerPending) {
-              start(silence);
-            }
-          });
+      loop.execute(() -> {
+        var silence = silences.computeIfAbsent(store, Silence::new);
+        if (restartIfHeard(silence) || silence.timerPending) {
+          start(silence);
+        }
+      });
     }
   }
 
   void onConnected(long store) {
     if (disconnected.remove(store)) {
-      loop.execute(
-          () -> {
-            var silence = silences.computeIfAbsent(store, Silence::new);
-            silence.steps = 0;
-            start(silence);
-          });
+      loop.execute(() -> {
+        var silence = silences.computeIfAbsent(store, Silence::new);
+        silence.steps = 0;
+        start(silence);
+      });
     }
   }
 

@@ -150,12 +150,11 @@ final class StoreLivenessMonitor implements AutoCloseable {
   /// Stops monitoring a store that was removed from the cluster. Any thread.
   void onStoreRemoved(long other) {
     removed.add(other);
-    loop.execute(
-        () -> {
-          if (monitored.contains(other) && down.add(other)) {
-            callbacks.onStoreDown(other);
-          }
-        });
+    loop.execute(() -> {
+      if (monitored.contains(other) && down.add(other)) {
+        callbacks.onStoreDown(other);
+      }
+    });
   }
 
   private void round() {
@@ -179,11 +178,10 @@ final class StoreLivenessMonitor implements AutoCloseable {
   /// Sends `other` a liveness message ahead of the next round. Any thread.
   void sendStatusSoon(long other) {
     if (statusDue.add(other)) {
-      loop.execute(
-          () -> {
-            statusDue.remove(other);
-            sendStatus(Set.of(other));
-          });
+      loop.execute(() -> {
+        statusDue.remove(other);
+        sendStatus(Set.of(other));
+      });
     }
   }
 

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - was the only possible leader at some time after the timestamp was allocated: its lease is
 ///   valid, or the receiver still follows it and the two form a quorum. The latter covers
-///   hibernated Regions, which have no lease. Any other leader without one waits until a quorum
-///   has acknowledged a later heartbeat;
+///   hibernated Regions, which have no lease. Any other leader without one waits until a quorum has
+///   acknowledged a later heartbeat;
 /// - had applied all entries of earlier leaders before the scan;
 /// - led until the scan ended, so that no abandoned write can still be applied.
 ///
@@ -112,17 +112,16 @@ public final class ReplicaReads {
     var now = new HashMap<Long, Long>();
     var nowWithheld = new HashMap<Long, Withheld>();
     var updatesByStore = new TreeMap<Long, List<GroupResolvedTs>>();
-    resolved.forEach(
-        (view, resolvedTs) -> {
-          var delegate = currentIfStillLeader(view);
-          if (delegate != null) {
-            long region = view.region().id();
-            now.put(region, view.term());
-            if (before.getOrDefault(region, 0L) == view.term()) {
-              publishResolvedTs(delegate, resolvedTs, nowWithheld, updatesByStore);
-            }
-          }
-        });
+    resolved.forEach((view, resolvedTs) -> {
+      var delegate = currentIfStillLeader(view);
+      if (delegate != null) {
+        long region = view.region().id();
+        now.put(region, view.term());
+        if (before.getOrDefault(region, 0L) == view.term()) {
+          publishResolvedTs(delegate, resolvedTs, nowWithheld, updatesByStore);
+        }
+      }
+    });
     leaderTerms = now;
     withheld = nowWithheld;
     updatesByStore.forEach(this::send);

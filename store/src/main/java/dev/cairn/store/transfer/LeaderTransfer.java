@@ -17,9 +17,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Starts leader transfers: on PD's command, before a shutdown, and away from a degraded disk or
-/// a store that is cut off from PD.
-/// Nothing here waits for the disk.
+/// Starts leader transfers: on PD's command, before a shutdown, and away from a degraded disk or a
+/// store that is cut off from PD. Nothing here waits for the disk.
 ///
 /// Thread: the peer's poller.
 public final class LeaderTransfer {
@@ -96,11 +95,10 @@ public final class LeaderTransfer {
         .min(
             Comparator.comparing((Peer peer) -> health.isSlower(peer.store()))
                 .thenComparing(bestFirst()))
-        .ifPresent(
-            best -> {
-              lease.expire();
-              group.transferLeader(best.id());
-            });
+        .ifPresent(best -> {
+          lease.expire();
+          group.transferLeader(best.id());
+        });
   }
 
   /// Tries to move the leadership to a healthier store; returns whether an attempt has started. If

@@ -411,11 +411,10 @@ final class LogBackupTest {
     growToThree(cluster);
     var held = holdScan();
 
-    until(
-        () -> {
-          cluster.requestLeaderTransfer(2);
-          return cluster.leaderStore().orElse(0) == 2;
-        });
+    until(() -> {
+      cluster.requestLeaderTransfer(2);
+      return cluster.leaderStore().orElse(0) == 2;
+    });
 
     assertThat(errorOf(held.join())).contains("its new leader");
   }

@@ -42,11 +42,10 @@ final class FaultInjector {
             .mapToLong(peer -> peer.getStoreId())
             .filter(store -> store != from && isUp(pd, store))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new CairnException(
-                        ErrorCode.REQUEST_FAILED,
-                        "no other store that is Up has a replica of Region " + id));
+            .orElseThrow(() ->
+                new CairnException(
+                    ErrorCode.REQUEST_FAILED,
+                    "no other store that is Up has a replica of Region " + id));
     var description = "the leader of Region %d is moved off store %d".formatted(id, from);
     progress.accept(description);
     watch.regionLost(id);

@@ -109,14 +109,13 @@ final class RawSender {
 
     private <T extends @Nullable Object> void then(CompletableFuture<T> future, Consumer<T> next) {
       var unused =
-          future.whenComplete(
-              (value, failure) -> {
-                if (failure == null) {
-                  step(() -> next.accept(value));
-                } else {
-                  fail(Futures.unchecked(failure));
-                }
-              });
+          future.whenComplete((value, failure) -> {
+            if (failure == null) {
+              step(() -> next.accept(value));
+            } else {
+              fail(Futures.unchecked(failure));
+            }
+          });
     }
 
     private void fail(RuntimeException failure) {
