@@ -406,10 +406,10 @@ final class PdLeaderServices implements LeadershipListener {
   private PlacementDriver openDriver(MetaStore meta, Clock clock, IdAllocator ids) {
     var config = dependencies.config();
     var members = dependencies.membership().allMembers().stream().map(Member::id).toList();
-    var settings =
-        MemberSettings.reconcile(
+    var _ =
+        MemberSettings.recordAndCompare(
             meta, dependencies.self().id(), members, config.schedule(), config.replication());
-    return new PlacementDriver(meta, clock, ids, settings.schedule(), config.replication());
+    return new PlacementDriver(meta, clock, ids, config.schedule(), config.replication());
   }
 
   private FormatCoordinator openFormats(MetaStore meta, PlacementDriver driver) {

@@ -2,13 +2,10 @@ package dev.cairn.pd.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.cairn.base.config.ConfigBinder;
-import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.config.ConfigText;
 import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaKeys;
 import dev.cairn.pd.meta.MetaStore;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -22,17 +19,16 @@ import org.slf4j.LoggerFactory;
 /// Compares a new leader's startup values of `[schedule]` and `[replication]` with those of the
 /// members that led before, since the leader's apply to the whole cluster.
 ///
-/// Members may differ while their files are changed one by one, so a difference is only logged. But
-/// GC cannot be undone, so the longest `gc-life-time` applies.
-///
-/// @param schedule the values for the term, before online changes
-/// @param differences each setting that was different under another member
-public record MemberSettings(ScheduleConfig schedule, List<String> differences) {
+/// Members may differ while their files are changed one by one, and a member's record is only as
+/// recent as its last term as leader. So a difference is logged, and has no other effect.
+public final class MemberSettings {
   private static final Logger log = LoggerFactory.getLogger(MemberSettings.class);
-  private static final String GC_LIFE_TIME = "gc-life-time";
+
+  private MemberSettings() {}
 
   /// Records the values of the leader `self` and compares them with those of the other `members`.
-  public static MemberSettings reconcile(
+  /// Returns the differences, which it has logged.
+  public static List<String> recordAndCompare(
       MetaStore meta,
       long self,
       Collection<Long> members,
@@ -45,7 +41,6 @@ public record MemberSettings(ScheduleConfig schedule, List<String> differences) 
     own.remove("replication.max-replicas");
     var batch = new MetaBatch();
     var differences = new ArrayList<String>();
-    var effective = schedule;
     for (var pair : meta.range(MetaKeys.MEMBER_SETTINGS, Integer.MAX_VALUE)) {
       long member = MetaKeys.id(pair.key());
       if (member == self) {
@@ -55,10 +50,7 @@ public record MemberSettings(ScheduleConfig schedule, List<String> differences) 
         batch.delete(pair.key());
         continue;
       }
-      var theirs = decode(pair.value());
-      differences.addAll(differences(own, theirs, member));
-      var lifeTime = theirs.get("schedule." + GC_LIFE_TIME);
-      effective = lifeTime == null ? effective : withLongerLifeTime(effective, lifeTime);
+      differences.addAll(differences(own, decode(pair.value()), member));
     }
     if (!Arrays.equals(encode(own), meta.get(MetaKeys.memberSettings(self)))) {
       batch.put(MetaKeys.memberSettings(self), encode(own));
@@ -70,10 +62,10 @@ public record MemberSettings(ScheduleConfig schedule, List<String> differences) 
       log.atWarn()
           .addKeyValue("differences", differences)
           .log(
-              "PD members have led with different settings; this leader's apply, but the longest"
-                  + " gc-life-time. Set them for all members with `cairn ctl config set`");
+              "PD members have led with different settings; this leader's apply. Unless all their"
+                  + " files are equal now, set them for all members with `cairn ctl config set`");
     }
-    return new MemberSettings(effective, List.copyOf(differences));
+    return List.copyOf(differences);
   }
 
   private static void addUnlessSetOnline(
@@ -99,17 +91,6 @@ public record MemberSettings(ScheduleConfig schedule, List<String> differences) 
                     theirs.get(each.getKey()),
                     Long.toUnsignedString(member)))
         .toList();
-  }
-
-  private static ScheduleConfig withLongerLifeTime(ScheduleConfig schedule, String text) {
-    var flag = new ConfigSource.Flag(GC_LIFE_TIME, GC_LIFE_TIME, text);
-    var other = ConfigBinder.bind(schedule, ConfigSource.flags(List.of(flag)));
-    return isLonger(other.gcLifeTime(), schedule.gcLifeTime()) ? other : schedule;
-  }
-
-  /// Zero means forever.
-  private static boolean isLonger(Duration lifeTime, Duration other) {
-    return !other.isZero() && (lifeTime.isZero() || lifeTime.compareTo(other) > 0);
   }
 
   private static byte[] encode(Map<String, String> values) {
