@@ -45,7 +45,7 @@ record ConnectionLimitDecorator(
   /// Without roles, only the method or a follower's header shows that the caller is a member.
   private boolean isMember(ServiceRequestContext context, HttpRequest request) {
     return access == null
-        ? request.headers().contains("pd-forwarded-by")
+        ? request.headers().contains(LeaderForwarder.FORWARDED_BY_HEADER)
             || table.required(AccessDecorator.route(context)) == Permission.MEMBER
         : access.role(access.identify(context.sslSession(), null)).permits(Permission.MEMBER);
   }

@@ -15,7 +15,7 @@ import java.net.URI;
 final class LeaderForwarder implements HttpService {
   /// Marks a forwarded request, so that two members that each consider the other the leader do not
   /// forward it in a loop.
-  private static final String FORWARDED_BY_HEADER = "pd-forwarded-by";
+  static final String FORWARDED_BY_HEADER = "pd-forwarded-by";
 
   private final Membership membership;
   private final PdTls tls;

@@ -6,15 +6,17 @@ import dev.cairn.net.limit.LimitedPort;
 import dev.cairn.server.grpc.access.StorePermissions;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthGrpc;
+import kvproto.logbackuppb.LogBackupGrpc;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses the calls on a connection for which the port has no lasting place. Health checks need
-/// none. Thread-safe.
+/// Refuses the calls on a connection for which the port has no lasting place. Probes need none.
+/// Thread-safe.
 ///
 /// @param access null without roles
 record ConnectionLimitInterceptor(
@@ -24,7 +26,7 @@ record ConnectionLimitInterceptor(
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     var channel = connections.channel(call.getAttributes());
-    if (HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+    if (isProbe(call.getMethodDescriptor())) {
       port.touch(channel);
     } else if (!port.admit(channel, () -> isMember(call))) {
       call.close(Status.UNAVAILABLE.withDescription(port.refusal()), new Metadata());
@@ -32,6 +34,14 @@ record ConnectionLimitInterceptor(
       return new ServerCall.Listener<>() {};
     }
     return next.startCall(call, headers);
+  }
+
+  /// A health check, or the call with which PD verifies a store for log backup.
+  private static boolean isProbe(MethodDescriptor<?, ?> method) {
+    return HealthGrpc.SERVICE_NAME.equals(method.getServiceName())
+        || method
+            .getFullMethodName()
+            .equals(LogBackupGrpc.getGetLastFlushTSOfRegionMethod().getFullMethodName());
   }
 
   /// Without roles, only the method shows that the caller is a member.
