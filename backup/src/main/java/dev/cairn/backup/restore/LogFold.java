@@ -96,7 +96,7 @@ final class LogFold {
     long since = Timestamps.max(start, full.manifest().backupTs());
     if (hasRaw && Timestamps.isBefore(since, ts)) {
       warnings.add(
-          "some raw keys may have their values from as early as %s, because the log was paused or their Region changed its leader or range at about the requested time"
+          "some raw keys may have their values from as early as %s, because at about the requested time the log was paused, a store exceeded its log backup memory quota, or their Region changed its leader or range"
               .formatted(RestoreWindow.describe(since)));
     }
   }

@@ -40,7 +40,7 @@ abstract sealed class RequestGate implements HttpDecoder<HttpData>
   }
 
   /// Holds `bytes` in all until [#release] or the end of the call. [#onArrived] must follow in
-  // time.
+  /// time.
   final void reserve(long bytes) {
     if (ended) {
       throw Status.CANCELLED.withDescription("the call has ended").asRuntimeException();

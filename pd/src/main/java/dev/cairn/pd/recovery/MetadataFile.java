@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// the new PD, and the Regions, which the stores know better. The log backup task has no
 /// credentials.
 public final class MetadataFile implements MetaView {
-  /// The largest file that fits a request to PD.
+  /// The largest file that fits a request to a PD with a heap of 2 GiB or more.
   public static final int BYTES_MAX = 180 << 20;
 
   /// Stands for no file.

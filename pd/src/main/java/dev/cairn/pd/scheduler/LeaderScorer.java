@@ -37,7 +37,7 @@ final class LeaderScorer {
   }
 
   /// Whether the leader of a Region of `bytes` should move. If false for 0, it is false for any
-  // size.
+  /// size.
   boolean shouldBalance(StoreInfo source, StoreInfo target, long bytes) {
     double margin = bySize ? Math.max(tolerance, bytes / MEBIBYTE) : tolerance;
     double outgoing = Math.min(0, amount(view.influence(source.id())));
