@@ -30,7 +30,7 @@ final class RollingUpgradeIT extends RollingUpgradeScenario {
 
   @Override
   void afterLoad(UpgradeLoad load) {
-    run(CLUSTER.cluster(), "log flush --timeout " + RealCluster.DEADLINE.toSeconds(), false);
+    run(CLUSTER.cluster(), "log flush", false);
     try (var target =
         new RealCluster(1, List.of(), List.of("--set", "replication.max-replicas=1"))) {
       target.start();
@@ -51,7 +51,10 @@ final class RollingUpgradeIT extends RollingUpgradeScenario {
   }
 
   private static void run(RealCluster cluster, String command, boolean released) {
-    var arguments = List.of((command + " --pd " + cluster.pdAddresses()).split(" ", -1));
+    var line =
+        "%s --pd %s --timeout %d"
+            .formatted(command, cluster.pdAddresses(), RealCluster.DEADLINE.toSeconds());
+    var arguments = List.of(line.split(" ", -1));
     try (var process =
         new CairnProcess(command, cluster.home().resolve("commands.log"), arguments)) {
       if (released) {
