@@ -32,6 +32,14 @@ final class StoreRegistration {
             .setUnknownFields(
                 StoreSettingFields.of(
                     config.storage().rawFormat().code(), context.memory().messageMax()));
+    if (!HostPort.parse(store.getAddress(), "--advertise-addr").isValidTarget()) {
+      LOG.atWarn()
+          .addKeyValue("address", store.getAddress())
+          .addKeyValue("rule", HostPort.HOST_SYNTAX)
+          .log(
+              "PD, other stores and Java clients cannot connect to this store's host name; set"
+                  + " --advertise-addr to another");
+    }
     new TreeMap<>(server.labels())
         .forEach(
             (key, value) -> store.addLabels(StoreLabel.newBuilder().setKey(key).setValue(value)));

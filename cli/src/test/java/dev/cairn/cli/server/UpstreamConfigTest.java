@@ -171,6 +171,13 @@ final class UpstreamConfigTest {
     assertThat(result.err()).contains(message);
   }
 
+  /// A single store with such a name serves clients that are not written in Java.
+  @Test
+  void anAdvertisedHostWithAnUnderscoreIsAccepted() {
+    var result = cairn("store --advertise-addr tikv_1:20160 --config-check");
+    assertThat(result.code()).isEqualTo(Exit.OK);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"store", "pd"})
   void theCheckCreatesNothing(String role, @TempDir Path dir) {

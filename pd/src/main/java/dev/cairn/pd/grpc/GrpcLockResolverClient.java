@@ -2,6 +2,7 @@ package dev.cairn.pd.grpc;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.error.CairnException;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.driver.PlacementDriver;
@@ -143,7 +144,7 @@ final class GrpcLockResolverClient implements LockResolverClient {
               .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     } catch (StatusRuntimeException e) {
       throw new IOException(location.address() + ": RPC failed: " + e.getMessage(), e);
-    } catch (IllegalArgumentException | IllegalStateException e) {
+    } catch (CairnException | IllegalStateException e) {
       // The store's address may be malformed, or PD may be shutting down.
       throw new IOException(
           "cannot connect to store " + location.address() + ": " + e.getMessage(), e);

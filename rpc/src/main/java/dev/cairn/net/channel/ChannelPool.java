@@ -5,6 +5,7 @@ import dev.cairn.net.tls.Tls;
 import io.grpc.HttpConnectProxiedSocketAddress;
 import io.grpc.ManagedChannel;
 import io.grpc.ProxyDetector;
+import io.grpc.Status;
 import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
@@ -136,8 +137,7 @@ public final class ChannelPool implements AutoCloseable {
   }
 
   private ManagedChannel open(String address) {
-    HostPort target = HostPort.parseTarget(address, "a peer's address");
-    return NettyChannelBuilder.forAddress(target.host(), target.port())
+    return builderFor(HostPort.parse(address, "a peer's address"))
         .negotiationType(sslContext == null ? NegotiationType.PLAINTEXT : NegotiationType.TLS)
         .sslContext(sslContext)
         .eventLoopGroup(eventLoops.group())
@@ -154,6 +154,17 @@ public final class ChannelPool implements AutoCloseable {
         .keepAliveWithoutCalls(true)
         .maxInboundMessageSize(config.inboundMessageMaxBytes)
         .build();
+  }
+
+  /// A store may advertise a host that only other languages' clients accept. It counts as
+  /// unreachable.
+  private static NettyChannelBuilder builderFor(HostPort target) {
+    if (target.isValidTarget()) {
+      return NettyChannelBuilder.forAddress(target.host(), target.port());
+    }
+    String reason = "cannot connect to " + target + "; " + HostPort.HOST_SYNTAX;
+    return NettyChannelBuilder.forAddress("localhost", 0)
+        .intercept(new FailingInterceptor(Status.UNAVAILABLE.withDescription(reason)));
   }
 
   private static ProxyDetector through(InetSocketAddress proxy) {

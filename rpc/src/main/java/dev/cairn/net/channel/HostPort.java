@@ -44,16 +44,24 @@ public record HostPort(String host, int port) {
     throw new CairnException(ErrorCode.CONFIG_INVALID, invalidMessage(text, setting));
   }
 
-  /// Like [#parse], for an address to connect to. gRPC and HTTP clients accept only a host that is
-  /// valid in a URI.
+  /// Like [#parse], but refuses an address that is no [valid target][#isValidTarget].
   public static HostPort parseTarget(String text, String setting) {
     HostPort address = parse(text, setting);
-    try {
-      var unused = new URI(null, null, address.host, address.port, null, null, null);
-      return address;
-    } catch (URISyntaxException invalid) {
+    if (!address.isValidTarget()) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID, invalidMessage(text, setting) + "; " + HOST_SYNTAX, invalid);
+          ErrorCode.CONFIG_INVALID, invalidMessage(text, setting) + "; " + HOST_SYNTAX);
+    }
+    return address;
+  }
+
+  /// Whether Java's gRPC and HTTP clients can connect to this address. They accept only a host that
+  /// is valid in a URI.
+  public boolean isValidTarget() {
+    try {
+      var unused = new URI(null, null, host, port, null, null, null);
+      return true;
+    } catch (URISyntaxException invalid) {
+      return false;
     }
   }
 

@@ -9,7 +9,7 @@ import java.security.SecureRandom;
 
 /// A secret by which a store process proves to PD that it serves the store's registered address.
 ///
-/// The store sends the token to PD, and shows its SHA-256 digest to whoever calls that address.
+/// The store sends the token to PD, and shows its SHA-256 digest to any caller of that address.
 /// Both travel in fields that the .proto files do not declare, which older members skip:
 ///
 /// ```

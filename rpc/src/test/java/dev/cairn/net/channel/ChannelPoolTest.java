@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.net.tls.Tls;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import kvproto.pdpb.GetMembersRequest;
+import kvproto.pdpb.PDGrpc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +55,14 @@ final class ChannelPoolTest {
     pool.drop("127.0.0.1:1");
     assertThat(first.isShutdown()).isTrue();
     assertThat(pool.channel("127.0.0.1:1")).isNotSameAs(first);
+  }
+
+  @Test
+  void callsToAHostThatGrpcCannotUseFailAndNameIt() {
+    var stub = PDGrpc.newBlockingStub(pool.channel("store_1:20160"));
+    assertThatThrownBy(() -> stub.getMembers(GetMembersRequest.getDefaultInstance()))
+        .isInstanceOf(StatusRuntimeException.class)
+        .hasMessageContainingAll("UNAVAILABLE", "store_1:20160", "hyphens");
   }
 
   @Test

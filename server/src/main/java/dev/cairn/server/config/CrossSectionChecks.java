@@ -15,11 +15,6 @@ final class CrossSectionChecks {
     for (var endpoint : config.pd().endpoints()) {
       var _ = HostPort.parseTarget(endpoint, "pd.endpoints (--pd)");
     }
-    if (server.advertiseAddr().isEmpty()) {
-      var _ = HostPort.parseTarget(server.addr(), describe("addr"));
-    } else {
-      var _ = HostPort.parseTarget(server.advertiseAddr(), describe("advertise-addr"));
-    }
     var _ = config.security().tls();
     checkCompactionTriggers(config.rocksdb(), config.storage().flowControl());
   }
