@@ -142,6 +142,7 @@ final class Load implements AutoCloseable {
     }
   }
 
+  /// For pauses that are part of the workload or of a fault, never to wait for a condition.
   static void sleep(Duration time) {
     try {
       Thread.sleep(time);

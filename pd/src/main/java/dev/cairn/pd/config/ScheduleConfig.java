@@ -25,8 +25,9 @@ import java.time.Duration;
 ///   before it is scheduled.
 /// @param maxSnapshotCount A store that is sending or receiving more snapshots than this gets no
 ///   new replicas.
-/// @param lowSpaceRatio Share of its disk in use above which a store gets no new replicas. Greater
-///   than 0, at most 1.
+/// @param lowSpaceRatio Share of its disk in use above which balancing moves replicas by free space
+///   instead of Region size. Greater than 0, at most 1. A store with less than 5% free gets no new
+///   replicas at all.
 /// @param tolerantSizeRatio Tolerated imbalance between stores, in average Regions (or in leaders,
 ///   for leader balancing). 0 lets PD choose.
 /// @param leaderSchedulePolicy Whether leaders are balanced by their `count` or by the total `size`
