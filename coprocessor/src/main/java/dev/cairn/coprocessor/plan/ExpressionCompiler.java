@@ -7,6 +7,7 @@ import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.ColumnReference;
 import dev.cairn.coprocessor.expression.Constant;
 import dev.cairn.coprocessor.expression.Expression;
+import dev.cairn.coprocessor.expression.RetriedArgument;
 import dev.cairn.coprocessor.function.Functions;
 import dev.cairn.coprocessor.function.Truth;
 import dev.cairn.coprocessor.type.SqlType;
@@ -30,6 +31,14 @@ public final class ExpressionCompiler {
       Arrays.stream(ScalarFuncSig.values())
           .filter(sig -> sig.name().matches("(If|CaseWhen|Coalesce).*|Logical(And|Or)"))
           .collect(Collectors.toUnmodifiableSet());
+
+  /// After an error in their argument, TiDB evaluates it with its row code for the whole batch.
+  private static final Set<ScalarFuncSig> TIME_FIELDS =
+      Set.of(
+          ScalarFuncSig.Hour,
+          ScalarFuncSig.Minute,
+          ScalarFuncSig.Second,
+          ScalarFuncSig.MicroSecond);
 
   private final List<SqlType> input;
   private final EvalContext context;
@@ -169,7 +178,11 @@ public final class ExpressionCompiler {
     var arguments = new ArrayList<Expression>(expr.getChildrenCount());
     for (var child : expr.getChildrenList()) {
       if (child.getTp() != ExprType.ValueList) {
-        arguments.add(compile(child, depth + 1, argumentsRowByRow));
+        var argument = compile(child, depth + 1, argumentsRowByRow);
+        arguments.add(
+            TIME_FIELDS.contains(expr.getSig()) && !neverVectorized
+                ? new RetriedArgument(argument, () -> compileRowByRow(child))
+                : argument);
       } else if (arguments.isEmpty()) {
         throw RequestException.malformed("a value list is the first argument of " + expr.getSig());
       } else if (child.getVal().isEmpty()) {

@@ -16,6 +16,7 @@ import static dev.cairn.coprocessor.dag.Plans.topN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.coprocessor.context.EvalContext;
 import dev.cairn.coprocessor.type.SqlType;
 import dev.cairn.coprocessor.type.TypeCode;
 import java.util.Comparator;
@@ -25,6 +26,7 @@ import java.util.stream.IntStream;
 import kvproto.tipb.ExecType;
 import kvproto.tipb.Executor;
 import kvproto.tipb.ExecutorExecutionSummary;
+import kvproto.tipb.Expr;
 import kvproto.tipb.ExprType;
 import kvproto.tipb.IndexLookUp;
 import kvproto.tipb.IntermediateOutputChannel;
@@ -95,6 +97,30 @@ class RowExecutorsTest {
     var field = call(ScalarFuncSig.FieldInt, column(1), overflow);
     var rowByRowField = projection(call(ScalarFuncSig.PlusInt, field, rowOnly));
     assertThat(handles(table.query(rowByRowField))).containsExactly("0");
+  }
+
+  /// Only the vectorized code of WEEK accepts a date without a month.
+  @Test
+  void afterAnErrorInItsArgumentMinuteUsesTheRowCodeForTheWholeBatch() {
+    var date = typedCall(ScalarFuncSig.CastStringAsTime, TypeCode.DATETIME, column(1));
+    var week = call(ScalarFuncSig.WeekWithoutMode, date);
+    var seconds = typedCall(ScalarFuncSig.CastIntAsReal, TypeCode.DOUBLE, integer(0));
+    var time = typedCall(ScalarFuncSig.MakeTime, TypeCode.TIME, week, integer(7), seconds);
+    var minute = projection(call(ScalarFuncSig.Minute, time));
+    long strict = EvalContext.Flag.IN_INSERT.mask() | EvalContext.Flag.IGNORE_ZERO_IN_DATE.mask();
+
+    var valid = new Table(TEXT).add("2024-00-15", "2024-01-15");
+    assertThat(handles(valid.query(minute).with(plan -> plan.setFlags(strict))))
+        .containsExactly("7", "7");
+    var failing = new Table(TEXT).add("2024-00-15", "2024-01-15", "0000-00-00");
+    assertThat(handles(failing.query(minute).with(plan -> plan.setFlags(strict))))
+        .containsExactly("NULL", "7", "NULL");
+  }
+
+  private static Expr typedCall(ScalarFuncSig signature, TypeCode result, Expr... arguments) {
+    return call(signature, arguments).toBuilder()
+        .setFieldType(Plans.type(SqlType.of(result)))
+        .build();
   }
 
   @Test

@@ -6,6 +6,7 @@ import dev.cairn.coprocessor.column.Rows;
 import dev.cairn.coprocessor.context.SqlException;
 import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.Expression;
+import dev.cairn.coprocessor.expression.RetriedArgument;
 import dev.cairn.coprocessor.type.SqlType;
 import java.util.List;
 
@@ -61,8 +62,9 @@ final class LenientArgument implements Expression {
   private void evaluateRow(Batch batch, int row) {
     single.clear();
     single.add(row);
+    var rowCode = argument instanceof RetriedArgument retried ? retried.rowByRow().get() : argument;
     try {
-      result.copy(row, argument.evaluate(batch, single), row);
+      result.copy(row, rowCode.evaluate(batch, single), row);
     } catch (SqlException e) {
       result.setNull(row);
       substitute.set(e, result, row);
