@@ -16,6 +16,7 @@ import dev.cairn.store.region.LocalStateStorage;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Checks, while one store's disk is hung, that every Region with a healthy quorum serves a write
 /// and a read at least every ten seconds. It probes one key per Region without asking PD.
@@ -58,7 +59,7 @@ final class HangLivenessChecker {
         .forEach((key, since) -> {
           var covering =
               replicas.stream().filter(replica -> replica.region().range().contains(key)).toList();
-          if (!hasHealthyQuorum(covering)) {
+          if (!hasHealthyQuorum(covering) || !hasHealthyQuorum(mergeTargets(covering, replicas))) {
             restartDeadline(key);
           } else if (now - since > DEADLINE_NANOS) {
             cluster.reportViolation(
@@ -77,6 +78,18 @@ final class HangLivenessChecker {
         .flatMap(node -> LocalStateStorage.allPeers(node.memory()).stream())
         .filter(state -> !state.isTombstone())
         .toList();
+  }
+
+  /// The replicas of the Regions into which these are merging. A prepared merge ends only through
+  /// its target, which may have fewer voters than the source.
+  private static List<LocalPeerState> mergeTargets(
+      List<LocalPeerState> sources, List<LocalPeerState> replicas) {
+    var targets =
+        sources.stream()
+            .flatMap(source -> Stream.ofNullable(source.merge()))
+            .map(merge -> merge.target().id())
+            .toList();
+    return replicas.stream().filter(replica -> targets.contains(replica.region().id())).toList();
   }
 
   /// In every configuration that some replica has applied, counting only peers that have data.

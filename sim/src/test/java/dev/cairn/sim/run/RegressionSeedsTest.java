@@ -54,6 +54,17 @@ final class RegressionSeedsTest {
     SimulationAssertions.assertNoViolation(Simulation.run(regression.settings(), null));
   }
 
+  /// The disk of one of a merge target's two voters hung. The source has three, but its keys can be
+  /// served only through the target.
+  @Test
+  void aMergingRegionNeedsTheQuorumOfItsTarget() {
+    var settings =
+        SimulationSettings.of(17_983_191_934_085L)
+            .withLength(Duration.ofSeconds(30))
+            .with(WorkloadKind.BACKUP);
+    SimulationAssertions.assertNoViolation(Simulation.run(settings, null));
+  }
+
   /// A restarted store was applying its log when its first transactional request arrived. The
   /// simulator attached the key indexes only then, so a follower read missed the newest version.
   @Test
