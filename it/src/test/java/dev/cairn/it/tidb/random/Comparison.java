@@ -6,8 +6,15 @@ import dev.cairn.it.tidb.sql.SqlSession;
 /// One query's outcomes on Cairn, on unistore, and with TiDB evaluating it without pushdown.
 ///
 /// @param groupKeysLost whether TiDB's own evaluation warned that it could not encode a group key
+/// @param tidbInStoreMode TiDB's own evaluation in the SQL mode that a store assumes. Evaluated
+///   only if Cairn agrees with neither reference; otherwise the same as `tidb`.
 record Comparison(
-    Query query, Outcome cairn, Outcome unistore, Outcome tidb, boolean groupKeysLost) {
+    Query query,
+    Outcome cairn,
+    Outcome unistore,
+    Outcome tidb,
+    Outcome tidbInStoreMode,
+    boolean groupKeysLost) {
   enum Verdict {
     /// All three agree.
     SAME,
@@ -16,6 +23,9 @@ record Comparison(
     /// The stores agree with each other but not with TiDB's own evaluation, as they must when the
     /// plan that TiDB sends does not say what the query says.
     BOTH_STORES_DIFFER,
+    /// Unistore differs from both, and Cairn agrees with TiDB's own evaluation once the SQL mode
+    /// that TiDB does not send is turned off.
+    MODE_NOT_SENT,
     /// TiDB reports a bug of its own with either plan, or fails to size a `BIT` result, so there is
     /// nothing to compare with.
     REFERENCE_BUG,
@@ -31,7 +41,12 @@ record Comparison(
             && !tidb.failed()
             && !unistore.matches(tidb)
             && reference.run("SHOW WARNINGS").toString().contains("Data truncated for column '%s'");
-    return new Comparison(query, query.run(cairn), unistore, tidb, groupKeysLost);
+    var outcome = query.run(cairn);
+    var tidbInStoreMode =
+        outcome.matches(unistore) || outcome.matches(tidb)
+            ? tidb
+            : query.inTheModeOfAStore().run(reference, query.sqlWithoutPushdown());
+    return new Comparison(query, outcome, unistore, tidb, tidbInStoreMode, groupKeysLost);
   }
 
   Verdict verdict() {
@@ -40,6 +55,9 @@ record Comparison(
     }
     if (cairn.matches(tidb)) {
       return Verdict.UNISTORE_DIFFERS;
+    }
+    if (cairn.matches(tidbInStoreMode)) {
+      return Verdict.MODE_NOT_SENT;
     }
     return (isBugReport(unistore) && isBugReport(tidb))
             || onlyTidbFailsToSizeBits()

@@ -55,6 +55,11 @@ public record Query(
     return new Query(settings, otherShape, otherTerm, table, index, rows);
   }
 
+  /// The statement without `ALLOW_INVALID_DATES`, which TiDB does not send to a store.
+  Query inTheModeOfAStore() {
+    return new Query(settings.replace("ALLOW_INVALID_DATES,", ""), shape, term, table, index, rows);
+  }
+
   Query onRows(int first, int last) {
     // By `id`, TiDB would read a single row with a point get.
     return new Query(settings, shape, term, table, index, "n BETWEEN " + first + " AND " + last);
