@@ -8,29 +8,29 @@
   <packaging>pom</packaging>
 
   <modules>
-    <module>proto</module>
-    <module>base</module>
-    <module>raft</module>
-    <module>engine</module>
-    <module>rpc</module>
-    <module>net</module>
-    <module>multiraft</module>
-    <module>mvcc</module>
-    <module>coprocessor</module>
-    <module>client</module>
-    <module>store</module>
-    <module>pd</module>
-    <module>backup</module>
-    <module>server</module>
-    <module>embedded</module>
-    <module>sim</module>
-    <module>tools</module>
-    <module>testkit</module>
-    <module>fuzz</module>
-    <module>cli</module>
-    <module>compat</module>
-    <module>examples</module>
-    <module>it</module>
+    <module>core/proto</module>
+    <module>core/base</module>
+    <module>core/raft</module>
+    <module>core/engine</module>
+    <module>core/rpc</module>
+    <module>core/net</module>
+    <module>core/multiraft</module>
+    <module>servers/mvcc</module>
+    <module>servers/coprocessor</module>
+    <module>clients/client</module>
+    <module>servers/store</module>
+    <module>servers/pd</module>
+    <module>servers/backup</module>
+    <module>servers/server</module>
+    <module>clients/embedded</module>
+    <module>testing/sim</module>
+    <module>apps/tools</module>
+    <module>testing/testkit</module>
+    <module>testing/fuzz</module>
+    <module>apps/cli</module>
+    <module>testing/compat</module>
+    <module>clients/examples</module>
+    <module>testing/it</module>
   </modules>
 
   <properties>
@@ -39,7 +39,7 @@
     <java.client.release>17</java.client.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <test.jvm.args>--add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
-    <!-- The default test tier, as JUnit tag expressions; the profiles below select the others (docs/testing.md). -->
+    <!-- The default test tier, as JUnit tag expressions; the profiles below select the others (docs/internals/testing.md). -->
     <unit.tags>!(full | soak)</unit.tags>
     <it.tags>smoke &amp; !(full | soak)</it.tags>
     <it.remaining.phase>none</it.remaining.phase>
@@ -47,7 +47,7 @@
     <docs.phase>none</docs.phase>
     <!-- The S3 server of the tests. The module backup fetches it, except in the default and soak tiers. -->
     <s3proxy.phase>none</s3proxy.phase>
-    <s3proxy.directory>${maven.multiModuleProjectDirectory}/backup/target/s3proxy</s3proxy.directory>
+    <s3proxy.directory>${maven.multiModuleProjectDirectory}/servers/backup/target/s3proxy</s3proxy.directory>
     <errorprone.plugin>-Xplugin:ErrorProne @${maven.multiModuleProjectDirectory}/.mvn/errorprone.config ${errorprone.options}</errorprone.plugin>
     <errorprone.options/>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

@@ -1,4 +1,4 @@
-# docker build -t cairn:0.1.0-SNAPSHOT -f deploy/docker/Dockerfile cli/target      (after ./cairn release)
+# docker build -t cairn:0.1.0-SNAPSHOT -f deploy/docker/Dockerfile apps/cli/target      (after ./cairn release)
 # docker run --rm cairn:0.1.0-SNAPSHOT playground
 FROM eclipse-temurin:25-jre
 ADD cairn-*.tar.gz /opt/

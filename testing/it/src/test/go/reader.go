@@ -1,5 +1,5 @@
 // Reads with client-go under one certificate, for RolesIT. It is built within the module
-// examples/go, which pins the client's version.
+// clients/examples/go, which pins the client's version.
 //
 // Usage: reader PD CERTIFICATE-DIRECTORY NAME KEYSPACE 'OPERATION KEY...'...
 //

@@ -20,7 +20,7 @@ final class CiScriptTest {
     box = new ScriptSandbox(dir);
     box.script(".ci/run", ScriptSandbox.source(".ci/run"));
     box.script("tools/apt-get", "");
-    box.script("cairn", "echo \"cairn $*\"; mkdir -p it; cp -R reports it/target");
+    box.script("cairn", "echo \"cairn $*\"; mkdir -p testing/it; cp -R reports testing/it/target");
     box.write("reports/surefire-reports/TEST-ATest.xml", "<testcase/>");
     box.write("reports/failsafe-reports/TEST-AnIT.xml", "<testcase/>");
   }

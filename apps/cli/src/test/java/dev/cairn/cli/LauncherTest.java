@@ -29,7 +29,7 @@ final class LauncherTest {
         "cairn",
         ScriptSandbox.source("cairn")
             .replaceFirst("system_jdks=\\([^)]*\\)", "system_jdks=(/nowhere)"));
-    box.script("tools/mvn", "mkdir -p cli/target/cairn/lib; " + PRINT_ARGUMENTS);
+    box.script("tools/mvn", "mkdir -p apps/cli/target/cairn/lib; " + PRINT_ARGUMENTS);
     box.write("pom.xml", "<project>\n  <version>1.2.3</version>\n</project>\n");
   }
 
@@ -46,7 +46,7 @@ final class LauncherTest {
 
   @Test
   void itIsValidBash() throws IOException, InterruptedException {
-    assertThat(box.succeeds("-n", Path.of("..", "cairn").toAbsolutePath().toString())).isEmpty();
+    assertThat(box.succeeds("-n", Path.of("../..", "cairn").toAbsolutePath().toString())).isEmpty();
   }
 
   @ParameterizedTest
@@ -113,7 +113,8 @@ final class LauncherTest {
   void itWorksThroughASymbolicLink() throws IOException, InterruptedException {
     javaHome("25");
     Files.createSymbolicLink(box.path("tools/link"), Path.of("../cairn"));
-    assertThat(box.succeeds("tools/link")).contains(box.path("cli/target/cairn/lib").toString());
+    assertThat(box.succeeds("tools/link"))
+        .contains(box.path("apps/cli/target/cairn/lib").toString());
   }
 
   @Test
@@ -139,7 +140,7 @@ final class LauncherTest {
     javaHome("25");
     var executable = box.path("tools/mvn").toString();
     assertThat(box.succeeds("cairn", "test", "--tidb", executable, "-q"))
-        .endsWith("verify\n-Ptidb\n-Dit.tidb=" + executable + "\n-pl\nit\n-am\n-q\n");
+        .endsWith("verify\n-Ptidb\n-Dit.tidb=" + executable + "\n-pl\n:cairn-it\n-am\n-q\n");
     assertThat(box.fails("cairn", "test", "--tidb")).contains("needs the path of a tidb-server");
     assertThat(box.fails("cairn", "test", "--tidb=missing"))
         .contains("--tidb missing is not an executable file");
@@ -151,7 +152,7 @@ final class LauncherTest {
   void installPassesItsArgumentsToMaven() throws IOException, InterruptedException {
     javaHome("25");
     assertThat(box.succeeds("cairn", "install", "-Dmaven.repo.local=a b"))
-        .contains("\ninstall\n-pl\nclient,embedded\n")
+        .contains("\ninstall\n-pl\n:cairn-client,:cairn-embedded\n")
         .endsWith("-Dmaven.repo.local=a b\n");
   }
 
@@ -160,7 +161,7 @@ final class LauncherTest {
     javaHome("25");
     assertThat(box.succeeds("cairn", "build")).contains("built in");
     assertThat(box.succeeds("cairn", "build")).isEmpty();
-    Files.setLastModifiedTime(box.path("cli/target/cairn/built"), FileTime.fromMillis(0));
+    Files.setLastModifiedTime(box.path("apps/cli/target/cairn/built"), FileTime.fromMillis(0));
     assertThat(box.succeeds("cairn", "build")).contains("built in");
   }
 

@@ -50,7 +50,7 @@ final class ScriptSandbox {
 
   /// The text of one of the repository's scripts.
   static String source(String name) throws IOException {
-    var script = Path.of("..", name);
+    var script = Path.of("../..", name);
     assertThat(script).isExecutable();
     return Files.readString(script);
   }

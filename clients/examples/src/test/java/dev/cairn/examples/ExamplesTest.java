@@ -41,7 +41,7 @@ final class ExamplesTest {
   @Test
   void theReadmeShowsQuickStart() throws IOException {
     var source = Files.readString(Path.of("src/main/java/dev/cairn/examples/QuickStart.java"));
-    assertThat(Path.of("../README.md"))
+    assertThat(Path.of("../../README.md"))
         .content(UTF_8)
         .contains("```java\n" + source.substring(source.indexOf("import ")) + "```");
   }

@@ -4,7 +4,7 @@ import dev.cairn.raft.Message.TimeoutNow;
 import dev.cairn.raft.progress.PeerProgress;
 import dev.cairn.raft.role.Leader;
 
-/// Leader transfer (thesis 3.10; docs/design/leader-transfer.md has the safety argument).
+/// Leader transfer (thesis 3.10; docs/internals/leader-transfer.md has the safety argument).
 ///
 /// 1. The leader stops proposing and starts a heartbeat round.
 /// 2. The target's reply carries its applied index.

@@ -1,4 +1,4 @@
-/// Full backup, log backup and restore. See docs/design/backup.md.
+/// Full backup, log backup and restore. See docs/internals/backup.md.
 ///
 /// `storage` and `format` define what is written. `scan`, `full` and `log` run in a store.
 /// `restore` computes the state at a point in time from the files, and `cluster` drives a cluster

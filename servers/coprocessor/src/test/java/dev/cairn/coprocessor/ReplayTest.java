@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /// Replays requests that TiDB sent for random queries whose results the reference confirmed. After
 /// a change to the order of groups, the size of chunks or the text of a message, record them again
-/// (docs/testing.md).
+/// (docs/internals/testing.md).
 ///
 /// ```
 /// file = gzip(ScanResponse (StringValue Request Response)*)    each message is length-delimited

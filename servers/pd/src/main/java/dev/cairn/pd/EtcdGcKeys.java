@@ -2,12 +2,12 @@ package dev.cairn.pd;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Printable;
-import dev.cairn.pd.etcd.EtcdCallback;
-import dev.cairn.pd.etcd.EtcdError;
-import dev.cairn.pd.etcd.EtcdStore;
-import dev.cairn.pd.safepoint.GcBarrier;
-import dev.cairn.pd.safepoint.GcEtcd;
-import dev.cairn.pd.safepoint.GcScope;
+import dev.cairn.pd.service.etcd.EtcdCallback;
+import dev.cairn.pd.service.etcd.EtcdError;
+import dev.cairn.pd.service.etcd.EtcdStore;
+import dev.cairn.pd.service.safepoint.GcBarrier;
+import dev.cairn.pd.service.safepoint.GcEtcd;
+import dev.cairn.pd.service.safepoint.GcScope;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

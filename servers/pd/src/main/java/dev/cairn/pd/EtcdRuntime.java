@@ -3,10 +3,10 @@ package dev.cairn.pd;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.etcd.EtcdStore;
-import dev.cairn.pd.grpc.etcd.EtcdServices;
-import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.meta.FencedMetaStore;
+import dev.cairn.pd.api.grpc.etcd.EtcdServices;
+import dev.cairn.pd.metadata.kv.FencedMetaStore;
+import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.service.etcd.EtcdStore;
 import java.util.function.Consumer;
 
 /// The etcd store of one leader term and the loop it runs on.

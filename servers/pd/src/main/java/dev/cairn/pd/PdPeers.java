@@ -2,9 +2,9 @@ package dev.cairn.pd;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.member.PeerHints;
-import dev.cairn.pd.raft.InitialCluster;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.member.PeerHints;
+import dev.cairn.pd.metadata.raft.InitialCluster;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,11 +1,13 @@
 /// The Placement Driver: tracks stores and Regions, allocates ids and timestamps, and schedules
-/// Regions.
+/// Regions. [dev.cairn.pd.PdServer] wires these packages together:
 ///
-/// `PdServer` wires the packages together. All storage access goes through `meta`, where
-/// `membership`, `tso`, `cluster` and `safepoint` keep their state. `operator` and `checker` decide
-/// on Region changes, `unsaferecovery` restores Regions that have lost their quorum, and `driver`
-/// runs these under one lock. `etcd` stores the data of etcd clients. `grpc` and `http` serve the
-/// APIs on one port, and `dashboard` the web pages.
+/// - `api`: the gRPC and HTTP services.
+/// - `cluster`: the state of the stores and Regions; `health`: the checks that probe stores.
+/// - `schedule`: decisions on Region changes, and the operators that carry them out.
+/// - `service`: timestamps, the etcd store, keyspaces, resource groups, GC and log backup state.
+/// - `metadata`: the replicated map in which all of these keep their state, and PD's members.
+/// - `config`: the settings that can be changed online.
+/// - `monitoring`: metrics and readiness checks.
 @NullMarked
 package dev.cairn.pd;
 

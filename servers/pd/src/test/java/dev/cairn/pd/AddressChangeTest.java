@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.net.port.FreePorts;
 import dev.cairn.pd.LocalMembers.Urls;
-import dev.cairn.pd.member.Member;
+import dev.cairn.pd.metadata.member.Member;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.cairn.backup.format.BackupDecoders;
 import dev.cairn.client.saga.internal.SagaDecoders;
 import dev.cairn.engine.raftlog.segment.RaftLogDecoders;
 import dev.cairn.multiraft.transport.grpc.TransportDecoders;
-import dev.cairn.pd.raft.PdEntryDecoders;
+import dev.cairn.pd.metadata.raft.PdEntryDecoders;
 import dev.cairn.store.command.LogEntryDecoders;
 import dev.cairn.store.region.RegionStateDecoders;
 import dev.cairn.tools.transfer.ExportDecoders;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Builds and runs the programs in `examples/go`, which use client-go.
+/// Builds and runs the programs in `clients/examples/go`, which use client-go.
 final class GoClientIT {
   @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
 
@@ -37,7 +37,7 @@ final class GoClientIT {
       assertThat(client.txn().snapshot().get("greeting")).contains("hello");
     }
     var source = Files.readString(GoExamples.SOURCES.resolve("quickstart/main.go"));
-    assertThat(Path.of("../README.md"))
+    assertThat(Path.of("../../README.md"))
         .content(UTF_8)
         .contains("```go\n" + source.substring(source.indexOf("func run")) + "```");
   }

@@ -45,7 +45,7 @@ final class StatusIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Path DEPLOY = Path.of("..", "deploy");
+  private static final Path DEPLOY = Path.of("../..", "deploy");
 
   /// Matches a metric and its label selector in an expression.
   private static final Pattern METRIC =

@@ -7,7 +7,7 @@ import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cli.transfer.ExportFile;
 import dev.cairn.net.recovery.RecoveryApi;
 import dev.cairn.net.recovery.RecoveryClient;
-import dev.cairn.pd.recovery.MetadataFile;
+import dev.cairn.pd.metadata.recovery.MetadataFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;

@@ -6,7 +6,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.recovery.RecoveryApi;
 import dev.cairn.net.recovery.RecoveryRequest;
 import dev.cairn.net.recovery.StoreSurvey;
-import dev.cairn.pd.recovery.MetadataFile;
+import dev.cairn.pd.metadata.recovery.MetadataFile;
 import dev.cairn.server.StoppedStore;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -117,8 +117,8 @@ final class ConfigTable {
   private static String source(Class<?> type) {
     var file = type.getNestHost().getName().replace('.', '/') + ".java";
     return read(
-        Stream.of("base", "cli", "pd", "server")
-            .map(module -> Path.of("..", module, "src/main/java", file))
+        Stream.of("core/base", "apps/cli", "servers/pd", "servers/server")
+            .map(module -> Path.of("../..", module, "src/main/java", file))
             .filter(Files::exists)
             .findFirst()
             .orElseThrow(() -> new AssertionError("no source file for " + type.getName())));

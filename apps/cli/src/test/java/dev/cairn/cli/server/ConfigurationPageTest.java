@@ -8,14 +8,14 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.pd.PdSettings;
-import dev.cairn.pd.admission.MethodLimit;
-import dev.cairn.pd.admission.MethodLimitRegistry;
+import dev.cairn.pd.api.admission.MethodLimit;
+import dev.cairn.pd.api.admission.MethodLimitRegistry;
 import dev.cairn.pd.cluster.StoreTuning;
 import dev.cairn.pd.config.LabelProperty;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaStore;
-import dev.cairn.pd.scheduler.SchedulerController;
-import dev.cairn.pd.scheduler.SchedulerType;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.schedule.scheduler.SchedulerController;
+import dev.cairn.pd.schedule.scheduler.SchedulerType;
 import dev.cairn.server.config.LiveSettings;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.memory.MemoryPlan;
@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Generates `docs/configuration.md` from the configuration records and checks that it is current.
-/// The prose is in the resource `configuration-template.md`.
+/// Generates `docs/reference/configuration.md` from the configuration records and checks that it is
+/// current. The prose is in the resource `configuration-template.md`.
 final class ConfigurationPageTest {
   private static final String UPDATE_PROPERTY = "cairn.updateDocs";
-  private static final Path PAGE = Path.of("../docs/configuration.md");
+  private static final Path PAGE = Path.of("../../docs/reference/configuration.md");
   private static final Path TEMPLATE = Path.of("src/test/resources/configuration-template.md");
   private static final long GIBIBYTE = 1L << 30;
 
@@ -64,7 +64,7 @@ final class ConfigurationPageTest {
     }
     assertThat(ConfigTable.read(PAGE))
         .withFailMessage(
-            "docs/configuration.md is out of date: run this test with -D%s=true to rewrite it",
+            "docs/reference/configuration.md is out of date: run this test with -D%s=true to rewrite it",
             UPDATE_PROPERTY)
         .isEqualTo(page);
   }
@@ -72,7 +72,7 @@ final class ConfigurationPageTest {
   /// PD's online settings have no common record, so this finds them by how they are persisted.
   @Test
   void pageCoversEveryGroupOfSettingsThatPdPersists() throws IOException {
-    try (var files = Files.walk(Path.of("../pd/src/main/java"))) {
+    try (var files = Files.walk(Path.of("../../servers/pd/src/main/java"))) {
       assertThat(
               files
                   .filter(Files::isRegularFile)

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Publishes the events of a client as the meters that docs/client.md lists. Thread-safe.
+/// Publishes the events of a client as the meters that docs/develop/client.md lists. Thread-safe.
 public final class MicrometerMetrics implements ClientMetrics {
   private final MeterRegistry registry;
   private final Tags common;

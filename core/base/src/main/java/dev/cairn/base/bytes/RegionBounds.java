@@ -11,7 +11,7 @@ import java.util.TreeSet;
 /// cannot. Raw keys of API V1 are stored unencoded in the same key space. So a split key moves to
 /// an encoded key nearby ([#near]). Between raw keys with a long common prefix there is none; then
 /// the Region is also split at the encoded keys on both sides of those raw keys, the *guards*
-/// ([#withGuards]). See `docs/design/region-bounds.md`.
+/// ([#withGuards]). See `docs/internals/region-bounds.md`.
 public final class RegionBounds {
   /// A split key may move by one part divided by this to become decodable.
   public static final int STEPS_PER_PART = 4;

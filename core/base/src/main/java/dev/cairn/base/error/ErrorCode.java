@@ -1,7 +1,7 @@
 package dev.cairn.base.error;
 
 /// The kinds of [CairnException], each with a stable name and advice for the operator. Every code
-/// is listed in docs/errors.md.
+/// is listed in docs/reference/errors.md.
 public enum ErrorCode {
   /// A setting, flag or other user input is invalid.
   CONFIG_INVALID(Hint.OMITTED, "correct the setting or argument that the message names"),
@@ -18,7 +18,9 @@ public enum ErrorCode {
   /// Data or the cluster uses a format that this binary does not support.
   DATA_VERSION_UNKNOWN(Hint.APPENDED, "run a version of Cairn that supports this format"),
   /// A file or stored value is corrupt.
-  FILE_CORRUPT(Hint.APPENDED, "if this stops a store or PD member, replace it; see docs/errors.md"),
+  FILE_CORRUPT(
+      Hint.APPENDED,
+      "if this stops a store or PD member, replace it; see docs/reference/errors.md"),
   /// The disk is full.
   DISK_FULL(Hint.APPENDED, "free space on the disk that holds the data directory, then restart"),
   /// A file operation failed.

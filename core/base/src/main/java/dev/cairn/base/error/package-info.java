@@ -1,7 +1,7 @@
 /// Exceptions for bugs ([dev.cairn.base.error.Invariant]), corrupt files
 /// ([dev.cairn.base.error.CorruptionException]) and errors that an operator can fix
 /// ([dev.cairn.base.error.CairnException] with an [dev.cairn.base.error.ErrorCode]). Protocol
-/// outcomes, such as Region errors, are values and not exceptions. See docs/errors.md.
+/// outcomes, such as Region errors, are values and not exceptions. See docs/reference/errors.md.
 @NullMarked
 package dev.cairn.base.error;
 

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 final class ErrorReferenceTest {
   @Test
   void everyErrorCodeHasARowInTheErrorReference() throws IOException {
-    var lines = Files.readAllLines(Path.of("..", "docs", "errors.md"));
+    var lines = Files.readAllLines(Path.of("../../docs/reference/errors.md"));
 
     assertThat(ErrorCode.values())
         .filteredOn(code -> lines.stream().noneMatch(line -> line.startsWith("| `" + code + "` |")))
-        .as("codes missing from docs/errors.md")
+        .as("codes missing from docs/reference/errors.md")
         .isEmpty();
   }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Why a Region did not serve a request. The request had no effect, except possibly after
-/// [Undetermined], or for a split after [StaleCommand]. See docs/errors.md.
+/// [Undetermined], or for a split after [StaleCommand]. See docs/reference/errors.md.
 public sealed interface RegionError {
   /// The error text. Some clients match on parts of it.
   String message();

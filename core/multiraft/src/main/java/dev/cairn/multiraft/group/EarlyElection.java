@@ -8,7 +8,8 @@ import dev.cairn.raft.Message;
 ///
 /// A broken connection only decides how soon to try. Safety depends on two facts: the store has
 /// been silent for longer than the lease, and the lease was announced by the leader of the current
-/// term, which cannot change its setting without losing that term. See docs/design/lease-reads.md.
+/// term, which cannot change its setting without losing that term. See
+/// docs/internals/lease-reads.md.
 ///
 /// Thread: the group's poller.
 final class EarlyElection {

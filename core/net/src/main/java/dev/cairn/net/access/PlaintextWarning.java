@@ -20,7 +20,7 @@ public final class PlaintextWarning {
           .addKeyValue("address", HostPort.of(listen))
           .log(
               "listening beyond loopback without TLS: anyone who can reach this port can use it;"
-                  + " see docs/security.md to set up certificates");
+                  + " see docs/operate/security.md to set up certificates");
     }
   }
 

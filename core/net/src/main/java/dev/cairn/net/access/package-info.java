@@ -2,7 +2,7 @@
 /// [PermissionTable] gives each route a [Permission]. The servers compare the two before a request
 /// is served or forwarded.
 ///
-/// Start at [AccessControl]. `docs/security.md` describes the model.
+/// Start at [AccessControl]. `docs/operate/security.md` describes the model.
 @NullMarked
 package dev.cairn.net.access;
 

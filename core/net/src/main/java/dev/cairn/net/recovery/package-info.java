@@ -1,5 +1,5 @@
 /// The JSON messages with which `cairn pd-recover`, PD and the stores rebuild lost PD metadata. See
-/// docs/design/pd-recovery.md.
+/// docs/internals/pd-recovery.md.
 @NullMarked
 package dev.cairn.net.recovery;
 

@@ -1,4 +1,4 @@
-/// Log backup in a store. See docs/design/backup.md.
+/// Log backup in a store. See docs/internals/backup.md.
 ///
 /// [dev.cairn.backup.log.LogBackupWorker] follows the task in PD. While it runs:
 ///

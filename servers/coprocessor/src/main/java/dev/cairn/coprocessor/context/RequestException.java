@@ -20,7 +20,7 @@ public final class RequestException extends RuntimeException {
   /// @param feature for example `function Sysdate` or `collation gbk_bin`
   public static RequestException unsupported(String feature) {
     return new RequestException(
-        feature + " is not supported by Cairn's coprocessor; see docs/sql.md", null);
+        feature + " is not supported by Cairn's coprocessor; see docs/develop/sql.md", null);
   }
 
   public static RequestException undecodable(String reason) {

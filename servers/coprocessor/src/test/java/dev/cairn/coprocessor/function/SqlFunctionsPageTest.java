@@ -15,11 +15,12 @@ import java.util.stream.Stream;
 import kvproto.tipb.ScalarFuncSig;
 import org.junit.jupiter.api.Test;
 
-/// Generates `docs/sql-functions.md` from [Functions#TABLE] and the list of functions that TiDB
-/// pushes, and checks that it is current. The prose is in the resource `sql-functions-template.md`.
+/// Generates `docs/reference/sql-functions.md` from [Functions#TABLE] and the list of functions
+/// that TiDB pushes, and checks that it is current. The prose is in the resource
+/// `sql-functions-template.md`.
 final class SqlFunctionsPageTest {
   private static final String UPDATE_PROPERTY = "cairn.updateDocs";
-  private static final Path PAGE = Path.of("../docs/sql-functions.md");
+  private static final Path PAGE = Path.of("../../docs/reference/sql-functions.md");
   private static final Path TEMPLATE = Path.of("src/test/resources/sql-functions-template.md");
   private static final Path PUSHED = Path.of("src/test/resources/pushed-functions.txt");
 
@@ -40,7 +41,7 @@ final class SqlFunctionsPageTest {
     }
     assertThat(Files.readString(PAGE))
         .withFailMessage(
-            "docs/sql-functions.md is out of date: run this test with -D%s=true to rewrite it",
+            "docs/reference/sql-functions.md is out of date: run this test with -D%s=true to rewrite it",
             UPDATE_PROPERTY)
         .isEqualTo(page);
   }

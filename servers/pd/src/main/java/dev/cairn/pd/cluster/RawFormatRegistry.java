@@ -1,10 +1,10 @@
 package dev.cairn.pd.cluster;
 
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumberCodec;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
+import dev.cairn.pd.metadata.kv.MetaStore;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

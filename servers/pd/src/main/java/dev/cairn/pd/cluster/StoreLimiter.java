@@ -2,9 +2,9 @@ package dev.cairn.pd.cluster;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.pd.config.TtlConfig;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaStore;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;

@@ -1,5 +1,5 @@
 /// The cluster's stores and Regions. This is plain state, driven by calls and an injected clock;
-/// its owner ([dev.cairn.pd.driver.PlacementDriver]) does the locking.
+/// its owner ([dev.cairn.pd.schedule.driver.PlacementDriver]) does the locking.
 ///
 /// Invariants: known Regions never overlap; a Region's epoch never goes backwards; no id is
 /// allocated twice; two live stores never share an address.

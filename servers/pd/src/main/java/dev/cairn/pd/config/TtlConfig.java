@@ -3,9 +3,9 @@ package dev.cairn.pd.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaStore;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

@@ -6,7 +6,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.metadata.member.Membership;
 import java.util.stream.Collectors;
 
 /// Applies this member's policy to every dashboard request, whether it is answered here or

@@ -1,9 +1,9 @@
 package dev.cairn.pd.dashboard;
 
-import dev.cairn.pd.safepoint.GcBarrier;
-import dev.cairn.pd.safepoint.GcOwner;
-import dev.cairn.pd.safepoint.GcState;
-import dev.cairn.pd.tso.Timestamp;
+import dev.cairn.pd.service.safepoint.GcBarrier;
+import dev.cairn.pd.service.safepoint.GcOwner;
+import dev.cairn.pd.service.safepoint.GcState;
+import dev.cairn.pd.service.tso.Timestamp;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

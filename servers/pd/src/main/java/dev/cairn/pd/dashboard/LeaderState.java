@@ -1,11 +1,11 @@
 package dev.cairn.pd.dashboard;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.health.HealthConfig;
-import dev.cairn.pd.logbackup.LogBackupTasks;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.safepoint.GcStateManager;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.service.logbackup.LogBackupTasks;
+import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.util.function.Predicate;
 
 /// The services of the current term that the views read.

@@ -1,6 +1,6 @@
 package dev.cairn.pd.dashboard;
 
-import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.metadata.member.Membership;
 import java.util.Map;
 
 /// The views of the cluster's current state, which share their caches for one term.

@@ -1,6 +1,6 @@
 package dev.cairn.pd.dashboard;
 
-import dev.cairn.pd.member.Member;
+import dev.cairn.pd.metadata.member.Member;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.cairn.pd.dashboard;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.util.LinkedHashMap;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;

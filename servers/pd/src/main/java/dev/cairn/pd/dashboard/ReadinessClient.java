@@ -9,7 +9,7 @@ import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.ContentTooLargeException;
 import com.linecorp.armeria.common.util.Exceptions;
 import dev.cairn.base.env.Clock;
-import dev.cairn.pd.tls.PdTls;
+import dev.cairn.pd.api.tls.PdTls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

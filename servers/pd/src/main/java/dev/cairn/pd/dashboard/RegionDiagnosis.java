@@ -2,7 +2,7 @@ package dev.cairn.pd.dashboard;
 
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.rule.RuleSet;
+import dev.cairn.pd.schedule.rule.RuleSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

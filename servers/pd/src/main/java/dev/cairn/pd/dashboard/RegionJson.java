@@ -2,9 +2,9 @@ package dev.cairn.pd.dashboard;
 
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.operator.OperatorProgress;
-import dev.cairn.pd.operator.OperatorStep;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.operator.OperatorProgress;
+import dev.cairn.pd.schedule.operator.OperatorStep;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

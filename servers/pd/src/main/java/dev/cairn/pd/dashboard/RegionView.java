@@ -2,7 +2,7 @@ package dev.cairn.pd.dashboard;
 
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.dashboard.PeerLogReader.Position;
-import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.cairn.pd.dashboard;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -2,8 +2,8 @@ package dev.cairn.pd.dashboard;
 
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.dashboard.StoreStates.StoreState;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.member.Membership;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.cairn.pd.history;
 
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.scheduler.SchedulerType;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.scheduler.SchedulerType;
 import java.util.EnumSet;
 import java.util.Set;
 

@@ -1,7 +1,7 @@
 package dev.cairn.pd.history;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.net.placement.RequestTotals;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

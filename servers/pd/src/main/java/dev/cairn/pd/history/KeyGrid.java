@@ -2,7 +2,7 @@ package dev.cairn.pd.history;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package dev.cairn.pd.history;
 
-import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.history.Recovery.Cause;
 import dev.cairn.pd.history.Recovery.State;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -2,9 +2,9 @@ package dev.cairn.pd.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.TestClock;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package dev.cairn.pd.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.pd.meta.MapMetaStore;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,9 @@ package dev.cairn.pd.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.pd.logbackup.LogBackupTasks;
-import dev.cairn.pd.safepoint.GcBarrier;
-import dev.cairn.pd.safepoint.GcScope;
+import dev.cairn.pd.service.logbackup.LogBackupTasks;
+import dev.cairn.pd.service.safepoint.GcBarrier;
+import dev.cairn.pd.service.safepoint.GcScope;
 import java.time.Duration;
 import kvproto.cairnpb.LogRangeCheckpoint;
 import kvproto.cairnpb.LogTaskHeartbeatRequest;

@@ -2,7 +2,7 @@ package dev.cairn.pd.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.pd.meta.TestClock;
+import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

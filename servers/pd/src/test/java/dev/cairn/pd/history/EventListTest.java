@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.history.Event.Kind;
-import dev.cairn.pd.scheduler.SchedulerType;
+import dev.cairn.pd.schedule.scheduler.SchedulerType;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,5 +1,5 @@
 /// A store's part in rebuilding lost PD metadata: it surveys its data and reports to PD. See
-/// docs/design/pd-recovery.md.
+/// docs/internals/pd-recovery.md.
 @NullMarked
 package dev.cairn.server.recovery;
 

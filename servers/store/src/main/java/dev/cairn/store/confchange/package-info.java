@@ -1,5 +1,5 @@
 /// Conf changes, which add, remove, promote and demote peers. See
-/// docs/design/membership-changes.md.
+/// docs/internals/membership-changes.md.
 ///
 /// 1. The leader checks PD's command ([dev.cairn.store.confchange.ConfChangeValidator]) and
 ///    proposes it.

@@ -1,4 +1,4 @@
-/// The Regions that are affected by corrupt data files (docs/design/corrupt-files.md).
+/// The Regions that are affected by corrupt data files (docs/internals/corrupt-files.md).
 @NullMarked
 package dev.cairn.store.corruption;
 

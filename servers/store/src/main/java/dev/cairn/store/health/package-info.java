@@ -6,7 +6,7 @@
 /// 3. Stores exchange their latencies, which [dev.cairn.store.health.RemoteStoreTracker] keeps.
 /// 4. A degraded store evicts the leader of each Region that has a quorum on much faster stores.
 ///
-/// Only the probe threads touch a disk. See docs/slow-disks.md.
+/// Only the probe threads touch a disk. See docs/operate/slow-disks.md.
 @NullMarked
 package dev.cairn.store.health;
 

@@ -1,6 +1,6 @@
 /// Detects unresponsive and removed stores, with one message per pair of stores rather than per
 /// Region, and wakes up the hibernated Regions that have a peer there. See
-/// docs/design/hibernation.md.
+/// docs/internals/hibernation.md.
 @NullMarked
 package dev.cairn.store.liveness;
 

@@ -1,5 +1,5 @@
 /// Region merges, in which a source Region becomes part of an adjacent target. See
-/// docs/design/merges.md.
+/// docs/internals/merges.md.
 ///
 /// 1. The source's leader proposes PrepareMerge ([dev.cairn.store.merge.MergeSource]). Once that is
 ///    applied, the source serves nothing.

@@ -1,5 +1,5 @@
 /// The store's side of unsafe recovery, which restores Regions that have lost their quorum for good
-/// and may lose committed writes. See docs/design/lost-quorum.md.
+/// and may lose committed writes. See docs/internals/lost-quorum.md.
 ///
 /// 1. The store reports its peers to PD, and PD answers with a plan.
 /// 2. [dev.cairn.store.recovery.UnsafeRecoveryExecutor] drops all messages from the failed stores,

@@ -1,4 +1,4 @@
-/// Region splits. See docs/design/splits.md.
+/// Region splits. See docs/internals/splits.md.
 ///
 /// 1. A client, PD, the size check ([dev.cairn.store.split.SplitChecker]) or the read load
 ///    ([dev.cairn.store.split.LoadSplitter]) requests a split.

@@ -1,4 +1,4 @@
-/// Leader transfer. See docs/design/leader-transfer.md.
+/// Leader transfer. See docs/internals/leader-transfer.md.
 ///
 /// PD, a shutdown, [dev.cairn.store.transfer.LeaderEvictor] or
 /// [dev.cairn.store.transfer.PdLossEvictor] requests it. [dev.cairn.store.transfer.LeaderTransfer]

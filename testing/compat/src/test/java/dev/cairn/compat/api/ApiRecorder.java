@@ -25,8 +25,8 @@ import javassist.Modifier;
 import javassist.NotFoundException;
 import javassist.bytecode.ClassFile;
 
-/// Records a release's API for `PublicApiTest`; run by `compat/record-release` on that release's
-/// jars.
+/// Records a release's API for `PublicApiTest`; run by `testing/compat/record-release` on that
+/// release's jars.
 ///
 /// ```
 /// api.jar          the public types and all types in their signatures, without code

@@ -1,4 +1,4 @@
-/// Compares the public Java API with that of the released version. See docs/upgrades.md.
+/// Compares the public Java API with that of the released version. See docs/operate/upgrades.md.
 @NullMarked
 package dev.cairn.compat.api;
 

@@ -19,7 +19,7 @@ import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PessimisticLockRequest;
 
 /// Writes what a cluster of 850bf2a7 or later leaves behind when an application uses it; run by
-/// `compat/record-release` on a release's jars. There is one directory per raw format:
+/// `testing/compat/record-release` on a release's jars. There is one directory per raw format:
 ///
 /// ```
 /// pd, store               data directories, with a keyspace, saga records and a shared lock

@@ -33,9 +33,10 @@ import kvproto.pdpb.AdvanceTxnSafePointRequest;
 import kvproto.pdpb.UpdateGCSafePointRequest;
 import kvproto.pdpb.UpdateServiceGCSafePointRequest;
 
-/// Writes the data directories that `ReleasedDataTest` opens; run by `compat/record-release` on a
-/// release's jars. Writes every kind of data twice: once before a clean stop ("flushed"), and once
-/// before the process halts ("tail"), so that this data is in the Raft logs only.
+/// Writes the data directories that `ReleasedDataTest` opens; run by
+/// `testing/compat/record-release` on a release's jars. Writes every kind of data twice: once
+/// before a clean stop ("flushed"), and once before the process halts ("tail"), so that this data
+/// is in the Raft logs only.
 final class FixtureWriter {
   private final FixtureCluster cluster;
 

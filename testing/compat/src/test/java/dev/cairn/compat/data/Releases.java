@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.params.provider.Arguments;
 
-/// The recorded releases, each a directory in `compat/releases`.
+/// The recorded releases, each a directory in `testing/compat/releases`.
 public final class Releases {
   /// All releases, oldest first.
   public static final List<String> ALL = List.of("78ff326", "850bf2a7");

@@ -195,7 +195,14 @@ abstract class RefusalCases {
       var source = Path.of("src/test/go/reader.go").toAbsolutePath().toString();
       try (var build =
           ExternalProgram.start(
-              "go", "-C", "../examples/go", "build", "-buildvcs=false", "-o", program, source)) {
+              "go",
+              "-C",
+              "../../clients/examples/go",
+              "build",
+              "-buildvcs=false",
+              "-o",
+              program,
+              source)) {
         build.awaitSuccess(BUILD_TIMEOUT);
       }
     }

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
-/// Builds the programs in `examples/go`, which use client-go, and checks a run of `bank`.
+/// Builds the programs in `clients/examples/go`, which use client-go, and checks a run of `bank`.
 public final class GoExamples {
-  public static final Path SOURCES = Path.of("..", "examples", "go");
+  public static final Path SOURCES = Path.of("../../clients/examples/go");
 
   private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(20);
   private static final Pattern DONE = Pattern.compile("done: (\\d+) transfers");

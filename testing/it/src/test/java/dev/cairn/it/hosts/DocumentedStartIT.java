@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Runs the commands under "Several hosts" in `docs/operations.md`. Only their addresses and data
-/// directories are replaced.
+/// Runs the commands under "Several hosts" in `docs/operate/operations.md`. Only their addresses
+/// and data directories are replaced.
 final class DocumentedStartIT {
   @RegisterExtension static final NetworkExtension HOSTS = new NetworkExtension();
 
@@ -108,7 +108,7 @@ final class DocumentedStartIT {
 
   /// The arguments of the section's first `cairn SUBCOMMAND`, as a shell on the host expands them.
   private List<String> command(String subcommand, Host host) throws IOException {
-    var page = Files.readString(Path.of("../docs/operations.md")).replace("\\\n", " ");
+    var page = Files.readString(Path.of("../../docs/operate/operations.md")).replace("\\\n", " ");
     var line =
         page.lines()
             .dropWhile(text -> !text.equals("### Several hosts"))

@@ -34,7 +34,7 @@ final class RecordingIT {
   private static final String NAME = "recorded-requests.gz";
   private static final Path FILE =
       Boolean.getBoolean("it.tidb.record")
-          ? Path.of("../coprocessor/src/test/resources", NAME)
+          ? Path.of("../../servers/coprocessor/src/test/resources", NAME)
           : Path.of("target", NAME);
   private static final int QUERIES = 400;
   private static final long FILE_BYTES_MAX = 300_000;

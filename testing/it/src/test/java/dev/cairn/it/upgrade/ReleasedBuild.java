@@ -53,7 +53,7 @@ final class ReleasedBuild {
   private Path build() throws IOException, InterruptedException {
     var checkout = Files.createDirectories(Path.of("target", "release-" + commit)).toAbsolutePath();
     var archive = checkout + ".tar";
-    run(Path.of(".."), "git", "archive", "--output", archive, commit);
+    run(Path.of("../.."), "git", "archive", "--output", archive, commit);
     // The files get the commit's time, so the launcher reuses an earlier build.
     run(checkout, "tar", "-xf", archive);
     run(checkout, checkout.resolve("cairn").toString(), "build");

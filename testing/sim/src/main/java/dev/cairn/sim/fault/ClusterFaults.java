@@ -6,7 +6,7 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RaftCluster;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.scheduler.SchedulerController;
+import dev.cairn.pd.schedule.scheduler.SchedulerController;
 import dev.cairn.sim.node.RangeCoverage;
 import dev.cairn.sim.node.StoreNode;
 import dev.cairn.store.command.ChangePeers;

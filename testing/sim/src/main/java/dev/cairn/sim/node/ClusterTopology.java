@@ -1,6 +1,6 @@
 package dev.cairn.sim.node;
 
-import dev.cairn.pd.checker.MergeLimits;
+import dev.cairn.pd.schedule.checker.MergeLimits;
 import java.time.Duration;
 
 /// The size and configuration of a simulated cluster.

@@ -2,8 +2,8 @@ package dev.cairn.sim.node;
 
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.pd.operator.ScheduleCommand;
-import dev.cairn.pd.operator.SplitPolicy;
+import dev.cairn.pd.schedule.operator.ScheduleCommand;
+import dev.cairn.pd.schedule.operator.SplitPolicy;
 import dev.cairn.store.command.ChangePeers;
 import dev.cairn.store.pd.RegionScheduleCommand;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
 import dev.cairn.mvcc.record.Timestamps;
-import dev.cairn.pd.tso.TsoAllocator;
+import dev.cairn.pd.service.tso.TsoAllocator;
 import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.SimProcess;
 import dev.cairn.sim.trace.Trace;

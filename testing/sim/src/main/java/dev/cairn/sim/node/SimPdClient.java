@@ -13,7 +13,7 @@ import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreLoad;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.cluster.StoreStats;
-import dev.cairn.pd.driver.AskSplitResult;
+import dev.cairn.pd.schedule.driver.AskSplitResult;
 import dev.cairn.sim.runtime.SimProcess;
 import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.pd.PeerReport;

@@ -1,16 +1,16 @@
 package dev.cairn.sim.node;
 
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.driver.OperatorRequestResult;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.driver.RegionHeartbeatResult;
-import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.membership.MembershipException;
-import dev.cairn.pd.membership.MembershipService;
-import dev.cairn.pd.meta.IdAllocator;
-import dev.cairn.pd.operator.ScheduleCommand;
-import dev.cairn.pd.operator.SplitPolicy;
-import dev.cairn.pd.tso.TsoAllocator;
+import dev.cairn.pd.metadata.kv.IdAllocator;
+import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.metadata.membership.MembershipException;
+import dev.cairn.pd.metadata.membership.MembershipService;
+import dev.cairn.pd.schedule.driver.OperatorRequestResult;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.driver.RegionHeartbeatResult;
+import dev.cairn.pd.schedule.operator.ScheduleCommand;
+import dev.cairn.pd.schedule.operator.SplitPolicy;
+import dev.cairn.pd.service.tso.TsoAllocator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

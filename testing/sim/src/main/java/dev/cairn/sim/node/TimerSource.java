@@ -1,6 +1,6 @@
 package dev.cairn.sim.node;
 
-import dev.cairn.pd.raft.RaftTimingConfig;
+import dev.cairn.pd.metadata.raft.RaftTimingConfig;
 import dev.cairn.sim.runtime.SeededRandom;
 import java.time.Duration;
 import java.util.HashSet;

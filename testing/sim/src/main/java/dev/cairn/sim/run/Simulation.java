@@ -1,6 +1,6 @@
 package dev.cairn.sim.run;
 
-import dev.cairn.pd.checker.MergeLimits;
+import dev.cairn.pd.schedule.checker.MergeLimits;
 import dev.cairn.sim.fault.CrashDrill;
 import dev.cairn.sim.fault.FaultPlan;
 import dev.cairn.sim.fault.Nemesis;

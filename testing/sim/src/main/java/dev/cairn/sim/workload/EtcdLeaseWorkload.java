@@ -1,7 +1,7 @@
 package dev.cairn.sim.workload;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.pd.etcd.EtcdError;
+import dev.cairn.pd.service.etcd.EtcdError;
 import dev.cairn.sim.check.EtcdLeaseChecker.Expiry;
 import dev.cairn.sim.workload.SimEtcdClient.CallResult;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.cairn.sim.workload;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.pd.etcd.EtcdCallback;
-import dev.cairn.pd.etcd.EtcdStore;
+import dev.cairn.pd.service.etcd.EtcdCallback;
+import dev.cairn.pd.service.etcd.EtcdStore;
 import dev.cairn.sim.check.EtcdRevisionChecker.Change;
 import dev.cairn.sim.check.EtcdRevisionChecker.RevisionResponse;
 import dev.cairn.sim.history.RegisterCall;

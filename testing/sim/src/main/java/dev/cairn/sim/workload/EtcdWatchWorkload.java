@@ -1,9 +1,9 @@
 package dev.cairn.sim.workload;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.pd.etcd.EtcdError;
-import dev.cairn.pd.etcd.WatchSink;
-import dev.cairn.pd.etcd.WatchStream;
+import dev.cairn.pd.service.etcd.EtcdError;
+import dev.cairn.pd.service.etcd.WatchSink;
+import dev.cairn.pd.service.etcd.WatchStream;
 import dev.cairn.sim.check.EtcdRevisionChecker.Change;
 import dev.cairn.sim.check.EtcdWatchChecker.WatchHistory;
 import dev.cairn.sim.node.PdNode;

@@ -1,9 +1,9 @@
 package dev.cairn.sim.workload;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.pd.etcd.EtcdCallback;
-import dev.cairn.pd.etcd.EtcdError;
-import dev.cairn.pd.etcd.EtcdStore;
+import dev.cairn.pd.service.etcd.EtcdCallback;
+import dev.cairn.pd.service.etcd.EtcdError;
+import dev.cairn.pd.service.etcd.EtcdStore;
 import dev.cairn.sim.check.EtcdRevisionChecker.Change;
 import dev.cairn.sim.node.PdNode;
 import dev.cairn.sim.runtime.Fiber;

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks that the simulator detects every mutant. docs/testing.md lists how soon.
+/// Checks that the simulator detects every mutant. docs/internals/testing.md lists how soon.
 @ExtendWith(QuietLogsExtension.class)
 final class MutantsTest {
   private static final Logger log = LoggerFactory.getLogger(MutantsTest.class);

@@ -24,7 +24,7 @@ final class LibraryBoundaryTest {
                 "net..",
                 "multiraft.transport.grpc..",
                 "server.grpc..",
-                "pd.grpc..",
+                "pd.api.grpc..",
                 "backup.cluster..",
                 "client..",
                 "tools..",

@@ -3,8 +3,8 @@ package dev.cairn.testkit.cluster;
 import static org.awaitility.Awaitility.await;
 
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.pd.unsaferecovery.SurvivingPeerReport;
-import dev.cairn.pd.unsaferecovery.UnsafeRecoveryPlan;
+import dev.cairn.pd.schedule.unsaferecovery.SurvivingPeerReport;
+import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryPlan;
 import dev.cairn.store.command.ChangePeers.Kind;
 import dev.cairn.store.command.ChangePeers.PeerChange;
 import dev.cairn.store.pd.LocalRecoveryPlan;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.admission;
+package dev.cairn.pd.api.admission;
 
 import dev.cairn.base.env.Clock;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.admission;
+package dev.cairn.pd.api.admission;
 
 /// The rate and concurrency limit of one gRPC method.
 ///

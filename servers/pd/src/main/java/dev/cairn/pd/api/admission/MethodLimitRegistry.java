@@ -1,11 +1,11 @@
-package dev.cairn.pd.admission;
+package dev.cairn.pd.api.admission;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaStore;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Set;

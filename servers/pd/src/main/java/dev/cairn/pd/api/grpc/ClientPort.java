@@ -1,13 +1,13 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.grpc.GrpcService;
 import dev.cairn.base.env.Clock;
 import dev.cairn.net.channel.HostPort;
-import dev.cairn.pd.admission.MethodLimitRegistry;
-import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.tls.PdTls;
-import dev.cairn.pd.tso.TsoAllocator;
+import dev.cairn.pd.api.admission.MethodLimitRegistry;
+import dev.cairn.pd.api.tls.PdTls;
+import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.service.tso.TsoAllocator;
 import io.grpc.BindableService;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;

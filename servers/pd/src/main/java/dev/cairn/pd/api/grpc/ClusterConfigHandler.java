@@ -1,7 +1,7 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import kvproto.metapb.Cluster;
 import kvproto.pdpb.GetClusterConfigResponse;
 import kvproto.pdpb.PutClusterConfigRequest;

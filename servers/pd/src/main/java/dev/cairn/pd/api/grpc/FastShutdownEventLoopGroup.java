@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;

@@ -1,10 +1,10 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
-import dev.cairn.pd.keyspace.KeyspaceException;
-import dev.cairn.pd.safepoint.GcBarrier;
-import dev.cairn.pd.safepoint.GcScope;
-import dev.cairn.pd.safepoint.GcState;
-import dev.cairn.pd.safepoint.GcStateManager;
+import dev.cairn.pd.service.keyspace.KeyspaceException;
+import dev.cairn.pd.service.safepoint.GcBarrier;
+import dev.cairn.pd.service.safepoint.GcScope;
+import dev.cairn.pd.service.safepoint.GcState;
+import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
-import dev.cairn.pd.member.Greeting;
+import dev.cairn.pd.metadata.member.Greeting;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

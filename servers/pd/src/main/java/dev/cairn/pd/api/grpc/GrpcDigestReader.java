@@ -1,10 +1,10 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.placement.StoreToken;
-import dev.cairn.pd.logbackup.StoreVerifier;
+import dev.cairn.pd.service.logbackup.StoreVerifier;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.time.Duration;

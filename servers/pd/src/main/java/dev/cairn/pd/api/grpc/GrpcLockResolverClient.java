@@ -1,12 +1,12 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.pd.cluster.MetapbCodec;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.gc.LockResolverClient;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.service.gc.LockResolverClient;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;

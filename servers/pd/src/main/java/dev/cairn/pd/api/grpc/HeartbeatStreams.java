@@ -1,12 +1,12 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
-import dev.cairn.pd.admission.CpuThrottle;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.driver.RegionHeartbeatResult;
+import dev.cairn.pd.api.admission.CpuThrottle;
 import dev.cairn.pd.history.HistoryRecorder;
-import dev.cairn.pd.operator.ScheduleCommand;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.driver.RegionHeartbeatResult;
+import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;

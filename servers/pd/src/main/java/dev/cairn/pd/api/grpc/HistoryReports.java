@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import dev.cairn.net.placement.RequestTotals;
 import dev.cairn.pd.history.Flow;

@@ -1,8 +1,8 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import dev.cairn.base.env.Loop;
-import dev.cairn.pd.keyspace.KeyspaceException;
-import dev.cairn.pd.keyspace.KeyspaceManager;
+import dev.cairn.pd.service.keyspace.KeyspaceException;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;

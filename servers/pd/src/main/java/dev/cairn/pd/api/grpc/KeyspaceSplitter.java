@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
@@ -6,11 +6,11 @@ import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.driver.RegionJobRunner;
-import dev.cairn.pd.driver.SplitJob;
-import dev.cairn.pd.label.LabelRule;
-import dev.cairn.pd.operator.ScheduleCommand;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.driver.RegionJobRunner;
+import dev.cairn.pd.schedule.driver.SplitJob;
+import dev.cairn.pd.schedule.label.LabelRule;
+import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpRequest;
@@ -7,8 +7,8 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.tls.PdTls;
+import dev.cairn.pd.api.tls.PdTls;
+import dev.cairn.pd.metadata.member.Membership;
 import java.net.URI;
 
 /// Forwards a request to the PD leader and streams the response back.

@@ -1,9 +1,9 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.pd.keyspace.KeyspaceException;
-import dev.cairn.pd.safepoint.GcScope;
-import dev.cairn.pd.safepoint.GcStateManager;
+import dev.cairn.pd.service.keyspace.KeyspaceException;
+import dev.cairn.pd.service.safepoint.GcScope;
+import dev.cairn.pd.service.safepoint.GcStateManager;
 import io.grpc.Status;
 import java.io.UncheckedIOException;
 import java.util.function.Supplier;

@@ -1,8 +1,8 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import dev.cairn.net.placement.StoreToken;
-import dev.cairn.pd.logbackup.LogBackupTasks;
-import dev.cairn.pd.logbackup.StoreVerifier;
+import dev.cairn.pd.service.logbackup.LogBackupTasks;
+import dev.cairn.pd.service.logbackup.StoreVerifier;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -1,6 +1,6 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
-import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.metadata.member.Membership;
 import io.grpc.Status;
 import kvproto.pdpb.GetClusterInfoResponse;
 import kvproto.pdpb.GetMembersResponse;

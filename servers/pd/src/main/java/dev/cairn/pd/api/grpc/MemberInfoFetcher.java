@@ -1,8 +1,8 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
-import dev.cairn.pd.format.FormatCoordinator;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.metadata.format.FormatCoordinator;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.member.Membership;
 import java.util.function.Consumer;
 
 /// Supplies the leader with the members' names, URLs and format levels.

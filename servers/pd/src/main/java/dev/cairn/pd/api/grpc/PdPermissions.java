@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.PermissionTable;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.Buckets;
@@ -6,10 +6,10 @@ import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreLoad;
 import dev.cairn.pd.cluster.StoreStats;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.operator.ScheduleCommand;
-import dev.cairn.pd.operator.SplitPolicy;
-import dev.cairn.pd.tso.Timestamp;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.schedule.operator.ScheduleCommand;
+import dev.cairn.pd.schedule.operator.SplitPolicy;
+import dev.cairn.pd.service.tso.Timestamp;
 import java.util.List;
 import java.util.Set;
 import kvproto.eraftpb.ConfChangeType;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import com.linecorp.armeria.server.grpc.GrpcService;
 import dev.cairn.base.env.Env;
@@ -16,13 +16,13 @@ import dev.cairn.multiraft.transport.grpc.SnapshotLimits;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.pd.api.tls.PdTls;
 import dev.cairn.pd.history.HistoryCursor;
 import dev.cairn.pd.history.HistoryService;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.member.PeerHints;
-import dev.cairn.pd.member.PeerLocator;
-import dev.cairn.pd.tls.PdTls;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.metadata.member.PeerHints;
+import dev.cairn.pd.metadata.member.PeerLocator;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

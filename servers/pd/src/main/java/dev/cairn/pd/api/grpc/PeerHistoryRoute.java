@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
@@ -6,9 +6,9 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.cairn.pd.api.tls.PdTls;
 import dev.cairn.pd.history.HistoryCursor;
 import dev.cairn.pd.history.HistoryService;
-import dev.cairn.pd.tls.PdTls;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

@@ -1,10 +1,10 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import dev.cairn.base.format.MemberFormat;
 import dev.cairn.net.placement.FormatFields;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.member.PeerLocator;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.metadata.member.PeerLocator;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import dev.cairn.multiraft.transport.grpc.RaftReceiver;
 import io.grpc.Status;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
@@ -9,8 +9,8 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 import dev.cairn.base.env.Clock;
-import dev.cairn.pd.admission.EventLoopLoadShedder;
-import dev.cairn.pd.admission.MethodLimitRegistry;
+import dev.cairn.pd.api.admission.EventLoopLoadShedder;
+import dev.cairn.pd.api.admission.MethodLimitRegistry;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.net.InetSocketAddress;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.channel.ChannelPool;

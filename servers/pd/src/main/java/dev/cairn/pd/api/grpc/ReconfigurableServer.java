@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
@@ -11,7 +11,7 @@ import dev.cairn.net.access.PlaintextWarning;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.limit.ConnectionLimit;
 import dev.cairn.net.limit.LimitedPort;
-import dev.cairn.pd.tls.PdTls;
+import dev.cairn.pd.api.tls.PdTls;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;

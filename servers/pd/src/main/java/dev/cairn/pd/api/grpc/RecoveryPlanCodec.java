@@ -1,8 +1,8 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import dev.cairn.pd.cluster.MetapbCodec;
-import dev.cairn.pd.unsaferecovery.StoreRecoveryPlan;
-import dev.cairn.pd.unsaferecovery.SurvivingPeerReport;
+import dev.cairn.pd.schedule.unsaferecovery.StoreRecoveryPlan;
+import dev.cairn.pd.schedule.unsaferecovery.SurvivingPeerReport;
 import java.util.List;
 import kvproto.pdpb.ForceLeader;
 import kvproto.pdpb.RecoveryPlan;

@@ -1,14 +1,14 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.driver.AskSplitResult;
-import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.history.HistoryRecorder;
-import dev.cairn.pd.operator.OperatorStatus;
+import dev.cairn.pd.schedule.driver.AskSplitResult;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.operator.OperatorStatus;
 import java.util.ArrayList;
 import java.util.List;
 import kvproto.metapb.Peer;

@@ -1,6 +1,6 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
-import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import io.grpc.stub.StreamObserver;
 import kvproto.pdpb.ReportBucketsRequest;
 import kvproto.pdpb.ReportBucketsResponse;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.ExchangeType;

@@ -1,17 +1,17 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.pd.cluster.MetapbCodec;
-import dev.cairn.pd.driver.OperatorRequestResult;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.driver.RegionJob;
-import dev.cairn.pd.driver.RegionJobRunner;
-import dev.cairn.pd.driver.ScatterJob;
-import dev.cairn.pd.driver.SplitJob;
-import dev.cairn.pd.operator.ScheduleCommand;
+import dev.cairn.pd.schedule.driver.OperatorRequestResult;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.driver.RegionJob;
+import dev.cairn.pd.schedule.driver.RegionJobRunner;
+import dev.cairn.pd.schedule.driver.ScatterJob;
+import dev.cairn.pd.schedule.driver.SplitJob;
+import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;

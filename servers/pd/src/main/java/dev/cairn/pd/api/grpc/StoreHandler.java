@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
@@ -10,11 +10,11 @@ import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreSettings;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.format.FormatCoordinator;
-import dev.cairn.pd.format.FormatRefusedException;
 import dev.cairn.pd.history.HistoryRecorder;
-import dev.cairn.pd.meta.IdAllocator;
+import dev.cairn.pd.metadata.format.FormatCoordinator;
+import dev.cairn.pd.metadata.format.FormatRefusedException;
+import dev.cairn.pd.metadata.kv.IdAllocator;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import io.grpc.Status;
 import kvproto.metapb.NodeState;
 import kvproto.metapb.Store;

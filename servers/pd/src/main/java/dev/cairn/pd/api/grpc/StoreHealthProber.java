@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
@@ -8,9 +8,9 @@ import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.dashboard.PeerLogReader;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.gc.LockResolverClient;
-import dev.cairn.pd.logbackup.StoreVerifier;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.service.gc.LockResolverClient;
+import dev.cairn.pd.service.logbackup.StoreVerifier;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;

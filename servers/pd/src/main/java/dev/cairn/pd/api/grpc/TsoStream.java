@@ -1,10 +1,10 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.tso.Timestamp;
-import dev.cairn.pd.tso.TsoAllocator;
-import dev.cairn.pd.tso.TsoThrottle;
+import dev.cairn.pd.service.tso.Timestamp;
+import dev.cairn.pd.service.tso.TsoAllocator;
+import dev.cairn.pd.service.tso.TsoThrottle;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;

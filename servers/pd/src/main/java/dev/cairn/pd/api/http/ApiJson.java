@@ -1,4 +1,4 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -10,10 +10,10 @@ import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.RegionsInfo;
 import dev.cairn.pd.cluster.StoreInfo;
-import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.health.StoreHealthStatus;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

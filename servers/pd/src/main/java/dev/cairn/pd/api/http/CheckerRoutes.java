@@ -1,13 +1,13 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.cairn.pd.checker.CheckerType;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.http.HttpApi.JsonResponse;
+import dev.cairn.pd.api.http.HttpApi.JsonResponse;
+import dev.cairn.pd.schedule.checker.CheckerType;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.time.Duration;
 import java.util.Arrays;
 

@@ -1,9 +1,9 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.http.HttpApi.JsonResponse;
+import dev.cairn.pd.api.http.HttpApi.JsonResponse;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.cairn.base.config.ConfigDialect;
 import dev.cairn.base.config.ConfigSource;
+import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.config.PdKeyRules;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.http.HttpApi.JsonResponse;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;

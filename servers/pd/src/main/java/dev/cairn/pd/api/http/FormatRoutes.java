@@ -1,11 +1,11 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.pd.format.FormatCoordinator;
-import dev.cairn.pd.http.HttpApi.JsonResponse;
+import dev.cairn.pd.api.http.HttpApi.JsonResponse;
+import dev.cairn.pd.metadata.format.FormatCoordinator;
 import java.util.Locale;
 
 /// The routes under `/format-level`: show the levels, set the hold, release it.

@@ -1,17 +1,17 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.http.HttpApi.JsonResponse;
-import dev.cairn.pd.keyspace.KeyspaceException;
-import dev.cairn.pd.safepoint.GcBarrier;
-import dev.cairn.pd.safepoint.GcOwner;
-import dev.cairn.pd.safepoint.GcScope;
-import dev.cairn.pd.safepoint.GcStateManager;
+import dev.cairn.pd.api.http.HttpApi.JsonResponse;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.service.keyspace.KeyspaceException;
+import dev.cairn.pd.service.safepoint.GcBarrier;
+import dev.cairn.pd.service.safepoint.GcOwner;
+import dev.cairn.pd.service.safepoint.GcScope;
+import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Set;

@@ -1,15 +1,15 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.engine.replicated.Peer;
+import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.cluster.StoreInfo;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.hot.FlowRates;
-import dev.cairn.pd.hot.HotRegion;
-import dev.cairn.pd.http.HttpApi.JsonResponse;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.hot.FlowRates;
+import dev.cairn.pd.schedule.hot.HotRegion;
 import java.util.List;
 
 /// Routes for hot Regions and hot stores. A write counts for every peer; a read counts only for the

@@ -1,4 +1,4 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,14 +17,14 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.pd.admission.MethodLimitRegistry;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.format.FormatCoordinator;
-import dev.cairn.pd.keyspace.KeyspaceManager;
-import dev.cairn.pd.membership.MembershipService;
-import dev.cairn.pd.operator.ScheduleCommand;
-import dev.cairn.pd.safepoint.GcStateManager;
-import dev.cairn.pd.tso.TsoAllocator;
+import dev.cairn.pd.api.admission.MethodLimitRegistry;
+import dev.cairn.pd.metadata.format.FormatCoordinator;
+import dev.cairn.pd.metadata.membership.MembershipService;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.operator.ScheduleCommand;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
+import dev.cairn.pd.service.safepoint.GcStateManager;
+import dev.cairn.pd.service.tso.TsoAllocator;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

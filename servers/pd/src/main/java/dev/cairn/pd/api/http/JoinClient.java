@@ -1,4 +1,4 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,8 +19,8 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.net.tls.TlsAlerts;
-import dev.cairn.pd.raft.JoinState;
-import dev.cairn.pd.tls.PdTls;
+import dev.cairn.pd.api.tls.PdTls;
+import dev.cairn.pd.metadata.raft.JoinState;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

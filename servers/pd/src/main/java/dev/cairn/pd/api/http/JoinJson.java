@@ -1,12 +1,12 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.raft.JoinState;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.raft.JoinState;
 import java.util.List;
 import java.util.stream.StreamSupport;
 

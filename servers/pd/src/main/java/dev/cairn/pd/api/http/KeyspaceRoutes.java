@@ -1,13 +1,13 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.cairn.pd.http.HttpApi.JsonResponse;
-import dev.cairn.pd.keyspace.KeyspaceException;
-import dev.cairn.pd.keyspace.KeyspaceManager;
+import dev.cairn.pd.api.http.HttpApi.JsonResponse;
+import dev.cairn.pd.service.keyspace.KeyspaceException;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -1,14 +1,14 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.cairn.pd.format.FormatCoordinator;
-import dev.cairn.pd.format.FormatRefusedException;
-import dev.cairn.pd.http.HttpApi.JsonResponse;
-import dev.cairn.pd.membership.MembershipException;
-import dev.cairn.pd.membership.MembershipService;
+import dev.cairn.pd.api.http.HttpApi.JsonResponse;
+import dev.cairn.pd.metadata.format.FormatCoordinator;
+import dev.cairn.pd.metadata.format.FormatRefusedException;
+import dev.cairn.pd.metadata.membership.MembershipException;
+import dev.cairn.pd.metadata.membership.MembershipService;
 import java.util.function.BiFunction;
 
 /// Routes for PD's members and leader. Tools print the response texts.

@@ -1,7 +1,7 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
-import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.operator.OperatorStatus;
+import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.schedule.operator.OperatorStatus;
 
 /// Upstream's numeric codes for operator kinds and states. Kinds are bit flags, as an operator can
 /// have several.

@@ -1,11 +1,11 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.pd.driver.AdminOperatorRequest;
-import dev.cairn.pd.driver.OperatorRequestResult;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.operator.SplitPolicy;
+import dev.cairn.pd.schedule.driver.AdminOperatorRequest;
+import dev.cairn.pd.schedule.driver.OperatorRequestResult;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.operator.SplitPolicy;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;

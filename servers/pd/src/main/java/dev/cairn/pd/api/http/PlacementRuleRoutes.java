@@ -1,4 +1,4 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -9,14 +9,14 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.driver.SchedulingCoordinator;
-import dev.cairn.pd.http.HttpApi.JsonResponse;
-import dev.cairn.pd.rule.PlacementRule;
-import dev.cairn.pd.rule.RuleGroup;
-import dev.cairn.pd.rule.RuleJson;
-import dev.cairn.pd.rule.RuleManager.Draft;
-import dev.cairn.pd.rule.RuleSet;
+import dev.cairn.pd.api.http.HttpApi.JsonResponse;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.driver.SchedulingCoordinator;
+import dev.cairn.pd.schedule.rule.PlacementRule;
+import dev.cairn.pd.schedule.rule.RuleGroup;
+import dev.cairn.pd.schedule.rule.RuleJson;
+import dev.cairn.pd.schedule.rule.RuleManager.Draft;
+import dev.cairn.pd.schedule.rule.RuleSet;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;

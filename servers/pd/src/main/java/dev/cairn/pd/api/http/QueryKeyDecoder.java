@@ -1,4 +1,4 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.bytes.Key;

@@ -1,12 +1,12 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import dev.cairn.pd.admission.MethodLimit;
-import dev.cairn.pd.admission.MethodLimitRegistry;
-import dev.cairn.pd.http.HttpApi.JsonResponse;
+import dev.cairn.pd.api.admission.MethodLimit;
+import dev.cairn.pd.api.admission.MethodLimitRegistry;
+import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 
 /// Routes for per-method gRPC rate limits. Upstream's audit log and HTTP rate limits are not
 /// supported and are reported as disabled. Thread-safe.

@@ -1,4 +1,4 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
@@ -11,8 +11,8 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.net.recovery.RecoveryApi;
 import dev.cairn.net.recovery.StoreSurvey;
-import dev.cairn.pd.keyspace.KeyspaceException;
-import dev.cairn.pd.recovery.ClusterRecovery;
+import dev.cairn.pd.metadata.recovery.ClusterRecovery;
+import dev.cairn.pd.service.keyspace.KeyspaceException;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

@@ -1,12 +1,12 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreInfo;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.rule.PlacementRule;
-import dev.cairn.pd.rule.RuleSet;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.rule.PlacementRule;
+import dev.cairn.pd.schedule.rule.RuleSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.bytes.Percent;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.http.HttpApi.JsonResponse;
-import dev.cairn.pd.label.LabelJson;
-import dev.cairn.pd.label.LabelRule;
-import dev.cairn.pd.label.RegionLabeler;
+import dev.cairn.pd.api.http.HttpApi.JsonResponse;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.label.LabelJson;
+import dev.cairn.pd.schedule.label.LabelRule;
+import dev.cairn.pd.schedule.label.RegionLabeler;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.hot.FlowRates;
-import dev.cairn.pd.hot.HotRegion;
+import dev.cairn.pd.schedule.hot.FlowRates;
+import dev.cairn.pd.schedule.hot.HotRegion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

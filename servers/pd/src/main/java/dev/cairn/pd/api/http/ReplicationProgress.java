@@ -1,9 +1,9 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.rule.PlacementRule;
-import dev.cairn.pd.rule.RegionFit;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.rule.PlacementRule;
+import dev.cairn.pd.schedule.rule.RegionFit;
 
 /// Whether the Regions of a key range follow the placement rules. The names are upstream's, and
 /// TiDB shows them in `SHOW PLACEMENT`.

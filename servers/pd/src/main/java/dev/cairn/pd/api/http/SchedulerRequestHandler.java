@@ -1,13 +1,13 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.base.config.ConfigText;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.scheduler.ScatterRangeConfig;
-import dev.cairn.pd.scheduler.SchedulerType;
-import dev.cairn.pd.scheduler.StoreListConfig;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.scheduler.ScatterRangeConfig;
+import dev.cairn.pd.schedule.scheduler.SchedulerType;
+import dev.cairn.pd.schedule.scheduler.StoreListConfig;
 import java.util.List;
 import java.util.Map;
 

@@ -1,6 +1,6 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
-import static dev.cairn.pd.http.HttpApi.API;
+import static dev.cairn.pd.api.http.HttpApi.API;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +11,7 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.cluster.StoreChangeResult;
 import dev.cairn.pd.cluster.StoreEvent;
 import dev.cairn.pd.cluster.StoreInfo;
@@ -18,8 +19,7 @@ import dev.cairn.pd.cluster.StoreLimitType;
 import dev.cairn.pd.cluster.StoreLimiter;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.cluster.StoreTuning;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.http.HttpApi.JsonResponse;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
-import dev.cairn.pd.http.HttpApi.JsonResponse;
-import dev.cairn.pd.tso.TsoAllocator;
+import dev.cairn.pd.api.http.HttpApi.JsonResponse;
+import dev.cairn.pd.service.tso.TsoAllocator;
 
 /// `POST /admin/reset-ts` with `{"tso": "…"}`, which restore tools send so that later timestamps
 /// exceed those in the backup. With `"force-use-larger": true` it may be more than a day ahead.

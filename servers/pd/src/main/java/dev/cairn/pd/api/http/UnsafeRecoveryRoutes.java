@@ -1,4 +1,4 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -7,11 +7,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.http.HttpApi.JsonResponse;
-import dev.cairn.pd.unsaferecovery.RecoveryPlanFormatter;
-import dev.cairn.pd.unsaferecovery.UnsafeRecoveryController;
-import dev.cairn.pd.unsaferecovery.UnsafeRecoveryProgress;
+import dev.cairn.pd.api.http.HttpApi.JsonResponse;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.schedule.unsaferecovery.RecoveryPlanFormatter;
+import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryController;
+import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryProgress;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.tls;
+package dev.cairn.pd.api.tls;
 
 import dev.cairn.base.env.Loops;
 import io.netty.resolver.AddressResolver;

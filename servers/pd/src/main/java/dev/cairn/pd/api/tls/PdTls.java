@@ -1,4 +1,4 @@
-package dev.cairn.pd.tls;
+package dev.cairn.pd.api.tls;
 
 import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.client.WebClient;

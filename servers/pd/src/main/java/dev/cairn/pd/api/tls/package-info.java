@@ -1,5 +1,5 @@
 /// TLS for PD's servers and clients.
 @NullMarked
-package dev.cairn.pd.tls;
+package dev.cairn.pd.api.tls;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,7 @@
-package dev.cairn.pd.format;
+package dev.cairn.pd.metadata.format;
 
 import dev.cairn.pd.cluster.StoreInfo;
-import dev.cairn.pd.member.Member;
+import dev.cairn.pd.metadata.member.Member;
 import java.util.List;
 import java.util.stream.Stream;
 

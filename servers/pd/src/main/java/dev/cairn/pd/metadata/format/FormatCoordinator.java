@@ -1,12 +1,12 @@
-package dev.cairn.pd.format;
+package dev.cairn.pd.metadata.format;
 
 import dev.cairn.base.format.ClusterFormat;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.base.format.MarkedDirectory;
 import dev.cairn.base.format.MemberFormat;
 import dev.cairn.pd.cluster.PutStoreResult;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaStore;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

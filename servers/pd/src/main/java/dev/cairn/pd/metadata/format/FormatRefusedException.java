@@ -1,4 +1,4 @@
-package dev.cairn.pd.format;
+package dev.cairn.pd.metadata.format;
 
 import dev.cairn.base.format.FormatLevel;
 

@@ -1,12 +1,12 @@
-package dev.cairn.pd.format;
+package dev.cairn.pd.metadata.format;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.format.ClusterFormat;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaNumberCodec;
-import dev.cairn.pd.meta.MetaView;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
+import dev.cairn.pd.metadata.kv.MetaView;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster's format levels in PD's metadata. Thread-safe.

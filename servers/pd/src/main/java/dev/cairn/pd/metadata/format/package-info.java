@@ -1,5 +1,6 @@
-/// The cluster's format level: where PD stores it and when PD raises it. See docs/upgrades.md.
+/// The cluster's format level: where PD stores it and when PD raises it. See
+/// docs/operate/upgrades.md.
 @NullMarked
-package dev.cairn.pd.format;
+package dev.cairn.pd.metadata.format;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.meta;
+package dev.cairn.pd.metadata.kv;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.meta;
+package dev.cairn.pd.metadata.kv;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.meta;
+package dev.cairn.pd.metadata.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package dev.cairn.pd.member;
+package dev.cairn.pd.metadata.member;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.base.error.CairnException;

@@ -1,9 +1,9 @@
-package dev.cairn.pd.member;
+package dev.cairn.pd.metadata.member;
 
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumberCodec;
-import dev.cairn.pd.meta.MetaView;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
+import dev.cairn.pd.metadata.kv.MetaView;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

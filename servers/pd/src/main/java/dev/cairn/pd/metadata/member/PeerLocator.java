@@ -1,6 +1,6 @@
-package dev.cairn.pd.member;
+package dev.cairn.pd.metadata.member;
 
-import dev.cairn.pd.member.PeerTable.Location;
+import dev.cairn.pd.metadata.member.PeerTable.Location;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.member;
+package dev.cairn.pd.metadata.member;
 
 import java.util.HashMap;
 import java.util.HashSet;

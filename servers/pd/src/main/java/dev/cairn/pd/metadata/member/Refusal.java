@@ -1,4 +1,4 @@
-package dev.cairn.pd.member;
+package dev.cairn.pd.metadata.member;
 
 /// Why a PD process must not take part in its Raft group.
 public sealed interface Refusal {

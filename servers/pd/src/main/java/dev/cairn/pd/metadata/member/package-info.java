@@ -1,6 +1,6 @@
 /// PD's members: their ids, names and URLs, the cluster id, and how they find each other
-/// ([dev.cairn.pd.member.PeerLocator]).
+/// ([dev.cairn.pd.metadata.member.PeerLocator]).
 @NullMarked
-package dev.cairn.pd.member;
+package dev.cairn.pd.metadata.member;
 
 import org.jspecify.annotations.NullMarked;

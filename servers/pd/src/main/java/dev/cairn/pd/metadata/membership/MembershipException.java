@@ -1,4 +1,4 @@
-package dev.cairn.pd.membership;
+package dev.cairn.pd.metadata.membership;
 
 /// A membership change or leader transfer was rejected. The message gives the reason and the
 /// remedy.

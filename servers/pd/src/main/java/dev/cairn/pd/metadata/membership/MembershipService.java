@@ -1,15 +1,15 @@
-package dev.cairn.pd.membership;
+package dev.cairn.pd.metadata.membership;
 
 import dev.cairn.base.env.Dice;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.membership.MembershipException.Reason;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.raft.JoinState;
-import dev.cairn.pd.raft.MembershipAdmin;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.metadata.membership.MembershipException.Reason;
+import dev.cairn.pd.metadata.raft.JoinState;
+import dev.cairn.pd.metadata.raft.MembershipAdmin;
 import dev.cairn.raft.membership.MembershipChange.Kind;
 import java.net.URI;
 import java.net.URISyntaxException;

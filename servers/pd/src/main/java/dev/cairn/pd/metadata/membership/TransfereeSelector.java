@@ -1,8 +1,8 @@
-package dev.cairn.pd.membership;
+package dev.cairn.pd.metadata.membership;
 
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.raft.MemberHealth;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.metadata.raft.MemberHealth;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.LongFunction;

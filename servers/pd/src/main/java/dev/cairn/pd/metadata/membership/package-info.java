@@ -1,6 +1,6 @@
 /// PD's members and the leader's management of them: join, promotion, removal and leader transfer.
-/// [dev.cairn.pd.raft] replicates the changes.
+/// [dev.cairn.pd.metadata.raft] replicates the changes.
 @NullMarked
-package dev.cairn.pd.membership;
+package dev.cairn.pd.metadata.membership;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,12 +1,12 @@
-package dev.cairn.pd.raft;
+package dev.cairn.pd.metadata.raft;
 
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.GroupMessage.Hibernate.Kind;
 import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaView;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaView;
 import dev.cairn.raft.membership.Configuration;
 import dev.cairn.raft.membership.MembershipChange;
 import java.util.ArrayList;
@@ -16,7 +16,8 @@ import java.util.List;
 ///
 /// A removed id is never reused, so even stale knowledge of a removal is safe to act on. Still,
 /// only the leader notifies, and only once a quorum knows of the removal
-/// (docs/design/membership-changes.md): until then the others may need the removed member's vote.
+/// (docs/internals/membership-changes.md): until then the others may need the removed member's
+/// vote.
 ///
 /// Thread: the group's poller.
 final class ConfigurationTracker {

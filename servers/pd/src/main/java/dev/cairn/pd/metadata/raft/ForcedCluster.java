@@ -1,4 +1,4 @@
-package dev.cairn.pd.raft;
+package dev.cairn.pd.metadata.raft;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -14,14 +14,14 @@ import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.multiraft.group.StoredEntries;
-import dev.cairn.pd.etcd.RevisionJump;
-import dev.cairn.pd.keyspace.KeyspaceManager;
-import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.meta.EngineView;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumberCodec;
-import dev.cairn.pd.meta.MetaView;
+import dev.cairn.pd.metadata.kv.EngineView;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
+import dev.cairn.pd.metadata.kv.MetaView;
+import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.service.etcd.RevisionJump;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

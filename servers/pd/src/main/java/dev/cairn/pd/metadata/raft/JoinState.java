@@ -1,11 +1,11 @@
-package dev.cairn.pd.raft;
+package dev.cairn.pd.metadata.raft;
 
 import dev.cairn.base.env.Disk;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.member.Member;
 import java.util.List;
 
 /// The initial state that the leader sends to a joining member. It holds only the membership; the

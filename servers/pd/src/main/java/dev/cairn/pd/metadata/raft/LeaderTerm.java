@@ -1,12 +1,12 @@
-package dev.cairn.pd.raft;
+package dev.cairn.pd.metadata.raft;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaStore;
-import dev.cairn.pd.meta.MetaView;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaView;
 import dev.cairn.raft.membership.MembershipChange;
 import java.util.List;
 import java.util.Map;

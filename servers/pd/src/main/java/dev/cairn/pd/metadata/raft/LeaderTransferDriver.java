@@ -1,4 +1,4 @@
-package dev.cairn.pd.raft;
+package dev.cairn.pd.metadata.raft;
 
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.raft.PeerStatus;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.raft;
+package dev.cairn.pd.metadata.raft;
 
 /// Receives this member's leadership changes. Both methods run on one thread, which they may block;
 /// for each term, [#onBecomeLeader] comes before [#onStepDown].

@@ -1,4 +1,4 @@
-package dev.cairn.pd.raft;
+package dev.cairn.pd.metadata.raft;
 
 /// Another member's health as seen by the leader.
 ///

@@ -1,4 +1,4 @@
-package dev.cairn.pd.raft;
+package dev.cairn.pd.metadata.raft;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
@@ -6,9 +6,9 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.WriteBatch;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.meta.EngineView;
+import dev.cairn.pd.metadata.kv.EngineView;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.member.Membership;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
-package dev.cairn.pd.raft;
+package dev.cairn.pd.metadata.raft;
 
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaStore;
 import dev.cairn.raft.membership.MembershipChange;
 
 /// The leader's interface for changing PD membership and transferring leadership. Thread-safe.

@@ -1,10 +1,10 @@
-package dev.cairn.pd.raft;
+package dev.cairn.pd.metadata.raft;
 
 import dev.cairn.base.bytes.FieldReader;
 import dev.cairn.base.format.UnknownFormatException;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.WriteBatch;
-import dev.cairn.pd.meta.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaBatch;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 

@@ -1,4 +1,4 @@
-package dev.cairn.pd.raft;
+package dev.cairn.pd.metadata.raft;
 
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
@@ -15,8 +15,8 @@ import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.multiraft.transport.TransportListener;
-import dev.cairn.pd.meta.EngineView;
-import dev.cairn.pd.meta.MetaView;
+import dev.cairn.pd.metadata.kv.EngineView;
+import dev.cairn.pd.metadata.kv.MetaView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.raft;
+package dev.cairn.pd.metadata.raft;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
@@ -10,8 +10,8 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.raftlog.HardStateRecord;
 import dev.cairn.engine.raftlog.RaftLog;
-import dev.cairn.pd.meta.EngineView;
-import dev.cairn.pd.meta.MetaKeys;
+import dev.cairn.pd.metadata.kv.EngineView;
+import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.raft.membership.Configuration;
 import dev.cairn.raft.quorum.PeerSet;
 import java.io.ByteArrayOutputStream;

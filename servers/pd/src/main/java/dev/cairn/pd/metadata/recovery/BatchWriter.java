@@ -1,8 +1,8 @@
-package dev.cairn.pd.recovery;
+package dev.cairn.pd.metadata.recovery;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaStore;
 
 /// Writes any number of changes, in order, in batches that fit a Raft message. Not thread-safe.
 final class BatchWriter {

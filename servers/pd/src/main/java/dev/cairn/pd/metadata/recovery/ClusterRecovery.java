@@ -1,4 +1,4 @@
-package dev.cairn.pd.recovery;
+package dev.cairn.pd.metadata.recovery;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
@@ -9,11 +9,11 @@ import dev.cairn.net.recovery.RecoveryRequest;
 import dev.cairn.net.recovery.RecoveryStatus;
 import dev.cairn.net.recovery.RecoveryStatus.Phase;
 import dev.cairn.net.recovery.StoreSurvey;
-import dev.cairn.pd.keyspace.KeyspaceManager;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumberCodec;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
+import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.recovery;
+package dev.cairn.pd.metadata.recovery;
 
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.replicated.GcSafePoints;
@@ -7,10 +7,10 @@ import dev.cairn.net.recovery.RecoveryRequest;
 import dev.cairn.net.recovery.StoreSurvey;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumberCodec;
-import dev.cairn.pd.meta.MetaView;
-import dev.cairn.pd.tso.Timestamp;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
+import dev.cairn.pd.metadata.kv.MetaView;
+import dev.cairn.pd.service.tso.Timestamp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.recovery;
+package dev.cairn.pd.metadata.recovery;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
@@ -8,11 +8,11 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.pd.format.StoredFormatLevels;
-import dev.cairn.pd.logbackup.LogBackupTasks;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumberCodec;
-import dev.cairn.pd.meta.MetaView;
+import dev.cairn.pd.metadata.format.StoredFormatLevels;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
+import dev.cairn.pd.metadata.kv.MetaView;
+import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.raft.log.Entry;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.recovery;
+package dev.cairn.pd.metadata.recovery;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -11,16 +11,16 @@ import dev.cairn.base.format.FormatLevel;
 import dev.cairn.net.recovery.StoreSurvey;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.format.StoredFormatLevels;
-import dev.cairn.pd.keyspace.KeyspaceManager;
-import dev.cairn.pd.logbackup.LogBackupTasks;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumberCodec;
-import dev.cairn.pd.meta.MetaStore;
-import dev.cairn.pd.raft.ForcedCluster;
-import dev.cairn.pd.safepoint.GcStateManager;
-import dev.cairn.pd.tso.Timestamp;
+import dev.cairn.pd.metadata.format.StoredFormatLevels;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
+import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.metadata.raft.ForcedCluster;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
+import dev.cairn.pd.service.logbackup.LogBackupTasks;
+import dev.cairn.pd.service.safepoint.GcStateManager;
+import dev.cairn.pd.service.tso.Timestamp;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
-package dev.cairn.pd.recovery;
+package dev.cairn.pd.metadata.recovery;
 
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaView;
-import dev.cairn.pd.safepoint.GcStateManager;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaView;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

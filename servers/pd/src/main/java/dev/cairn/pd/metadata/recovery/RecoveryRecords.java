@@ -1,4 +1,4 @@
-package dev.cairn.pd.recovery;
+package dev.cairn.pd.metadata.recovery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -6,9 +6,9 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.net.recovery.RecoveryApi;
 import dev.cairn.net.recovery.RecoveryRequest;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaNumberCodec;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
+import dev.cairn.pd.metadata.kv.MetaStore;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.HexFormat;

@@ -1,11 +1,11 @@
-package dev.cairn.pd.recovery;
+package dev.cairn.pd.metadata.recovery;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.net.recovery.StoreSurvey;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.tso.Timestamp;
+import dev.cairn.pd.service.tso.Timestamp;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -1,9 +1,9 @@
-package dev.cairn.pd.metrics;
+package dev.cairn.pd.monitoring.metrics;
 
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.safepoint.GcOwner;
-import dev.cairn.pd.safepoint.GcState;
-import dev.cairn.pd.tso.Timestamp;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.service.safepoint.GcOwner;
+import dev.cairn.pd.service.safepoint.GcState;
+import dev.cairn.pd.service.tso.Timestamp;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;

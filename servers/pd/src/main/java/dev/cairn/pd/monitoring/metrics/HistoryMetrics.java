@@ -1,4 +1,4 @@
-package dev.cairn.pd.metrics;
+package dev.cairn.pd.monitoring.metrics;
 
 import dev.cairn.pd.history.HistoryService;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;

@@ -1,8 +1,8 @@
-package dev.cairn.pd.metrics;
+package dev.cairn.pd.monitoring.metrics;
 
-import dev.cairn.pd.logbackup.LogBackupTasks;
-import dev.cairn.pd.tso.Timestamp;
-import dev.cairn.pd.tso.TsoClock;
+import dev.cairn.pd.service.logbackup.LogBackupTasks;
+import dev.cairn.pd.service.tso.Timestamp;
+import dev.cairn.pd.service.tso.TsoClock;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.Supplier;

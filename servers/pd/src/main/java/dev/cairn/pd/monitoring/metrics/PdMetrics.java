@@ -1,8 +1,8 @@
-package dev.cairn.pd.metrics;
+package dev.cairn.pd.monitoring.metrics;
 
+import dev.cairn.pd.api.http.RegionHealthClassifier;
 import dev.cairn.pd.cluster.StoreInfo;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.http.RegionHealthClassifier;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;

@@ -1,6 +1,6 @@
-package dev.cairn.pd.metrics;
+package dev.cairn.pd.monitoring.metrics;
 
-import dev.cairn.pd.tso.TsoClock;
+import dev.cairn.pd.service.tso.TsoClock;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.Supplier;

@@ -1,5 +1,5 @@
 /// PD's Prometheus metrics.
 @NullMarked
-package dev.cairn.pd.metrics;
+package dev.cairn.pd.monitoring.metrics;
 
 import org.jspecify.annotations.NullMarked;

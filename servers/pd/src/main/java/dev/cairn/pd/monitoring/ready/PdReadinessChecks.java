@@ -1,4 +1,4 @@
-package dev.cairn.pd.ready;
+package dev.cairn.pd.monitoring.ready;
 
 import static dev.cairn.net.ready.Grade.ADVISORY;
 import static dev.cairn.net.ready.Grade.BASIC;
@@ -13,7 +13,7 @@ import dev.cairn.net.ready.MachineChecks;
 import dev.cairn.net.ready.NamedCheck;
 import dev.cairn.net.ready.ReadyCheck;
 import dev.cairn.net.ready.ThreadsCheck;
-import dev.cairn.pd.tso.TsoClock;
+import dev.cairn.pd.service.tso.TsoClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

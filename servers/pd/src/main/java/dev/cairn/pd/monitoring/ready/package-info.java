@@ -1,5 +1,5 @@
 /// PD's readiness checks. [dev.cairn.net.ready] runs and reports them.
 @NullMarked
-package dev.cairn.pd.ready;
+package dev.cairn.pd.monitoring.ready;
 
 import org.jspecify.annotations.NullMarked;

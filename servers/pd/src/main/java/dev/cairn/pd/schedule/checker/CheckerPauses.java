@@ -1,4 +1,4 @@
-package dev.cairn.pd.checker;
+package dev.cairn.pd.schedule.checker;
 
 import dev.cairn.base.env.Clock;
 import java.time.Duration;

@@ -1,6 +1,6 @@
-package dev.cairn.pd.checker;
+package dev.cairn.pd.schedule.checker;
 
-import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.schedule.operator.Operator;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

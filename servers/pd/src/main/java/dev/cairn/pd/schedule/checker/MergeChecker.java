@@ -1,4 +1,4 @@
-package dev.cairn.pd.checker;
+package dev.cairn.pd.schedule.checker;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.RegionBounds;
@@ -6,9 +6,9 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.RegionQuorum;
-import dev.cairn.pd.meta.IdAllocator;
-import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.operator.OperatorStep;
+import dev.cairn.pd.metadata.kv.IdAllocator;
+import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.schedule.operator.OperatorStep;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
-package dev.cairn.pd.checker;
+package dev.cairn.pd.schedule.checker;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.schedule.operator.Operator;
 import org.jspecify.annotations.Nullable;
 
 /// Checks Regions against the required replica placement.

@@ -1,15 +1,15 @@
-package dev.cairn.pd.checker;
+package dev.cairn.pd.schedule.checker;
 
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.rule.LabelConstraint;
-import dev.cairn.pd.rule.LocationIsolation;
-import dev.cairn.pd.rule.PlacementRule;
-import dev.cairn.pd.rule.RegionFit;
-import dev.cairn.pd.rule.RuleSet;
+import dev.cairn.pd.schedule.rule.LabelConstraint;
+import dev.cairn.pd.schedule.rule.LocationIsolation;
+import dev.cairn.pd.schedule.rule.PlacementRule;
+import dev.cairn.pd.schedule.rule.RegionFit;
+import dev.cairn.pd.schedule.rule.RuleSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,13 +1,13 @@
-package dev.cairn.pd.checker;
+package dev.cairn.pd.schedule.checker;
 
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.RegionQuorum;
 import dev.cairn.pd.cluster.StoreInfo;
-import dev.cairn.pd.meta.IdAllocator;
-import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.operator.OperatorStep;
-import dev.cairn.pd.rule.PlacementRule;
+import dev.cairn.pd.metadata.kv.IdAllocator;
+import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.schedule.operator.OperatorStep;
+import dev.cairn.pd.schedule.rule.PlacementRule;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntSupplier;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.checker;
+package dev.cairn.pd.schedule.checker;
 
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreInfo;

@@ -1,12 +1,12 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoresInfo;
-import dev.cairn.pd.meta.IdAllocator;
-import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.operator.OperatorStep;
+import dev.cairn.pd.metadata.kv.IdAllocator;
+import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.schedule.operator.OperatorStep;
 import java.util.List;
 
 /// Builds operators from [AdminOperatorRequest]es. An impossible request throws

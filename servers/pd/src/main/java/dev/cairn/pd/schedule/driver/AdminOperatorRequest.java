@@ -1,4 +1,4 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 /// An administrator's request for an operator on one Region. Checkers and schedulers may later undo
 /// it; a lasting change needs placement rules or scheduler configuration.

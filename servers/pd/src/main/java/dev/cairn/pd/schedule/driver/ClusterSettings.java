@@ -1,4 +1,4 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.config.ConfigText;
@@ -11,8 +11,8 @@ import dev.cairn.pd.config.OnlineConfig;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.config.TtlConfig;
-import dev.cairn.pd.meta.MetaStore;
-import dev.cairn.pd.rule.PlacementRule;
+import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.schedule.rule.PlacementRule;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

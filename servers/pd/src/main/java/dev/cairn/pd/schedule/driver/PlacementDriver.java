@@ -1,4 +1,4 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
@@ -24,18 +24,18 @@ import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.health.HealthConfig;
 import dev.cairn.pd.health.StoreHealthStatus;
-import dev.cairn.pd.meta.IdAllocator;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaStore;
-import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.operator.OperatorStatus;
-import dev.cairn.pd.operator.OperatorStep;
-import dev.cairn.pd.operator.ScheduleCommand;
-import dev.cairn.pd.operator.SplitPolicy;
-import dev.cairn.pd.scheduler.SchedulerType;
-import dev.cairn.pd.unsaferecovery.StoreRecoveryPlan;
-import dev.cairn.pd.unsaferecovery.SurvivingPeerReport;
-import dev.cairn.pd.unsaferecovery.UnsafeRecoveryController;
+import dev.cairn.pd.metadata.kv.IdAllocator;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.schedule.operator.OperatorStatus;
+import dev.cairn.pd.schedule.operator.OperatorStep;
+import dev.cairn.pd.schedule.operator.ScheduleCommand;
+import dev.cairn.pd.schedule.operator.SplitPolicy;
+import dev.cairn.pd.schedule.scheduler.SchedulerType;
+import dev.cairn.pd.schedule.unsaferecovery.StoreRecoveryPlan;
+import dev.cairn.pd.schedule.unsaferecovery.SurvivingPeerReport;
+import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryController;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -587,7 +587,7 @@ public final class PlacementDriver {
             List.of(new OperatorStep.Split(range, policy, keys))));
   }
 
-  /// Scatters a Region as a member of `group`; see [dev.cairn.pd.scatter.RegionScatterer].
+  /// Scatters a Region as a member of `group`; see [dev.cairn.pd.schedule.scatter.RegionScatterer].
   public synchronized OperatorRequestResult scatter(long regionId, String group) {
     var region = cluster.regions().byId(regionId);
     if (region == null) {

@@ -1,9 +1,9 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import dev.cairn.pd.cluster.RaftCluster;
 import dev.cairn.pd.cluster.RegionsInfo;
 import dev.cairn.pd.cluster.RegionsInfo.StoreTotals;
-import dev.cairn.pd.meta.IdAllocator;
+import dev.cairn.pd.metadata.kv.IdAllocator;
 
 /// A view of the cluster restricted to the Regions of one key range.
 final class RangeCluster extends SchedulerCluster {

@@ -1,8 +1,8 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.operator.ScheduleCommand;
+import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
-import dev.cairn.pd.operator.ScheduleCommand;
+import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;

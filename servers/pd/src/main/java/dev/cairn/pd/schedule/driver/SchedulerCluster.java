@@ -1,4 +1,4 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.cluster.RaftCluster;
@@ -7,11 +7,11 @@ import dev.cairn.pd.cluster.RegionsInfo;
 import dev.cairn.pd.cluster.RegionsInfo.StoreTotals;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.config.ScheduleConfig;
-import dev.cairn.pd.hot.FlowRates;
-import dev.cairn.pd.meta.IdAllocator;
-import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.scheduler.RecentMoves;
-import dev.cairn.pd.scheduler.SchedulerClusterView;
+import dev.cairn.pd.metadata.kv.IdAllocator;
+import dev.cairn.pd.schedule.hot.FlowRates;
+import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.schedule.scheduler.RecentMoves;
+import dev.cairn.pd.schedule.scheduler.SchedulerClusterView;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;

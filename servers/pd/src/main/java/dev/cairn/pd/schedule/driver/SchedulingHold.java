@@ -1,9 +1,9 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaStore;
-import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.schedule.operator.Operator;
 
 /// Keeps PD from adding, moving, removing and merging replicas after a recovery, until the operator
 /// has checked the placement rules. Not thread-safe.

@@ -1,9 +1,9 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.operator.ScheduleCommand;
-import dev.cairn.pd.operator.SplitPolicy;
+import dev.cairn.pd.schedule.operator.ScheduleCommand;
+import dev.cairn.pd.schedule.operator.SplitPolicy;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

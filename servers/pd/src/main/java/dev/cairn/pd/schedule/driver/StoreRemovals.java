@@ -1,13 +1,13 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.pd.checker.CheckerType;
-import dev.cairn.pd.checker.RemovalChecker;
 import dev.cairn.pd.cluster.RaftCluster;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreChangeResult;
 import dev.cairn.pd.cluster.StoreInfo;
-import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.schedule.checker.CheckerType;
+import dev.cairn.pd.schedule.checker.RemovalChecker;
+import dev.cairn.pd.schedule.operator.Operator;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.hot;
+package dev.cairn.pd.schedule.hot;
 
 /// A Region's client read and write traffic per second.
 public record FlowRates(

@@ -1,4 +1,4 @@
-package dev.cairn.pd.hot;
+package dev.cairn.pd.schedule.hot;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.pd.cluster.RegionInfo;

@@ -1,5 +1,5 @@
-/// Hot Region statistics, kept by [dev.cairn.pd.hot.HotRegionCache].
+/// Hot Region statistics, kept by [dev.cairn.pd.schedule.hot.HotRegionCache].
 @NullMarked
-package dev.cairn.pd.hot;
+package dev.cairn.pd.schedule.hot;
 
 import org.jspecify.annotations.NullMarked;

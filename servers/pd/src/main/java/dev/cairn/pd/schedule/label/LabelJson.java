@@ -1,11 +1,11 @@
-package dev.cairn.pd.label;
+package dev.cairn.pd.schedule.label;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.config.DurationText;
-import dev.cairn.pd.rule.RuleJson;
+import dev.cairn.pd.schedule.rule.RuleJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.label;
+package dev.cairn.pd.schedule.label;
 
 import dev.cairn.base.bytes.KeyRange;
 import java.time.Duration;

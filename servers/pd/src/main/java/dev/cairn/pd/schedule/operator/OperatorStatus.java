@@ -1,4 +1,4 @@
-package dev.cairn.pd.operator;
+package dev.cairn.pd.schedule.operator;
 
 /// An operator and its current or final state.
 ///

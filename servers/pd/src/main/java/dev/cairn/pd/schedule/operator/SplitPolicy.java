@@ -1,4 +1,4 @@
-package dev.cairn.pd.operator;
+package dev.cairn.pd.schedule.operator;
 
 /// How a leader chooses the split keys.
 public enum SplitPolicy {

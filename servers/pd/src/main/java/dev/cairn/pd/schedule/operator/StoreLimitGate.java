@@ -1,4 +1,4 @@
-package dev.cairn.pd.operator;
+package dev.cairn.pd.schedule.operator;
 
 import dev.cairn.pd.cluster.RaftCluster;
 import dev.cairn.pd.cluster.StoreInfo;

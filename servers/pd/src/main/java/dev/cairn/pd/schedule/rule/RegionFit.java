@@ -1,4 +1,4 @@
-package dev.cairn.pd.rule;
+package dev.cairn.pd.schedule.rule;
 
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.rule;
+package dev.cairn.pd.schedule.rule;
 
 /// The priority of a group of placement rules.
 ///

@@ -1,4 +1,4 @@
-package dev.cairn.pd.rule;
+package dev.cairn.pd.schedule.rule;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.scatter;
+package dev.cairn.pd.schedule.scatter;
 
 import java.util.HashMap;
 import java.util.Map;

@@ -1,15 +1,15 @@
-package dev.cairn.pd.scatter;
+package dev.cairn.pd.schedule.scatter;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.pd.checker.StoreSetInformer;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.RegionQuorum;
 import dev.cairn.pd.cluster.StoreInfo;
-import dev.cairn.pd.meta.IdAllocator;
-import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.operator.OperatorStatus;
-import dev.cairn.pd.operator.OperatorStep;
+import dev.cairn.pd.metadata.kv.IdAllocator;
+import dev.cairn.pd.schedule.checker.StoreSetInformer;
+import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.schedule.operator.OperatorStatus;
+import dev.cairn.pd.schedule.operator.OperatorStep;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
-package dev.cairn.pd.scatter;
+package dev.cairn.pd.schedule.scatter;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.schedule.operator.Operator;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
-package dev.cairn.pd.scatter;
+package dev.cairn.pd.schedule.scatter;
 
-import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.schedule.operator.Operator;
 
 /// The result of planning the scatter of one Region.
 public sealed interface ScatterResult {

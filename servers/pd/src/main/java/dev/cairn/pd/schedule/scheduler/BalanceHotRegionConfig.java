@@ -1,4 +1,4 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 /// The configuration of `balance-hot-region-scheduler`.
 ///

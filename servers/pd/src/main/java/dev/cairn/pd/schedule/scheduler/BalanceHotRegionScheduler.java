@@ -1,13 +1,13 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.config.OnlineConfig;
-import dev.cairn.pd.hot.FlowRates;
-import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.scheduler.RecentMoves.Goal;
-import dev.cairn.pd.scheduler.RecentMoves.Move;
+import dev.cairn.pd.schedule.hot.FlowRates;
+import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.schedule.scheduler.RecentMoves.Goal;
+import dev.cairn.pd.schedule.scheduler.RecentMoves.Move;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Balances hot Regions (see [dev.cairn.pd.hot.HotRegionCache]), cycling through write peers, write
-/// leaders and read leaders.
+/// Balances hot Regions (see [dev.cairn.pd.schedule.hot.HotRegionCache]), cycling through write
+/// peers, write leaders and read leaders.
 ///
 /// A Region moves from a store above the average load to one below it, provided the source still
 /// has at least the target's byte rate afterwards and the key rate gets no worse. The Region

@@ -1,11 +1,11 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreInfo;
-import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.scheduler.RecentMoves.Goal;
-import dev.cairn.pd.scheduler.RecentMoves.Move;
+import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.schedule.scheduler.RecentMoves.Goal;
+import dev.cairn.pd.schedule.scheduler.RecentMoves.Move;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

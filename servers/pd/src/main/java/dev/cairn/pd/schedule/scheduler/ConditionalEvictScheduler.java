@@ -1,9 +1,9 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.config.OnlineConfig;
-import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.schedule.operator.Operator;
 import org.jspecify.annotations.Nullable;
 
 /// Evicts the leaders from a store that reports a condition such as a slow disk, until it has been

@@ -1,7 +1,7 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 import dev.cairn.pd.config.OnlineConfig;
-import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.schedule.operator.Operator;
 import org.jspecify.annotations.Nullable;
 
 /// Transfers all leaders off the configured stores and keeps them off, so that the stores can be

@@ -1,8 +1,8 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.config.OnlineConfig;
-import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.schedule.operator.Operator;
 import org.jspecify.annotations.Nullable;
 
 /// Transfers to the configured stores the leader of every Region they have a voter of, and keeps

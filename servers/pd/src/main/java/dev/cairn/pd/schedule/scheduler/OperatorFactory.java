@@ -1,10 +1,10 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.RegionQuorum;
-import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.operator.OperatorStep;
+import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.schedule.operator.OperatorStep;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 import dev.cairn.pd.cluster.RegionInfo;
 import java.util.HashMap;

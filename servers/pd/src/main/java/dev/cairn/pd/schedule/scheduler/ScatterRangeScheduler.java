@@ -1,8 +1,8 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.pd.config.OnlineConfig;
-import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.schedule.operator.Operator;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

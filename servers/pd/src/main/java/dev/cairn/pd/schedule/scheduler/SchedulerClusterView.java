@@ -1,13 +1,13 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.pd.checker.StoreSetInformer;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.RegionsInfo.StoreTotals;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.config.ScheduleConfig;
-import dev.cairn.pd.hot.FlowRates;
-import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.schedule.checker.StoreSetInformer;
+import dev.cairn.pd.schedule.hot.FlowRates;
+import dev.cairn.pd.schedule.operator.Operator;
 import java.util.Map;
 import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 /// The options common to all schedulers, with defaults for those that do not expose them.
 public interface SchedulerConfig {

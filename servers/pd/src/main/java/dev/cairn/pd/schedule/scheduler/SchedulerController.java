@@ -1,13 +1,13 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.pd.config.OnlineConfig;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaStore;
-import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.schedule.operator.Operator;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

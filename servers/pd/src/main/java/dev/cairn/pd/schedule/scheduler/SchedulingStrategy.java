@@ -1,6 +1,6 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
-import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.schedule.operator.Operator;
 import org.jspecify.annotations.Nullable;
 
 /// The algorithm of one scheduler. Not thread-safe.

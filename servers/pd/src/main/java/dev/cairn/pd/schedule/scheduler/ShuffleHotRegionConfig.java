@@ -1,4 +1,4 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 /// The configuration of a scheduler that never converges.
 ///

@@ -1,7 +1,7 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 import dev.cairn.pd.config.OnlineConfig;
-import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.schedule.operator.Operator;
 import java.util.ArrayList;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.unsaferecovery;
+package dev.cairn.pd.schedule.unsaferecovery;
 
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;

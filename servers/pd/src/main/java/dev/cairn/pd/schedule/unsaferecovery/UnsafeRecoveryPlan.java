@@ -1,4 +1,4 @@
-package dev.cairn.pd.unsaferecovery;
+package dev.cairn.pd.schedule.unsaferecovery;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.unsaferecovery;
+package dev.cairn.pd.schedule.unsaferecovery;
 
 import java.util.List;
 import java.util.Set;

@@ -1,9 +1,9 @@
-package dev.cairn.pd.etcd;
+package dev.cairn.pd.service.etcd;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaStore;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletionException;

@@ -1,15 +1,15 @@
-package dev.cairn.pd.etcd;
+package dev.cairn.pd.service.etcd;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumberCodec;
-import dev.cairn.pd.meta.MetaStore;
-import dev.cairn.pd.meta.MetaView;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
+import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaView;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;

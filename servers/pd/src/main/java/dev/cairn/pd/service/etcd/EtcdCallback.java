@@ -1,4 +1,4 @@
-package dev.cairn.pd.etcd;
+package dev.cairn.pd.service.etcd;
 
 /// Receives the outcome of a request through exactly one call. It runs on the loop of [EtcdStore]
 /// and must not block, except that a request rejected up front fails on the calling thread.

@@ -1,4 +1,4 @@
-package dev.cairn.pd.etcd;
+package dev.cairn.pd.service.etcd;
 
 /// The errors of the etcd API. Clients compare the texts, which are etcd's.
 public enum EtcdError {

@@ -1,4 +1,4 @@
-package dev.cairn.pd.etcd;
+package dev.cairn.pd.service.etcd;
 
 import com.google.protobuf.MessageLite;
 import java.util.List;

@@ -1,13 +1,13 @@
-package dev.cairn.pd.etcd;
+package dev.cairn.pd.service.etcd;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Dice;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaStore;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -1,10 +1,10 @@
-package dev.cairn.pd.etcd;
+package dev.cairn.pd.service.etcd;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.Invariant;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
 import java.util.Iterator;
 import kvproto.etcdserverpb.DeleteRangeRequest;
 import kvproto.etcdserverpb.DeleteRangeResponse;

@@ -1,9 +1,9 @@
-package dev.cairn.pd.etcd;
+package dev.cairn.pd.service.etcd;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaView;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaView;
 import kvproto.mvccpb.Event;
 import kvproto.mvccpb.KeyValue;
 

@@ -1,4 +1,4 @@
-package dev.cairn.pd.etcd;
+package dev.cairn.pd.service.etcd;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;

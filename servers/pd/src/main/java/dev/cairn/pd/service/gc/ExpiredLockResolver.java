@@ -1,9 +1,9 @@
-package dev.cairn.pd.gc;
+package dev.cairn.pd.service.gc;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.tso.Timestamp;
+import dev.cairn.pd.service.tso.Timestamp;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

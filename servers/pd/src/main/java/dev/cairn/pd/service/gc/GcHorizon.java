@@ -1,6 +1,6 @@
-package dev.cairn.pd.gc;
+package dev.cairn.pd.service.gc;
 
-import dev.cairn.pd.tso.Timestamp;
+import dev.cairn.pd.service.tso.Timestamp;
 import java.time.Duration;
 import java.util.ArrayDeque;
 

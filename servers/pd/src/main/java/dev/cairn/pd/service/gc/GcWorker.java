@@ -1,12 +1,12 @@
-package dev.cairn.pd.gc;
+package dev.cairn.pd.service.gc;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.safepoint.GcOwner;
-import dev.cairn.pd.safepoint.GcScope;
-import dev.cairn.pd.safepoint.GcState;
-import dev.cairn.pd.safepoint.GcStateManager;
+import dev.cairn.pd.service.safepoint.GcOwner;
+import dev.cairn.pd.service.safepoint.GcScope;
+import dev.cairn.pd.service.safepoint.GcState;
+import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

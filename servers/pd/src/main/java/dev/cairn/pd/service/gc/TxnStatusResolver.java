@@ -1,9 +1,9 @@
-package dev.cairn.pd.gc;
+package dev.cairn.pd.service.gc;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
-import dev.cairn.pd.tso.Timestamp;
+import dev.cairn.pd.service.tso.Timestamp;
 import java.io.IOException;
 import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
 import kvproto.kvrpcpb.CheckTxnStatusRequest;

@@ -1,7 +1,7 @@
-/// PD's GC worker. [dev.cairn.pd.gc.GcWorker] advances the safe points after
-/// [dev.cairn.pd.gc.ResolveLocksTask] has resolved the older locks. The stores delete the old
-/// versions themselves.
+/// PD's GC worker. [dev.cairn.pd.service.gc.GcWorker] advances the safe points after
+/// [dev.cairn.pd.service.gc.ResolveLocksTask] has resolved the older locks. The stores delete the
+/// old versions themselves.
 @NullMarked
-package dev.cairn.pd.gc;
+package dev.cairn.pd.service.gc;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.keyspace;
+package dev.cairn.pd.service.keyspace;
 
 /// A keyspace request was rejected and changed nothing.
 public final class KeyspaceException extends RuntimeException {

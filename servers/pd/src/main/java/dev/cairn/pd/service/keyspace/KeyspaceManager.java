@@ -1,16 +1,16 @@
-package dev.cairn.pd.keyspace;
+package dev.cairn.pd.service.keyspace;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.pd.keyspace.KeyspaceException.Reason;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumberCodec;
-import dev.cairn.pd.meta.MetaStore;
-import dev.cairn.pd.meta.MetaView;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
+import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaView;
+import dev.cairn.pd.service.keyspace.KeyspaceException.Reason;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,15 +1,15 @@
-package dev.cairn.pd.logbackup;
+package dev.cairn.pd.service.logbackup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaStore;
-import dev.cairn.pd.meta.MetaView;
-import dev.cairn.pd.safepoint.GcBarrier;
-import dev.cairn.pd.safepoint.GcStateManager;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaView;
+import dev.cairn.pd.service.safepoint.GcBarrier;
+import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import kvproto.cairnpb.LogTaskHeartbeatRequest;

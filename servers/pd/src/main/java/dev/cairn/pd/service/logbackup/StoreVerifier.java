@@ -1,4 +1,4 @@
-package dev.cairn.pd.logbackup;
+package dev.cairn.pd.service.logbackup;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.net.placement.StoreToken;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.logbackup;
+package dev.cairn.pd.service.logbackup;
 
 import java.time.Duration;
 import java.util.Arrays;

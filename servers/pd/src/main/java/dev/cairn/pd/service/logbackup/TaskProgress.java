@@ -1,4 +1,4 @@
-package dev.cairn.pd.logbackup;
+package dev.cairn.pd.service.logbackup;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;

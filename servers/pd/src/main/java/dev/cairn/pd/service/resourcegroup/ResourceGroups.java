@@ -1,4 +1,4 @@
-package dev.cairn.pd.resourcegroup;
+package dev.cairn.pd.service.resourcegroup;
 
 import java.nio.charset.StandardCharsets;
 import kvproto.resource_manager.GroupMode;

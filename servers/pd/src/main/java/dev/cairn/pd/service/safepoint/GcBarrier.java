@@ -1,4 +1,4 @@
-package dev.cairn.pd.safepoint;
+package dev.cairn.pd.service.safepoint;
 
 /// Keeps the txn safe point from passing a timestamp. Older clients call it a service safe point.
 ///

@@ -1,4 +1,4 @@
-package dev.cairn.pd.safepoint;
+package dev.cairn.pd.service.safepoint;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -6,9 +6,9 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaStore;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.safepoint;
+package dev.cairn.pd.service.safepoint;
 
 import java.io.IOException;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.safepoint;
+package dev.cairn.pd.service.safepoint;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;

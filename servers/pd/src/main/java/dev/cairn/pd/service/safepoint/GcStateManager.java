@@ -1,4 +1,4 @@
-package dev.cairn.pd.safepoint;
+package dev.cairn.pd.service.safepoint;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
@@ -6,10 +6,10 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.pd.keyspace.KeyspaceManager;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

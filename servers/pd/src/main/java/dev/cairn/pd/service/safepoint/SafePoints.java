@@ -1,10 +1,10 @@
-package dev.cairn.pd.safepoint;
+package dev.cairn.pd.service.safepoint;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumberCodec;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
+import dev.cairn.pd.metadata.kv.MetaStore;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;

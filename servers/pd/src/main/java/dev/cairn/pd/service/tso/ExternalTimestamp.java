@@ -1,9 +1,9 @@
-package dev.cairn.pd.tso;
+package dev.cairn.pd.service.tso;
 
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumberCodec;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
+import dev.cairn.pd.metadata.kv.MetaStore;
 
 /// A timestamp that clients share through PD. A tool that replicates another cluster into this one
 /// sets it to the point up to which the copy is consistent, and readers read at it. It only

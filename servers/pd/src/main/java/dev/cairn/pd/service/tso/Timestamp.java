@@ -1,4 +1,4 @@
-package dev.cairn.pd.tso;
+package dev.cairn.pd.service.tso;
 
 /// A TSO timestamp.
 ///

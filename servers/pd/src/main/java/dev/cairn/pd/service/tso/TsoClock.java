@@ -1,4 +1,4 @@
-package dev.cairn.pd.tso;
+package dev.cairn.pd.service.tso;
 
 import dev.cairn.base.env.Clock;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.tso;
+package dev.cairn.pd.service.tso;
 
 /// Slows down one caller while the callers together take timestamps faster than time passes.
 ///

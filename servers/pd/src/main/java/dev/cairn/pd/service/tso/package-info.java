@@ -1,6 +1,6 @@
-/// The timestamp oracle (TSO). [dev.cairn.pd.tso.TsoAllocator] allocates strictly increasing
-/// timestamps.
+/// The timestamp oracle (TSO). [dev.cairn.pd.service.tso.TsoAllocator] allocates strictly
+/// increasing timestamps.
 @NullMarked
-package dev.cairn.pd.tso;
+package dev.cairn.pd.service.tso;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,8 @@
-package dev.cairn.pd.admission;
+package dev.cairn.pd.api.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.pd.meta.TestClock;
+import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

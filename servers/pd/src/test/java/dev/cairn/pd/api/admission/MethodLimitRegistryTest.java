@@ -1,10 +1,10 @@
-package dev.cairn.pd.admission;
+package dev.cairn.pd.api.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.TestClock;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;

@@ -1,5 +1,5 @@
 /// Tests of PD's admission control.
 @NullMarked
-package dev.cairn.pd.admission;
+package dev.cairn.pd.api.admission;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc;
+package dev.cairn.pd.api.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,7 +12,7 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.recovery.RecoveryApi;
 import dev.cairn.net.tls.Tls;
-import dev.cairn.pd.tls.PdTls;
+import dev.cairn.pd.api.tls.PdTls;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusException;

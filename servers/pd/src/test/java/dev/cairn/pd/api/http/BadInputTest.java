@@ -1,7 +1,7 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
-import static dev.cairn.pd.http.PdFixture.region;
-import static dev.cairn.pd.http.PdFixture.voters;
+import static dev.cairn.pd.api.http.PdFixture.region;
+import static dev.cairn.pd.api.http.PdFixture.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;

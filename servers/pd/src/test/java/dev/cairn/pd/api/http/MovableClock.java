@@ -1,4 +1,4 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import dev.cairn.base.env.Clock;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

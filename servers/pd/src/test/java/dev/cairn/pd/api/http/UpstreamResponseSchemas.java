@@ -1,4 +1,4 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

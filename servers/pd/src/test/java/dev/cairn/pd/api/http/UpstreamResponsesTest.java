@@ -1,8 +1,8 @@
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
-import static dev.cairn.pd.http.PdFixture.peer;
-import static dev.cairn.pd.http.PdFixture.region;
-import static dev.cairn.pd.http.PdFixture.voters;
+import static dev.cairn.pd.api.http.PdFixture.peer;
+import static dev.cairn.pd.api.http.PdFixture.region;
+import static dev.cairn.pd.api.http.PdFixture.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

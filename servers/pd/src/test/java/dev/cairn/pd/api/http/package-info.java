@@ -1,4 +1,4 @@
 @NullMarked
-package dev.cairn.pd.http;
+package dev.cairn.pd.api.http;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.format;
+package dev.cairn.pd.metadata.format;
 
 import static dev.cairn.base.format.FormatLevel.LEVEL_1;
 import static dev.cairn.base.format.FormatLevel.SUPPORTED;
@@ -13,10 +13,10 @@ import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.cluster.StoresInfo;
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.TestClock;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.meta;
+package dev.cairn.pd.metadata.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

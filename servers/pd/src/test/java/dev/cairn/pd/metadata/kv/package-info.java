@@ -1,4 +1,4 @@
 @NullMarked
-package dev.cairn.pd.meta;
+package dev.cairn.pd.metadata.kv;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,10 +1,10 @@
-package dev.cairn.pd.member;
+package dev.cairn.pd.metadata.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

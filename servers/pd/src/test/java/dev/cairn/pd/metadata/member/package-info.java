@@ -1,4 +1,4 @@
 @NullMarked
-package dev.cairn.pd.member;
+package dev.cairn.pd.metadata.member;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,16 +1,16 @@
-package dev.cairn.pd.membership;
+package dev.cairn.pd.metadata.membership;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Dice;
 import dev.cairn.base.env.Loops;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.raft.MemberHealth;
-import dev.cairn.pd.raft.MembershipAdmin;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.metadata.raft.MemberHealth;
+import dev.cairn.pd.metadata.raft.MembershipAdmin;
 import dev.cairn.raft.membership.ChangeCalculator;
 import dev.cairn.raft.membership.ChangeOutcome;
 import dev.cairn.raft.membership.Configuration;

@@ -1,12 +1,12 @@
-package dev.cairn.pd.membership;
+package dev.cairn.pd.metadata.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.raft.MemberHealth;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.raft.MemberHealth;
 import dev.cairn.raft.membership.Configuration;
 import dev.cairn.raft.quorum.PeerSet;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.raft;
+package dev.cairn.pd.metadata.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,13 +12,13 @@ import dev.cairn.engine.raftlog.LogEntry;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
-import dev.cairn.pd.keyspace.KeyspaceManager;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.meta.EngineView;
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumberCodec;
+import dev.cairn.pd.metadata.kv.EngineView;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.raft.membership.MembershipChange;
 import java.nio.file.Path;
 import java.time.Duration;

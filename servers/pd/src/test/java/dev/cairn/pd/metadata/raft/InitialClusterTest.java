@@ -1,4 +1,4 @@
-package dev.cairn.pd.raft;
+package dev.cairn.pd.metadata.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,9 +11,9 @@ import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.RocksOptions;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.meta.EngineView;
+import dev.cairn.pd.metadata.kv.EngineView;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.member.Membership;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

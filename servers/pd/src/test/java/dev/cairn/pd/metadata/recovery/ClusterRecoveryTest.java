@@ -1,8 +1,8 @@
-package dev.cairn.pd.recovery;
+package dev.cairn.pd.metadata.recovery;
 
-import static dev.cairn.pd.recovery.SurveyBuilder.CLUSTER;
-import static dev.cairn.pd.recovery.SurveyBuilder.region;
-import static dev.cairn.pd.recovery.SurveyBuilder.whole;
+import static dev.cairn.pd.metadata.recovery.SurveyBuilder.CLUSTER;
+import static dev.cairn.pd.metadata.recovery.SurveyBuilder.region;
+import static dev.cairn.pd.metadata.recovery.SurveyBuilder.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,13 +16,13 @@ import dev.cairn.net.recovery.RecoveryRequest;
 import dev.cairn.net.recovery.RecoveryStatus;
 import dev.cairn.net.recovery.RecoveryStatus.Phase;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.format.StoredFormatLevels;
-import dev.cairn.pd.logbackup.LogBackupTasks;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.safepoint.GcBarrier;
-import dev.cairn.pd.safepoint.GcScope;
+import dev.cairn.pd.metadata.format.StoredFormatLevels;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.service.logbackup.LogBackupTasks;
+import dev.cairn.pd.service.safepoint.GcBarrier;
+import dev.cairn.pd.service.safepoint.GcScope;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

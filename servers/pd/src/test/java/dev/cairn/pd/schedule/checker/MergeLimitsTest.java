@@ -1,4 +1,4 @@
-package dev.cairn.pd.checker;
+package dev.cairn.pd.schedule.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,5 @@
 /// Tests of the merge limits. The checkers themselves are tested in the driver package.
 @NullMarked
-package dev.cairn.pd.checker;
+package dev.cairn.pd.schedule.checker;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,10 +1,10 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.operator.OperatorStep;
+import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.schedule.operator.OperatorStep;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

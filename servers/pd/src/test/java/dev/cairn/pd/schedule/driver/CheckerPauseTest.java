@@ -1,11 +1,11 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.pd.checker.CheckerType;
-import dev.cairn.pd.label.LabelRule;
+import dev.cairn.pd.schedule.checker.CheckerType;
+import dev.cairn.pd.schedule.label.LabelRule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

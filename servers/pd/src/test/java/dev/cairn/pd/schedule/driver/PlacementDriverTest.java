@@ -1,4 +1,4 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,8 +13,8 @@ import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreHeartbeatResult;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreStats;
-import dev.cairn.pd.operator.OperatorStatus;
-import dev.cairn.pd.operator.ScheduleCommand;
+import dev.cairn.pd.schedule.operator.OperatorStatus;
+import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

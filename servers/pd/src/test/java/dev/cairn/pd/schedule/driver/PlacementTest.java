@@ -1,4 +1,4 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.pd.label.LabelRule;
-import dev.cairn.pd.rule.LabelConstraint;
-import dev.cairn.pd.rule.PlacementRule;
-import dev.cairn.pd.rule.RuleManager.Draft;
+import dev.cairn.pd.schedule.label.LabelRule;
+import dev.cairn.pd.schedule.rule.LabelConstraint;
+import dev.cairn.pd.schedule.rule.PlacementRule;
+import dev.cairn.pd.schedule.rule.RuleManager.Draft;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -1,13 +1,13 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
-import dev.cairn.pd.etcd.ManualLoop;
-import dev.cairn.pd.meta.IdAllocator;
-import dev.cairn.pd.meta.MapMetaStore;
+import dev.cairn.pd.metadata.kv.IdAllocator;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.service.etcd.ManualLoop;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

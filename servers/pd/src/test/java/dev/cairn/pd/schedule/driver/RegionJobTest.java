@@ -1,4 +1,4 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,16 +7,16 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.pd.checker.MergeLimits;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.ReplicationConfig;
-import dev.cairn.pd.meta.IdAllocator;
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.TestClock;
-import dev.cairn.pd.operator.OperatorStatus;
-import dev.cairn.pd.operator.ScheduleCommand;
-import dev.cairn.pd.operator.SplitPolicy;
+import dev.cairn.pd.metadata.kv.IdAllocator;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.TestClock;
+import dev.cairn.pd.schedule.checker.MergeLimits;
+import dev.cairn.pd.schedule.operator.OperatorStatus;
+import dev.cairn.pd.schedule.operator.ScheduleCommand;
+import dev.cairn.pd.schedule.operator.SplitPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,10 +13,10 @@ import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
-import dev.cairn.pd.meta.IdAllocator;
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.TestClock;
-import dev.cairn.pd.operator.ScheduleCommand;
+import dev.cairn.pd.metadata.kv.IdAllocator;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.TestClock;
+import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.health.HealthConfig;
-import dev.cairn.pd.label.LabelRule;
+import dev.cairn.pd.schedule.label.LabelRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

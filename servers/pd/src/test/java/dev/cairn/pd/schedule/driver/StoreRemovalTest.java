@@ -1,15 +1,15 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.pd.checker.CheckerType;
 import dev.cairn.pd.cluster.StoreChangeResult;
 import dev.cairn.pd.cluster.StoreInfo.Condition;
-import dev.cairn.pd.rule.LabelConstraint;
-import dev.cairn.pd.rule.PlacementRule;
-import dev.cairn.pd.rule.PlacementRule.Role;
+import dev.cairn.pd.schedule.checker.CheckerType;
+import dev.cairn.pd.schedule.rule.LabelConstraint;
+import dev.cairn.pd.schedule.rule.PlacementRule;
+import dev.cairn.pd.schedule.rule.PlacementRule.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

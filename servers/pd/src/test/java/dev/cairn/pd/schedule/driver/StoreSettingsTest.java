@@ -1,4 +1,4 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import static dev.cairn.engine.replicated.RawFormat.V1;
 import static dev.cairn.engine.replicated.RawFormat.V1TTL;
@@ -12,8 +12,8 @@ import dev.cairn.pd.cluster.PutStoreResult.FormatMismatch;
 import dev.cairn.pd.cluster.PutStoreResult.FormatUnknown;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreSettings;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

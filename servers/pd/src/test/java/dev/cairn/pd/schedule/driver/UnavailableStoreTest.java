@@ -1,11 +1,11 @@
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.operator.OperatorStatus;
-import dev.cairn.pd.operator.OperatorStep;
+import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.schedule.operator.OperatorStatus;
+import dev.cairn.pd.schedule.operator.OperatorStep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

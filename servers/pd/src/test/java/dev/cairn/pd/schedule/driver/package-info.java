@@ -1,4 +1,4 @@
 @NullMarked
-package dev.cairn.pd.driver;
+package dev.cairn.pd.schedule.driver;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,5 @@
 /// Tests of hot Regions.
 @NullMarked
-package dev.cairn.pd.hot;
+package dev.cairn.pd.schedule.hot;
 
 import org.jspecify.annotations.NullMarked;

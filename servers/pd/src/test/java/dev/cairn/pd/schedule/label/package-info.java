@@ -1,5 +1,5 @@
 /// Tests of Region labels.
 @NullMarked
-package dev.cairn.pd.label;
+package dev.cairn.pd.schedule.label;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.operator;
+package dev.cairn.pd.schedule.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,9 +11,9 @@ import dev.cairn.pd.cluster.RaftCluster;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.cluster.StoreSettings;
-import dev.cairn.pd.meta.IdAllocator;
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.TestClock;
+import dev.cairn.pd.metadata.kv.IdAllocator;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

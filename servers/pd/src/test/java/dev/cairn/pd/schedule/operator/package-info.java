@@ -1,4 +1,4 @@
 @NullMarked
-package dev.cairn.pd.operator;
+package dev.cairn.pd.schedule.operator;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.rule;
+package dev.cairn.pd.schedule.rule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,5 +1,5 @@
 /// Tests of placement rules.
 @NullMarked
-package dev.cairn.pd.rule;
+package dev.cairn.pd.schedule.rule;
 
 import org.jspecify.annotations.NullMarked;

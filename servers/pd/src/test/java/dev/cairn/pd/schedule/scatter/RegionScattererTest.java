@@ -1,4 +1,4 @@
-package dev.cairn.pd.scatter;
+package dev.cairn.pd.schedule.scatter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,17 +6,17 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.pd.checker.StoreSetInformer;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.cluster.StoreStats;
-import dev.cairn.pd.meta.IdAllocator;
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.TestClock;
-import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.operator.OperatorStatus;
-import dev.cairn.pd.operator.OperatorStep;
+import dev.cairn.pd.metadata.kv.IdAllocator;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.TestClock;
+import dev.cairn.pd.schedule.checker.StoreSetInformer;
+import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.schedule.operator.OperatorStatus;
+import dev.cairn.pd.schedule.operator.OperatorStep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

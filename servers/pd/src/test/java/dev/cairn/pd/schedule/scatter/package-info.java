@@ -1,5 +1,5 @@
 /// Tests of scattering.
 @NullMarked
-package dev.cairn.pd.scatter;
+package dev.cairn.pd.schedule.scatter;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,9 @@
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.TestClock;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,5 @@
 /// Tests of the schedulers.
 @NullMarked
-package dev.cairn.pd.scheduler;
+package dev.cairn.pd.schedule.scheduler;
 
 import org.jspecify.annotations.NullMarked;

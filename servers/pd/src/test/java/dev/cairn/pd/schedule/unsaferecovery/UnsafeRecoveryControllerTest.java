@@ -1,4 +1,4 @@
-package dev.cairn.pd.unsaferecovery;
+package dev.cairn.pd.schedule.unsaferecovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,10 +14,10 @@ import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
-import dev.cairn.pd.driver.PlacementDriver;
-import dev.cairn.pd.meta.IdAllocator;
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.TestClock;
+import dev.cairn.pd.metadata.kv.IdAllocator;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.TestClock;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.unsaferecovery;
+package dev.cairn.pd.schedule.unsaferecovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +7,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.pd.unsaferecovery.UnsafeRecoveryPlan.Survivor;
+import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryPlan.Survivor;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;

@@ -1,5 +1,5 @@
 /// Tests of unsafe recovery.
 @NullMarked
-package dev.cairn.pd.unsaferecovery;
+package dev.cairn.pd.schedule.unsaferecovery;
 
 import org.jspecify.annotations.NullMarked;

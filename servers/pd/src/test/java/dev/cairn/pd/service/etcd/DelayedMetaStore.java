@@ -1,12 +1,12 @@
-package dev.cairn.pd.etcd;
+package dev.cairn.pd.service.etcd;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaStore;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

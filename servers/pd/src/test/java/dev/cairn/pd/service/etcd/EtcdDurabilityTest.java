@@ -1,9 +1,9 @@
-package dev.cairn.pd.etcd;
+package dev.cairn.pd.service.etcd;
 
-import static dev.cairn.pd.etcd.EtcdFixture.bytes;
-import static dev.cairn.pd.etcd.EtcdFixture.op;
-import static dev.cairn.pd.etcd.EtcdFixture.putRequest;
-import static dev.cairn.pd.etcd.EtcdFixture.rangeAll;
+import static dev.cairn.pd.service.etcd.EtcdFixture.bytes;
+import static dev.cairn.pd.service.etcd.EtcdFixture.op;
+import static dev.cairn.pd.service.etcd.EtcdFixture.putRequest;
+import static dev.cairn.pd.service.etcd.EtcdFixture.rangeAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;

@@ -1,12 +1,12 @@
-package dev.cairn.pd.etcd;
+package dev.cairn.pd.service.etcd;
 
-import static dev.cairn.pd.etcd.EtcdFixture.bytes;
-import static dev.cairn.pd.etcd.EtcdFixture.deleteAllRequest;
-import static dev.cairn.pd.etcd.EtcdFixture.deleteRequest;
-import static dev.cairn.pd.etcd.EtcdFixture.isMissing;
-import static dev.cairn.pd.etcd.EtcdFixture.op;
-import static dev.cairn.pd.etcd.EtcdFixture.putRequest;
-import static dev.cairn.pd.etcd.EtcdFixture.rangeAll;
+import static dev.cairn.pd.service.etcd.EtcdFixture.bytes;
+import static dev.cairn.pd.service.etcd.EtcdFixture.deleteAllRequest;
+import static dev.cairn.pd.service.etcd.EtcdFixture.deleteRequest;
+import static dev.cairn.pd.service.etcd.EtcdFixture.isMissing;
+import static dev.cairn.pd.service.etcd.EtcdFixture.op;
+import static dev.cairn.pd.service.etcd.EtcdFixture.putRequest;
+import static dev.cairn.pd.service.etcd.EtcdFixture.rangeAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;

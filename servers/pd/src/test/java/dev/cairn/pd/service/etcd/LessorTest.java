@@ -1,8 +1,8 @@
-package dev.cairn.pd.etcd;
+package dev.cairn.pd.service.etcd;
 
-import static dev.cairn.pd.etcd.EtcdFixture.bytes;
-import static dev.cairn.pd.etcd.EtcdFixture.deleteRequest;
-import static dev.cairn.pd.etcd.EtcdFixture.putRequest;
+import static dev.cairn.pd.service.etcd.EtcdFixture.bytes;
+import static dev.cairn.pd.service.etcd.EtcdFixture.deleteRequest;
+import static dev.cairn.pd.service.etcd.EtcdFixture.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;

@@ -1,7 +1,7 @@
-package dev.cairn.pd.etcd;
+package dev.cairn.pd.service.etcd;
 
 import dev.cairn.base.env.Loop;
-import dev.cairn.pd.meta.TestClock;
+import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 

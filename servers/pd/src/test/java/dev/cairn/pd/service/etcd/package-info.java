@@ -1,4 +1,4 @@
 @NullMarked
-package dev.cairn.pd.etcd;
+package dev.cairn.pd.service.etcd;
 
 import org.jspecify.annotations.NullMarked;

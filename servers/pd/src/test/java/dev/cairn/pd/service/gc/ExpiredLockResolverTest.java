@@ -1,9 +1,9 @@
-package dev.cairn.pd.gc;
+package dev.cairn.pd.service.gc;
 
-import static dev.cairn.pd.gc.FakeLockResolverClient.lock;
+import static dev.cairn.pd.service.gc.FakeLockResolverClient.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.pd.meta.TestClock;
+import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.Optional;
 import kvproto.cairnpb.LogTaskInfo;

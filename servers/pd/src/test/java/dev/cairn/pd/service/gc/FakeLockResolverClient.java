@@ -1,4 +1,4 @@
-package dev.cairn.pd.gc;
+package dev.cairn.pd.service.gc;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;

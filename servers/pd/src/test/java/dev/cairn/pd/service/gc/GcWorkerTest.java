@@ -1,17 +1,17 @@
-package dev.cairn.pd.gc;
+package dev.cairn.pd.service.gc;
 
-import static dev.cairn.pd.gc.FakeLockResolverClient.lock;
+import static dev.cairn.pd.service.gc.FakeLockResolverClient.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.pd.keyspace.KeyspaceManager;
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.TestClock;
-import dev.cairn.pd.safepoint.GcOwner;
-import dev.cairn.pd.safepoint.GcScope;
-import dev.cairn.pd.safepoint.GcStateManager;
-import dev.cairn.pd.safepoint.MapGcEtcd;
-import dev.cairn.pd.safepoint.SafePoints;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.TestClock;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
+import dev.cairn.pd.service.safepoint.GcOwner;
+import dev.cairn.pd.service.safepoint.GcScope;
+import dev.cairn.pd.service.safepoint.GcStateManager;
+import dev.cairn.pd.service.safepoint.MapGcEtcd;
+import dev.cairn.pd.service.safepoint.SafePoints;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.gc;
+package dev.cairn.pd.service.gc;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;

@@ -1,6 +1,6 @@
-package dev.cairn.pd.gc;
+package dev.cairn.pd.service.gc;
 
-import static dev.cairn.pd.gc.FakeLockResolverClient.lock;
+import static dev.cairn.pd.service.gc.FakeLockResolverClient.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,4 +1,4 @@
 @NullMarked
-package dev.cairn.pd.gc;
+package dev.cairn.pd.service.gc;
 
 import org.jspecify.annotations.NullMarked;

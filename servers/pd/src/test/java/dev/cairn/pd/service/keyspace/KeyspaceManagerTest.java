@@ -1,10 +1,10 @@
-package dev.cairn.pd.keyspace;
+package dev.cairn.pd.service.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.pd.meta.MapMetaStore;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
 import java.util.HashMap;
 import java.util.Map;
 import kvproto.keyspacepb.KeyspaceMeta;

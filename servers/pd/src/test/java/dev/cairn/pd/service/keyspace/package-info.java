@@ -1,4 +1,4 @@
 @NullMarked
-package dev.cairn.pd.keyspace;
+package dev.cairn.pd.service.keyspace;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.logbackup;
+package dev.cairn.pd.service.logbackup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.pd.keyspace.KeyspaceManager;
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.TestClock;
-import dev.cairn.pd.safepoint.GcBarrier;
-import dev.cairn.pd.safepoint.GcScope;
-import dev.cairn.pd.safepoint.GcStateManager;
-import dev.cairn.pd.safepoint.MapGcEtcd;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.TestClock;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
+import dev.cairn.pd.service.safepoint.GcBarrier;
+import dev.cairn.pd.service.safepoint.GcScope;
+import dev.cairn.pd.service.safepoint.GcStateManager;
+import dev.cairn.pd.service.safepoint.MapGcEtcd;
 import java.time.Duration;
 import java.util.Map;
 import kvproto.cairnpb.LogRangeCheckpoint;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.logbackup;
+package dev.cairn.pd.service.logbackup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,15 +1,15 @@
-package dev.cairn.pd.safepoint;
+package dev.cairn.pd.service.safepoint;
 
-import static dev.cairn.pd.safepoint.GcScope.CLUSTER;
+import static dev.cairn.pd.service.safepoint.GcScope.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.pd.keyspace.KeyspaceManager;
-import dev.cairn.pd.meta.MapMetaStore;
-import dev.cairn.pd.meta.MetaBatch;
-import dev.cairn.pd.meta.TestClock;
+import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.TestClock;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

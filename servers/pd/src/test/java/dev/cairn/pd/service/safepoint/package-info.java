@@ -1,4 +1,4 @@
 @NullMarked
-package dev.cairn.pd.safepoint;
+package dev.cairn.pd.service.safepoint;
 
 import org.jspecify.annotations.NullMarked;

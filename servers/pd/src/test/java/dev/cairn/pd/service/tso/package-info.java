@@ -1,4 +1,4 @@
 @NullMarked
-package dev.cairn.pd.tso;
+package dev.cairn.pd.service.tso;
 
 import org.jspecify.annotations.NullMarked;

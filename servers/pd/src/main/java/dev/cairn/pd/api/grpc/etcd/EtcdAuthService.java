@@ -1,4 +1,4 @@
-package dev.cairn.pd.grpc.etcd;
+package dev.cairn.pd.api.grpc.etcd;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;

@@ -1,11 +1,11 @@
-package dev.cairn.pd.grpc.etcd;
+package dev.cairn.pd.api.grpc.etcd;
 
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.etcd.EtcdError;
-import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.membership.MembershipException;
-import dev.cairn.pd.membership.MembershipService;
+import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.metadata.membership.MembershipException;
+import dev.cairn.pd.metadata.membership.MembershipService;
+import dev.cairn.pd.service.etcd.EtcdError;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -58,7 +58,7 @@ final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
         .toList();
   }
 
-  private static Member toProto(dev.cairn.pd.member.Member member, boolean learner) {
+  private static Member toProto(dev.cairn.pd.metadata.member.Member member, boolean learner) {
     return Member.newBuilder()
         .setID(member.id())
         .setName(member.name())

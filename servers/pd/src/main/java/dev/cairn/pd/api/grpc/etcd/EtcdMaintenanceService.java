@@ -1,10 +1,10 @@
-package dev.cairn.pd.grpc.etcd;
+package dev.cairn.pd.api.grpc.etcd;
 
-import dev.cairn.pd.etcd.EtcdCallback;
-import dev.cairn.pd.etcd.EtcdError;
-import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.membership.MembershipException;
-import dev.cairn.pd.membership.MembershipService;
+import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.metadata.membership.MembershipException;
+import dev.cairn.pd.metadata.membership.MembershipService;
+import dev.cairn.pd.service.etcd.EtcdCallback;
+import dev.cairn.pd.service.etcd.EtcdError;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import kvproto.etcdserverpb.AlarmRequest;

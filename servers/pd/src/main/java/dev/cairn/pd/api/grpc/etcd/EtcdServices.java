@@ -1,9 +1,9 @@
-package dev.cairn.pd.grpc.etcd;
+package dev.cairn.pd.api.grpc.etcd;
 
 import dev.cairn.base.env.Loops;
-import dev.cairn.pd.etcd.EtcdStore;
-import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.membership.MembershipService;
+import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.metadata.membership.MembershipService;
+import dev.cairn.pd.service.etcd.EtcdStore;
 import io.grpc.BindableService;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,8 +1,8 @@
-package dev.cairn.pd.grpc.etcd;
+package dev.cairn.pd.api.grpc.etcd;
 
-import dev.cairn.pd.etcd.EtcdError;
-import dev.cairn.pd.etcd.WatchSink;
-import dev.cairn.pd.etcd.WatchStream;
+import dev.cairn.pd.service.etcd.EtcdError;
+import dev.cairn.pd.service.etcd.WatchSink;
+import dev.cairn.pd.service.etcd.WatchStream;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import kvproto.etcdserverpb.WatchGrpc;

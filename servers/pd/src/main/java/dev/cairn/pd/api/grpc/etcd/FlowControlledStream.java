@@ -1,6 +1,6 @@
-package dev.cairn.pd.grpc.etcd;
+package dev.cairn.pd.api.grpc.etcd;
 
-import dev.cairn.pd.etcd.EtcdError;
+import dev.cairn.pd.service.etcd.EtcdError;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 

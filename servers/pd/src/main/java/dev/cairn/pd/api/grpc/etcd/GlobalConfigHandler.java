@@ -1,7 +1,7 @@
-package dev.cairn.pd.grpc.etcd;
+package dev.cairn.pd.api.grpc.etcd;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.pd.etcd.EtcdStore;
+import dev.cairn.pd.service.etcd.EtcdStore;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;

@@ -1,8 +1,8 @@
-package dev.cairn.pd.grpc.etcd;
+package dev.cairn.pd.api.grpc.etcd;
 
-import dev.cairn.pd.etcd.EtcdCallback;
-import dev.cairn.pd.etcd.EtcdError;
-import dev.cairn.pd.etcd.EtcdStore;
+import dev.cairn.pd.service.etcd.EtcdCallback;
+import dev.cairn.pd.service.etcd.EtcdError;
+import dev.cairn.pd.service.etcd.EtcdStore;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;

@@ -1,7 +1,7 @@
-package dev.cairn.pd.grpc.etcd;
+package dev.cairn.pd.api.grpc.etcd;
 
-import dev.cairn.pd.etcd.EtcdCallback;
-import dev.cairn.pd.etcd.EtcdError;
+import dev.cairn.pd.service.etcd.EtcdCallback;
+import dev.cairn.pd.service.etcd.EtcdError;
 import java.util.function.Function;
 
 /// Converts the etcd store's response for a service that keeps its data there.

@@ -1,9 +1,9 @@
-package dev.cairn.pd.grpc.etcd;
+package dev.cairn.pd.api.grpc.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.base.bytes.Printable;
-import dev.cairn.pd.resourcegroup.ResourceGroups;
+import dev.cairn.pd.service.resourcegroup.ResourceGroups;
 import io.grpc.stub.StreamObserver;
 import java.util.TreeMap;
 import java.util.function.Function;

@@ -1,6 +1,6 @@
-package dev.cairn.pd.grpc.etcd;
+package dev.cairn.pd.api.grpc.etcd;
 
-import dev.cairn.pd.resourcegroup.ResourceGroups;
+import dev.cairn.pd.service.resourcegroup.ResourceGroups;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import kvproto.resource_manager.TokenBucketsRequest;

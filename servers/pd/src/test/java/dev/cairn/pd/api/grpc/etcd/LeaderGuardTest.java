@@ -1,9 +1,9 @@
-package dev.cairn.pd.grpc.etcd;
+package dev.cairn.pd.api.grpc.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.membership.FakeMembershipAdmin;
+import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.membership.FakeMembershipAdmin;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
 @NullMarked
-package dev.cairn.pd.grpc.etcd;
+package dev.cairn.pd.api.grpc.etcd;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,10 +1,10 @@
-package dev.cairn.pd.raft;
+package dev.cairn.pd.metadata.raft;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.fuzz.Decoder;
 import dev.cairn.fuzz.Samples;
-import dev.cairn.pd.member.Member;
-import dev.cairn.pd.meta.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.raft.membership.MembershipChange;
 import java.nio.ByteBuffer;
 import java.util.List;
