@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// Disk faults injected below the JVM (benchmarks/disk/stall.c), under the official client with its
+/// Disk faults injected below the JVM (deploy/drill/stall.c), under the official client with its
 /// default timeouts. It asserts what happens and writes how fast to `target/disk-faults.txt`.
 @Tag("soak")
 final class DiskFaultIT {

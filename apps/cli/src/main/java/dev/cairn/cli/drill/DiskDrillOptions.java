@@ -51,7 +51,7 @@ final class DiskDrillOptions {
       names = "--preload",
       paramLabel = "LIBRARY",
       description =
-          "Inject the fault below the JVM with this build of benchmarks/disk/stall.c (Linux).")
+          "Inject the fault below the JVM with this build of deploy/drill/stall.c (Linux).")
   @Nullable Path preload;
 
   /// Throws [IllegalArgumentException] for an invalid option, before anything is started.

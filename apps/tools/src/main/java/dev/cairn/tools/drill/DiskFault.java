@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Controls the disk of one store through a flag file, which the store or a preloaded library
-/// (benchmarks/disk/stall.c) watches.
+/// (deploy/drill/stall.c) watches.
 ///
 /// @param preload that library, or null to inject the fault inside the JVM
 record DiskFault(Path dataDir, @Nullable Path preload) {

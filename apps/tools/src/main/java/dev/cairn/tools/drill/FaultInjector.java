@@ -164,8 +164,7 @@ final class FaultInjector {
   }
 
   private static void restart(ServerProcess server, ClusterHealthWaiter health) {
-    server.stop();
-    server.start();
+    server.restart();
     health.awaitReady();
   }
 

@@ -139,7 +139,7 @@ final class ServerProcessGroup implements AutoCloseable {
 
   /// Starts every server that is not running.
   void start() {
-    all().forEach(ServerProcess::start);
+    all().filter(server -> !server.isAlive()).forEach(ServerProcess::start);
   }
 
   /// Throws if a server has exited unexpectedly.
@@ -180,7 +180,7 @@ final class ServerProcessGroup implements AutoCloseable {
   /// Kills all processes.
   @Override
   public void close() {
-    all().forEach(ServerProcess::destroy);
+    all().forEach(ServerProcess::close);
     storeDisks.values().forEach(DiskFault::end);
     proxies.values().forEach(PartitionProxy::close);
   }

@@ -1,29 +1,20 @@
 package dev.cairn.it.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.cairn.tools.process.ChildProcess;
 import java.io.File;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
-import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/// Runs one `cairn` command line as a restartable child process. The output of all runs is appended
-/// to one log file.
+/// Runs one `cairn` command line on the class path of the tests, and kills it when they end.
 ///
 /// Not thread-safe.
-public final class CairnProcess implements AutoCloseable {
+public final class CairnProcess extends ChildProcess {
   private static final String MAIN_CLASS = "dev.cairn.cli.Main";
   private static final List<String> TEST_LIBRARIES =
       List.of(
@@ -33,17 +24,12 @@ public final class CairnProcess implements AutoCloseable {
           "/org/assertj/",
           "/org/awaitility/",
           "/io/opentelemetry/proto/");
-  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
-  private static final long LOG_TAIL_BYTES = 64L << 10;
 
-  private final String name;
   private final List<String> arguments;
-  private final Path log;
   private final List<String> jvmOptions;
   private final Map<String, String> environment = new HashMap<>();
   private String classPath = classPath();
   private List<String> launcher = List.of();
-  private @Nullable Process process;
 
   /// Creates the process without starting it.
   ///
@@ -55,20 +41,14 @@ public final class CairnProcess implements AutoCloseable {
 
   /// Creates the process with custom JVM options.
   public CairnProcess(String name, Path log, List<String> jvmOptions, List<String> arguments) {
-    this.name = name;
-    this.log = log;
+    super(name, log);
     this.jvmOptions = List.copyOf(jvmOptions);
     this.arguments = List.copyOf(arguments);
   }
 
   /// An unstarted copy with different JVM options.
   CairnProcess withJvm(List<String> options) {
-    return new CairnProcess(name, log, options, arguments);
-  }
-
-  /// The name used in failure messages.
-  public String name() {
-    return name;
+    return new CairnProcess(name(), log(), options, arguments);
   }
 
   /// Runs another build of Cairn from the next start on.
@@ -92,133 +72,17 @@ public final class CairnProcess implements AutoCloseable {
     classPath = classPath();
   }
 
-  /// Starts the process, which must not be running.
-  public void start() {
-    if (isAlive()) {
-      throw new IllegalStateException(name + " is alive already");
-    }
-    try {
-      Files.createDirectories(log.toAbsolutePath().getParent());
-      var builder =
-          new ProcessBuilder(commandLine())
-              .redirectErrorStream(true)
-              .redirectInput(Redirect.from(new File("/dev/null")))
-              .redirectOutput(Redirect.appendTo(log.toFile()));
-      // Same settings as the launcher.
-      builder.environment().putIfAbsent("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1");
-      builder.environment().putIfAbsent("MALLOC_TOP_PAD_", "67108864");
-      builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
-      builder.environment().putIfAbsent("MALLOC_MMAP_THRESHOLD_", "262144");
-      builder.environment().putAll(environment);
-      process = builder.start();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    ProcessReaper.watch(process);
-  }
-
-  /// Sends SIGKILL without waiting.
-  public void sendKill() {
-    running().destroyForcibly();
-  }
-
-  /// Sends SIGKILL and waits for the exit.
-  public void kill() {
-    sendKill();
-    awaitExit(EXIT_TIMEOUT);
-  }
-
-  /// Sends SIGTERM, waits for the exit and returns the exit code.
-  public int stop(Duration timeout) {
-    running().destroy();
-    return awaitExit(timeout);
-  }
-
-  /// Sends SIGSTOP. Its connections stay open.
-  public void pause() {
-    signal("STOP");
-  }
-
-  /// Sends SIGCONT.
-  public void resume() {
-    signal("CONT");
-  }
-
-  private void signal(String name) {
-    try {
-      var kill = new ProcessBuilder("kill", "-" + name, Long.toString(pid())).inheritIO().start();
-      if (kill.waitFor() != 0) {
-        throw new AssertionError("kill -" + name + " of " + this.name + " failed");
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while signalling " + this.name, e);
-    }
-  }
-
-  /// Waits for the exit and returns the exit code.
-  public int awaitExit(Duration timeout) {
-    var exiting = running();
-    try {
-      if (!exiting.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new AssertionError(
-            name + " is alive after " + timeout.toSeconds() + " s\n" + logTail(60));
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while " + name + " ends", e);
-    }
-    return exiting.exitValue();
-  }
-
-  /// Whether the process is running.
-  public boolean isAlive() {
-    return process != null && process.isAlive();
-  }
-
-  /// The process id.
-  public long pid() {
-    return running().pid();
-  }
-
-  /// The output of all runs so far.
-  public String output() {
-    try {
-      return Files.exists(log) ? Files.readString(log) : "";
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /// The last lines of the output.
-  public String logTail(int lines) {
-    if (!Files.exists(log)) {
-      return "";
-    }
-    try (var file = new RandomAccessFile(log.toFile(), "r")) {
-      var bytes = new byte[(int) Math.min(LOG_TAIL_BYTES, file.length())];
-      file.seek(file.length() - bytes.length);
-      file.readFully(bytes);
-      var all = new String(bytes, UTF_8).lines().toList();
-      return String.join("\n", all.subList(Math.max(0, all.size() - lines), all.size()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   @Override
-  public void close() {
-    if (process != null && process.isAlive()) {
-      kill();
-    }
-  }
-
-  private Process running() {
-    if (process == null) {
-      throw new IllegalStateException(name + " was never started");
-    }
+  protected Process launch() throws IOException {
+    var builder = new ProcessBuilder(commandLine());
+    // Same settings as the launcher.
+    builder.environment().putIfAbsent("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1");
+    builder.environment().putIfAbsent("MALLOC_TOP_PAD_", "67108864");
+    builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
+    builder.environment().putIfAbsent("MALLOC_MMAP_THRESHOLD_", "262144");
+    builder.environment().putAll(environment);
+    var process = startLogged(builder);
+    ProcessReaper.watch(process);
     return process;
   }
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Injects disk faults below the JVM, with benchmarks/disk/stall.c. Needs `cc`.
+/// Injects disk faults below the JVM, with deploy/drill/stall.c. Needs `cc`.
 public final class DiskFaults {
   private DiskFaults() {}
 
@@ -32,7 +32,7 @@ public final class DiskFaults {
     try {
       var compiler =
           new ProcessBuilder(
-              "cc", "-shared", "-fPIC", "-O2", "-o", library, "../benchmarks/disk/stall.c", "-ldl");
+              "cc", "-shared", "-fPIC", "-O2", "-o", library, "../../deploy/drill/stall.c", "-ldl");
       assertThat(compiler.start().onExit().join().exitValue()).as("cc").isZero();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
