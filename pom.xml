@@ -20,6 +20,7 @@
     <module>clients/client</module>
     <module>servers/store</module>
     <module>servers/pd</module>
+    <module>servers/dashboard</module>
     <module>servers/backup</module>
     <module>servers/server</module>
     <module>clients/embedded</module>
@@ -135,6 +136,8 @@
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>dev.cairn</groupId><artifactId>cairn-dashboard</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId><version>${project.version}</version></dependency>

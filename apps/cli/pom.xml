@@ -10,6 +10,7 @@
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-embedded</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-dashboard</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-store</artifactId></dependency>

@@ -9,6 +9,7 @@
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-dashboard</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-engine</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-net</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-rpc</artifactId></dependency>

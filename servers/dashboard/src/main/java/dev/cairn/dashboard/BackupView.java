@@ -1,5 +1,6 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
+import dev.cairn.pd.extension.LeaderState;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
@@ -7,12 +7,13 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.pd.api.tls.PdTls;
-import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.dashboard.history.HistoryService;
+import dev.cairn.pd.extension.LeaderState;
+import dev.cairn.pd.extension.MemberContext;
+import dev.cairn.pd.extension.PdExtension;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -24,9 +25,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The dashboard of one PD member: registers its routes and runs their requests on its own threads.
-/// A request that fails gets an error response and does not affect PD. Thread-safe.
-public final class Dashboard implements AutoCloseable {
+/// The dashboard of one PD member: keeps its history, registers its routes and runs their requests
+/// on its own threads. A request that fails gets an error response and does not affect PD.
+/// Thread-safe.
+public final class Dashboard implements PdExtension {
   private static final Logger log = LoggerFactory.getLogger(Dashboard.class);
 
   private static final String ROOT = "/dashboard";
@@ -35,27 +37,30 @@ public final class Dashboard implements AutoCloseable {
   private static final int THREADS = 3;
   private static final int QUEUE_MAX = 256;
 
-  private final Dependencies dependencies;
+  private final MemberContext member;
   private final Loops.Pool pool;
+  private final HistoryService history;
 
-  /// The objects that outlive a term.
-  ///
-  /// @param version PD's version, `x.y.z`
-  /// @param redactKeys whether responses through this member hide user keys
-  public record Dependencies(
-      Env env, Membership membership, PdTls tls, String version, boolean redactKeys) {}
-
-  /// Starts the threads. `onFatal` receives only errors of the JVM.
-  public Dashboard(Dependencies dependencies, Consumer<Throwable> onFatal) {
-    this.dependencies = dependencies;
-    this.pool = dependencies.env().loops().pool("pd-dashboard", THREADS, QUEUE_MAX, onFatal);
+  /// Adds the dashboard to every PD member that has this module on its class path.
+  public static final class Provider implements PdExtension.Provider {
+    @Override
+    public PdExtension open(MemberContext member) {
+      return new Dashboard(member);
+    }
   }
 
-  /// Registers what a member serves in every role.
+  private Dashboard(MemberContext member) {
+    this.member = member;
+    this.pool = member.env().loops().pool("pd-dashboard", THREADS, QUEUE_MAX, member.onFatal());
+    this.history =
+        new HistoryService(member.env(), cursor -> PeerHistoryRoute.fetch(member, cursor));
+    HistoryMetrics.register(member.metrics(), history);
+  }
+
+  @Override
   public void addMemberRoutes(ServerBuilder server) {
     server.decoratorUnder(
-        ROOT + "/",
-        new BrowserPolicy(dependencies.membership(), scheme(), dependencies.redactKeys()));
+        ROOT + "/", new BrowserPolicy(member.membership(), scheme(), member.redactKeys()));
     get(server, ROOT, (_, _) -> HttpResponse.ofRedirect(ROOT + "/"));
     get(server, ROOT + "/", (context, _) -> asset(context, "index.html"));
     get(
@@ -64,14 +69,27 @@ public final class Dashboard implements AutoCloseable {
         (context, _) -> asset(context, context.path().substring(ASSETS.length())));
   }
 
-  /// The API of one term as leader.
-  ///
-  /// @param moreViews views to serve besides those of the current state, by name
-  public Consumer<ServerBuilder> leaderRoutes(
-      LeaderState leader, Map<String, DashboardView> moreViews) {
-    var nodes = new ReadinessClient(dependencies.tls(), leader.clock());
-    var views = new TreeMap<>(moreViews);
-    views.putAll(LiveViews.of(leader, dependencies.membership(), scheme(), nodes).byName());
+  @Override
+  public Map<String, HttpService> peerRoutes() {
+    return Map.of(PeerHistoryRoute.PATH, new PeerHistoryRoute(member, history));
+  }
+
+  @Override
+  public Term startTerm(LeaderState leader) {
+    var recorder = history.startRecording(leader.driver(), member.membership().self().name());
+    return new Term(new HistoryReports(recorder), leaderRoutes(leader));
+  }
+
+  @Override
+  public void stopTerm() {
+    history.stopRecording();
+  }
+
+  private Consumer<ServerBuilder> leaderRoutes(LeaderState leader) {
+    var nodes = new ReadinessClient(member.tls(), leader.clock());
+    var views =
+        new TreeMap<>(HistoryViews.of(history.history(), leader.driver(), member.env().clock()));
+    views.putAll(LiveViews.of(leader, member.membership(), scheme(), nodes).byName());
     return server -> {
       views.forEach((name, view) ->
           get(server, API + name, (context, _) -> run(context, () -> answer(context, view))));
@@ -99,8 +117,7 @@ public final class Dashboard implements AutoCloseable {
 
   private HttpResponse answer(ServiceRequestContext context, DashboardView view) {
     boolean redacted =
-        dependencies.redactKeys()
-            || context.request().headers().contains(BrowserPolicy.REDACT_HEADER);
+        member.redactKeys() || context.request().headers().contains(BrowserPolicy.REDACT_HEADER);
     var request = new ViewRequest(context.queryParams(), redacted);
     try {
       return JsonResponses.ok(meta(redacted), view.answer(request));
@@ -113,16 +130,16 @@ public final class Dashboard implements AutoCloseable {
   }
 
   private JsonResponses.Meta meta(boolean redacted) {
-    var membership = dependencies.membership();
+    var membership = member.membership();
     var urls = new ArrayList<JsonResponses.MemberUrl>();
-    for (var member : membership.allMembers()) {
-      MemberOrigins.of(member, scheme())
-          .ifPresent(url -> urls.add(new JsonResponses.MemberUrl(member.name(), url)));
+    for (var each : membership.allMembers()) {
+      MemberOrigins.of(each, scheme())
+          .ifPresent(url -> urls.add(new JsonResponses.MemberUrl(each.name(), url)));
     }
     return new JsonResponses.Meta(
-        dependencies.env().clock().wallMillis(),
+        member.env().clock().wallMillis(),
         Long.toUnsignedString(membership.clusterId()),
-        dependencies.version(),
+        member.version(),
         membership.self().name(),
         redacted,
         urls);
@@ -156,11 +173,12 @@ public final class Dashboard implements AutoCloseable {
   }
 
   private String scheme() {
-    return dependencies.tls().tls().scheme();
+    return member.tls().tls().scheme();
   }
 
   @Override
   public void close() {
+    history.close();
     pool.close();
   }
 }

@@ -1,4 +1,4 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves the dashboard's static files from the class path.
 final class DashboardAssets {
-  private static final String PAGES = "/dev/cairn/pd/dashboard/";
+  private static final String PAGES = "/dev/cairn/dashboard/";
   private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
   private static final String UPLOT_PREFIX = "uplot/";
 

@@ -1,8 +1,8 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 /// One route of the dashboard's API. Called by several threads at once.
 @FunctionalInterface
-public interface DashboardView {
+interface DashboardView {
   /// The response, to be written as JSON. Throws [IllegalArgumentException] for a bad request and
   /// [java.util.NoSuchElementException] if what it names does not exist.
   Record answer(ViewRequest request);

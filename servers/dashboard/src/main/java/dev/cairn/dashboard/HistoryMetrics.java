@@ -1,15 +1,15 @@
-package dev.cairn.pd.monitoring.metrics;
+package dev.cairn.dashboard;
 
-import dev.cairn.pd.history.HistoryService;
+import dev.cairn.dashboard.history.HistoryService;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
 /// Metrics of the dashboard's history, which every member keeps.
-public final class HistoryMetrics {
+final class HistoryMetrics {
   private HistoryMetrics() {}
 
   /// Adds the metrics to `registry`.
-  public static void register(PrometheusRegistry registry, HistoryService history) {
+  static void register(PrometheusRegistry registry, HistoryService history) {
     GaugeWithCallback.builder()
         .name("cairn_pd_history_bytes")
         .help("An upper estimate of the memory that the dashboard's history takes")

@@ -1,23 +1,27 @@
-package dev.cairn.pd.api.grpc;
+package dev.cairn.dashboard;
 
+import dev.cairn.dashboard.history.Flow;
+import dev.cairn.dashboard.history.HistoryRecorder;
+import dev.cairn.engine.replicated.Region;
 import dev.cairn.net.placement.RequestTotals;
-import dev.cairn.pd.history.Flow;
-import dev.cairn.pd.history.HistoryRecorder;
+import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.extension.HeartbeatListener;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import kvproto.pdpb.RegionHeartbeatRequest;
 import kvproto.pdpb.StoreStats;
+import org.jspecify.annotations.Nullable;
 
 /// Extracts what the history needs from heartbeats.
-final class HistoryReports {
+record HistoryReports(HistoryRecorder history) implements HeartbeatListener {
   private static final int BUSIEST_MAX = 32;
   private static final Duration DEFAULT_PERIOD = Duration.ofMinutes(1);
   private static final Duration PERIOD_MAX = Duration.ofDays(1);
 
-  private HistoryReports() {}
-
   /// Records the heartbeat's requests and busiest Regions. Older stores report neither.
-  static void record(HistoryRecorder history, StoreStats stats) {
+  @Override
+  public void onStoreHeartbeat(StoreStats stats) {
     var totals = RequestTotals.of(stats);
     if (totals == null) {
       return;
@@ -36,9 +40,20 @@ final class HistoryReports {
     history.onStoreHeartbeat(stats.getStoreId(), totals, busiest);
   }
 
+  @Override
+  public void onRegionHeartbeat(
+      @Nullable RegionInfo previous, RegionInfo current, RegionHeartbeatRequest heartbeat) {
+    history.onRegionHeartbeat(previous, current, period(heartbeat));
+  }
+
+  @Override
+  public void onSplit(List<Region> results) {
+    history.onSplit(results);
+  }
+
   /// The time that the heartbeat's traffic covers. Only the interval's length is used, because the
   /// store's clock may differ from PD's.
-  static Duration period(RegionHeartbeatRequest heartbeat) {
+  private static Duration period(RegionHeartbeatRequest heartbeat) {
     var interval = heartbeat.getInterval();
     long seconds = interval.getEndTimestamp() - interval.getStartTimestamp();
     return interval.getStartTimestamp() == 0

@@ -1,15 +1,15 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.env.Clock;
-import dev.cairn.pd.history.Event;
-import dev.cairn.pd.history.EventList;
-import dev.cairn.pd.history.Flow;
-import dev.cairn.pd.history.HeatMap;
-import dev.cairn.pd.history.History;
-import dev.cairn.pd.history.Recovery;
-import dev.cairn.pd.history.Series;
+import dev.cairn.dashboard.history.Event;
+import dev.cairn.dashboard.history.EventList;
+import dev.cairn.dashboard.history.Flow;
+import dev.cairn.dashboard.history.HeatMap;
+import dev.cairn.dashboard.history.History;
+import dev.cairn.dashboard.history.Recovery;
+import dev.cairn.dashboard.history.Series;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The views of the history: `series`, `heatmap` and `events`. Thread-safe.
-public final class HistoryViews {
+final class HistoryViews {
   private static final int MINUTES_DEFAULT = 15;
   private static final int MINUTES_MIN = 5;
   private static final int MINUTES_MAX = 24 * 60;
@@ -71,8 +71,7 @@ public final class HistoryViews {
   }
 
   /// The views by name. `clock` is the one that the history is recorded with.
-  public static Map<String, DashboardView> of(
-      History history, PlacementDriver driver, Clock clock) {
+  static Map<String, DashboardView> of(History history, PlacementDriver driver, Clock clock) {
     var views = new HistoryViews(history, driver, clock);
     return Map.of("series", views::series, "heatmap", views::heatMap, "events", views::events);
   }

@@ -1,4 +1,4 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.core.JsonProcessingException;

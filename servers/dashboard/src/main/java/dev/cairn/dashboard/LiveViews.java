@@ -1,5 +1,6 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
+import dev.cairn.pd.extension.LeaderState;
 import dev.cairn.pd.metadata.member.Membership;
 import java.util.Map;
 

@@ -1,4 +1,4 @@
-package dev.cairn.pd.api.grpc;
+package dev.cairn.dashboard;
 
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
@@ -6,39 +6,23 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.cairn.pd.api.tls.PdTls;
-import dev.cairn.pd.history.HistoryCursor;
-import dev.cairn.pd.history.HistoryService;
+import dev.cairn.dashboard.history.HistoryCursor;
+import dev.cairn.dashboard.history.HistoryService;
+import dev.cairn.pd.extension.MemberContext;
 import java.net.URI;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// Serves pages of the dashboard's history to other members, and fetches them. The pages hold
 /// unredacted keys, so the route is on the peer port.
-final class PeerHistoryRoute implements HttpService {
+record PeerHistoryRoute(MemberContext member, HistoryService history) implements HttpService {
   static final String PATH = "/pd/history";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  private final LongSupplier clusterId;
-  private volatile @Nullable HistoryService history;
-
-  PeerHistoryRoute(LongSupplier clusterId) {
-    this.clusterId = clusterId;
-  }
-
-  void open(HistoryService served) {
-    history = served;
-  }
-
   @Override
   public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
-    var served = history;
-    if (served == null) {
-      return HttpResponse.of(HttpStatus.SERVICE_UNAVAILABLE);
-    }
     var cluster = context.queryParams().getLong("cluster");
     var source = context.queryParams().getLong("source");
     var version = context.queryParams().getLong("version");
@@ -48,23 +32,30 @@ final class PeerHistoryRoute implements HttpService {
           MediaType.PLAIN_TEXT_UTF_8,
           "the parameters cluster, source and version must be integers");
     }
-    if (cluster != clusterId.getAsLong()) {
+    if (cluster != member.membership().clusterId()) {
       return HttpResponse.of(
           HttpStatus.CONFLICT, MediaType.PLAIN_TEXT_UTF_8, "this PD belongs to another cluster");
     }
-    var page = served.pageAfter(new HistoryCursor(source, version));
+    var page = history.pageAfter(new HistoryCursor(source, version));
     return HttpResponse.of(HttpStatus.OK, MediaType.OCTET_STREAM, page);
   }
 
-  /// Fetches the page after `cursor` from the peer port at `address`.
-  CompletionStage<byte[]> fetch(PdTls tls, String address, HistoryCursor cursor) {
-    return tls.client(URI.create("//" + address))
+  /// Fetches the page after `cursor` from the leader.
+  static CompletionStage<byte[]> fetch(MemberContext member, HistoryCursor cursor) {
+    var address = member.leaderPeerAddress().get();
+    if (address == null) {
+      return CompletableFuture.failedStage(
+          new IllegalStateException("no other member is the leader"));
+    }
+    return member
+        .tls()
+        .client(URI.create("//" + address))
         .responseTimeout(TIMEOUT)
         .build()
         .get(
             PATH
                 + "?cluster="
-                + clusterId.getAsLong()
+                + member.membership().clusterId()
                 + "&source="
                 + cursor.source()
                 + "&version="

@@ -1,4 +1,4 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,9 +1,10 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Clock;
 import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.extension.LeaderState;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.driver.SchedulingCoordinator;
 import java.lang.ref.WeakReference;

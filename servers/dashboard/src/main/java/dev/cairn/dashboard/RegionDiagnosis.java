@@ -1,4 +1,4 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 import dev.cairn.base.bytes.Key;
 import java.io.ByteArrayOutputStream;

@@ -1,8 +1,8 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
+import dev.cairn.dashboard.StoreStates.StoreState;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.dashboard.StoreStates.StoreState;
 import dev.cairn.pd.health.StoreHealthStatus;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 import dev.cairn.pd.cluster.RegionsInfo;
 import dev.cairn.pd.cluster.StoreInfo;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 import com.linecorp.armeria.common.QueryParams;
 import dev.cairn.base.bytes.Key;

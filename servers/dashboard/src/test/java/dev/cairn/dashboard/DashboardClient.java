@@ -1,4 +1,4 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,11 +12,11 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 
 /// Requests the dashboard of the PD member at `address`.
-public record DashboardClient(String address) {
+record DashboardClient(String address) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /// Sends a request; `headers` are names and values in turn.
-  public HttpResponse<String> send(String method, String path, String... headers) {
+  HttpResponse<String> send(String method, String path, String... headers) {
     var request =
         HttpRequest.newBuilder(URI.create("http://" + address + path))
             .version(HttpClient.Version.HTTP_1_1)
@@ -31,12 +31,12 @@ public record DashboardClient(String address) {
   }
 
   /// The response of a view, which must succeed.
-  public JsonNode view(String nameAndQuery) {
+  JsonNode view(String nameAndQuery) {
     return body(nameAndQuery, 200);
   }
 
   /// The message of a view that must fail with `status`.
-  public String error(String nameAndQuery, int status) {
+  String error(String nameAndQuery, int status) {
     return body(nameAndQuery, status).path("error").asText();
   }
 

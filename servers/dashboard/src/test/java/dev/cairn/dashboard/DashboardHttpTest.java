@@ -1,4 +1,4 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,10 @@
-package dev.cairn.pd;
+package dev.cairn.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.cairn.pd.dashboard.DashboardClient;
+import dev.cairn.pd.LocalMembers;
+import dev.cairn.pd.PdSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,9 +1,10 @@
-package dev.cairn.pd;
+package dev.cairn.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.cairn.pd.LocalMembers;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,15 +1,15 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
-import static dev.cairn.pd.history.RecordedCluster.range;
-import static dev.cairn.pd.history.RecordedCluster.region;
+import static dev.cairn.dashboard.history.RecordedCluster.range;
+import static dev.cairn.dashboard.history.RecordedCluster.region;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.linecorp.armeria.common.QueryParams;
+import dev.cairn.dashboard.history.RecordedCluster;
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.pd.history.RecordedCluster;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.pd.extension.PeerLogReader;
 import dev.cairn.pd.schedule.driver.AdminOperatorRequest;
 import dev.cairn.pd.schedule.operator.SplitPolicy;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +16,8 @@ import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
+import dev.cairn.pd.extension.LeaderState;
+import dev.cairn.pd.extension.PeerLogReader;
 import dev.cairn.pd.health.HealthConfig;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MapMetaStore;

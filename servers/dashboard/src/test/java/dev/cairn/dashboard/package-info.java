@@ -1,4 +1,4 @@
 @NullMarked
-package dev.cairn.pd.dashboard;
+package dev.cairn.dashboard;
 
 import org.jspecify.annotations.NullMarked;

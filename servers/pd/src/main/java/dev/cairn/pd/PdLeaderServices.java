@@ -20,10 +20,8 @@ import dev.cairn.pd.api.http.HttpApi;
 import dev.cairn.pd.api.http.RecoveryRoutes;
 import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.config.MemberSettings;
-import dev.cairn.pd.dashboard.Dashboard;
-import dev.cairn.pd.dashboard.HistoryViews;
-import dev.cairn.pd.dashboard.LeaderState;
-import dev.cairn.pd.history.HistoryService;
+import dev.cairn.pd.extension.LeaderState;
+import dev.cairn.pd.extension.PdExtension;
 import dev.cairn.pd.metadata.format.ClusterNode;
 import dev.cairn.pd.metadata.format.FormatCoordinator;
 import dev.cairn.pd.metadata.format.StoredFormatLevels;
@@ -99,8 +97,7 @@ final class PdLeaderServices implements LeadershipListener {
       ClientPort port,
       MemberInfoFetcher memberInfoFetcher,
       StoreHealthProber probes,
-      Dashboard dashboard,
-      HistoryService history,
+      List<PdExtension> extensions,
       DataDirectory directory,
       Loops.Pool commitPool,
       Loops.Pool slowQueryPool,
@@ -243,6 +240,7 @@ final class PdLeaderServices implements LeadershipListener {
     logBackupTasks = logTasks;
 
     var jobLoop = env.loops().open("pd-region-jobs", this::onFailure);
+    var extensions = startExtensions(oracle.clock(), driver, membershipService, gc, logTasks);
     var components =
         new PdService.Components(
             env.clock(),
@@ -253,7 +251,7 @@ final class PdLeaderServices implements LeadershipListener {
             ids,
             gc,
             formats,
-            dependencies.history().startRecording(driver, dependencies.self().name()),
+            extensions.stream().map(PdExtension.Term::heartbeats).toList(),
             etcd.store(),
             PdServer.VERSION);
     var service = new PdService(components, threads, jobLoop, dependencies.onFatal());
@@ -269,10 +267,12 @@ final class PdLeaderServices implements LeadershipListener {
         new LogBackupTaskService(
             logTasks, verifier, membership.clusterId(), threads, dependencies.onFatal()));
     var limits = new MethodLimitRegistry(meta, env.clock(), ClientPort.methods());
-    var routes =
-        dashboardRoutes(oracle.clock(), driver, membershipService, gc, logTasks)
-            .andThen(server -> http.registerRoutes(server, limits, keyspaces, gc, oracle))
-            .andThen(recoveryRoutes::register);
+    Consumer<ServerBuilder> routes =
+        server -> {
+          extensions.forEach(extension -> extension.routes().accept(server));
+          http.registerRoutes(server, limits, keyspaces, gc, oracle);
+          recoveryRoutes.register(server);
+        };
     dependencies.port().serveAsLeader(service, limits, extraServices, routes);
 
     var timer = env.loops().open("pd-timer", this::onFailure);
@@ -289,7 +289,7 @@ final class PdLeaderServices implements LeadershipListener {
         meta, hold, service, etcd, gcController, lockResolver, List.of(jobLoop, timer));
   }
 
-  private Consumer<ServerBuilder> dashboardRoutes(
+  private List<PdExtension.Term> startExtensions(
       Clock clock,
       PlacementDriver driver,
       MembershipService membershipService,
@@ -304,12 +304,7 @@ final class PdLeaderServices implements LeadershipListener {
             gc,
             logTasks,
             dependencies.probes().peerLogReader());
-    return dependencies
-        .dashboard()
-        .leaderRoutes(
-            state,
-            HistoryViews.of(
-                dependencies.history().history(), state.driver(), dependencies.env().clock()));
+    return dependencies.extensions().stream().map(extension -> extension.startTerm(state)).toList();
   }
 
   private void scheduleDriver(
@@ -515,7 +510,7 @@ final class PdLeaderServices implements LeadershipListener {
 
   private void stopServices() {
     dependencies.port().serveAsFollower();
-    dependencies.history().stopRecording();
+    dependencies.extensions().forEach(PdExtension::stopTerm);
     currentDriver = null;
     tsoClock = null;
     gcStates = null;

@@ -32,8 +32,8 @@ import dev.cairn.pd.api.grpc.RpcLatencyMetrics;
 import dev.cairn.pd.api.grpc.StoreHealthProber;
 import dev.cairn.pd.api.http.JoinClient;
 import dev.cairn.pd.api.tls.PdTls;
-import dev.cairn.pd.dashboard.Dashboard;
-import dev.cairn.pd.history.HistoryService;
+import dev.cairn.pd.extension.MemberContext;
+import dev.cairn.pd.extension.PdExtension;
 import dev.cairn.pd.metadata.format.StoredFormatLevels;
 import dev.cairn.pd.metadata.kv.EngineView;
 import dev.cairn.pd.metadata.kv.MetaKeys;
@@ -44,7 +44,6 @@ import dev.cairn.pd.metadata.raft.MemberIdentity;
 import dev.cairn.pd.metadata.raft.MetaReplica;
 import dev.cairn.pd.metadata.raft.RaftTimingConfig;
 import dev.cairn.pd.monitoring.metrics.GcMetrics;
-import dev.cairn.pd.monitoring.metrics.HistoryMetrics;
 import dev.cairn.pd.monitoring.metrics.LogBackupMetrics;
 import dev.cairn.pd.monitoring.metrics.PdMetrics;
 import dev.cairn.pd.monitoring.metrics.TsoMetrics;
@@ -59,6 +58,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -158,11 +158,11 @@ public final class PdServer implements AutoCloseable {
     var routeDependencies =
         new LocalStatusRoutes.Dependencies(slowQueryPool, env.loops(), tls.tls());
     var metrics = new PrometheusRegistry();
-    var dashboard = openDashboard(env, config, membership, tls, onFatal, resources);
+    var extensions = openExtensions(unwatched, config, local, tls, metrics, onFatal, resources);
     var routes =
         statusRoutes(failure, readiness, leaderServicesRef::get, routeDependencies, metrics)
             .withSlowRoutes(extraRoutes)
-            .withPages(dashboard::addMemberRoutes);
+            .withPages(server -> extensions.forEach(each -> each.addMemberRoutes(server)));
     var times = new RpcLatencyMetrics(metrics, env.clock());
     var port = ClientPort.open(listenAddress, membership, routes, tls, VERSION, times, env.clock());
     resources.add(port::close);
@@ -187,8 +187,7 @@ public final class PdServer implements AutoCloseable {
                 port,
                 new MemberInfoFetcher(local.links(), membership),
                 probes,
-                dashboard,
-                openHistory(unwatched, local, metrics, resources),
+                extensions,
                 directory,
                 commitPool,
                 slowQueryPool,
@@ -234,27 +233,28 @@ public final class PdServer implements AutoCloseable {
     return pdTls;
   }
 
-  private static Dashboard openDashboard(
+  private static List<PdExtension> openExtensions(
       Env env,
       PdConfig config,
-      Membership membership,
+      LocalReplica local,
       PdTls tls,
+      PrometheusRegistry metrics,
       Consumer<Throwable> onFatal,
       CloseStack resources) {
-    var dependencies =
-        new Dashboard.Dependencies(env, membership, tls, VERSION, config.redactKeys());
-    var dashboard = new Dashboard(dependencies, onFatal);
-    resources.add(dashboard::close);
-    return dashboard;
-  }
-
-  /// `env` is unwatched, because a slow history must not make PD unready.
-  private static HistoryService openHistory(
-      Env env, LocalReplica local, PrometheusRegistry metrics, CloseStack resources) {
-    var history = local.links().openHistory(env, local.membership()::leader);
-    resources.add(history::close);
-    HistoryMetrics.register(metrics, history);
-    return history;
+    var membership = local.membership();
+    Supplier<@Nullable String> leader = () -> local.links().addressOfOther(membership.leader());
+    var context =
+        new MemberContext(
+            env, membership, leader, tls, metrics, VERSION, config.redactKeys(), onFatal);
+    var extensions = new ArrayList<PdExtension>();
+    for (var provider :
+        ServiceLoader.load(PdExtension.Provider.class, PdServer.class.getClassLoader())) {
+      var extension = provider.open(context);
+      resources.add(extension::close);
+      local.links().addRoutes(extension.peerRoutes());
+      extensions.add(extension);
+    }
+    return extensions;
   }
 
   private static void logStarted(PdConfig config, ClientUrl advertised, Membership membership) {

@@ -8,6 +8,7 @@
 /// - `metadata`: the replicated map in which all of these keep their state, and PD's members.
 /// - `config`: the settings that can be changed online.
 /// - `monitoring`: metrics and readiness checks.
+/// - `extension`: the interface through which the module `dashboard` runs inside a member.
 @NullMarked
 package dev.cairn.pd;
 

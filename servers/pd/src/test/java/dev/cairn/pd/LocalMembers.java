@@ -26,8 +26,8 @@ import kvproto.pdpb.GetMembersRequest;
 import kvproto.pdpb.PDGrpc;
 
 /// Real PD members on local ports, which can be stopped and started with other flags.
-final class LocalMembers implements AutoCloseable {
-  static final Duration TIMEOUT = Duration.ofSeconds(90);
+public final class LocalMembers implements AutoCloseable {
+  public static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   final Env env = SystemEnv.create();
   private final EventLoops eventLoops = EventLoops.open("test", 1);
@@ -38,17 +38,17 @@ final class LocalMembers implements AutoCloseable {
   private final Path dir;
 
   /// A client URL and a peer URL.
-  record Urls(String client, String peer) {
-    static Urls free() {
+  public record Urls(String client, String peer) {
+    public static Urls free() {
       return new Urls(FreePorts.nextUrl(), FreePorts.nextUrl());
     }
   }
 
-  LocalMembers(Path dir) {
+  public LocalMembers(Path dir) {
     this.dir = dir;
   }
 
-  PdConfig config(String name, Urls urls, String initialCluster, String join) {
+  public PdConfig config(String name, Urls urls, String initialCluster, String join) {
     return PdConfig.of(dir.resolve(name), urls.client())
         .withName(name)
         .withPeers(new PdPeers(urls.peer(), "", initialCluster, join));
@@ -59,11 +59,11 @@ final class LocalMembers implements AutoCloseable {
     return Objects.requireNonNull(configs.get(name), name);
   }
 
-  Urls urls(String name) {
+  public Urls urls(String name) {
     return new Urls(config(name).clientUrl(), config(name).peers().url());
   }
 
-  PdServer start(PdConfig config) {
+  public PdServer start(PdConfig config) {
     var server = PdServer.start(env, config);
     configs.put(config.name(), config);
     running.put(config.name(), server);
@@ -71,7 +71,7 @@ final class LocalMembers implements AutoCloseable {
   }
 
   /// Starts `a`, `b` and `c` at new addresses, with an `--initial-cluster` that lists them.
-  void startThree() {
+  public void startThree() {
     var urls = new TreeMap<>(Map.of("a", Urls.free(), "b", Urls.free(), "c", Urls.free()));
     var list =
         urls.entrySet().stream()
@@ -81,11 +81,11 @@ final class LocalMembers implements AutoCloseable {
     awaitMembers("a", "b", "c");
   }
 
-  PdServer server(String name) {
+  public PdServer server(String name) {
     return Objects.requireNonNull(running.get(name), name);
   }
 
-  void stop(String... names) {
+  public void stop(String... names) {
     for (var name : names) {
       Objects.requireNonNull(running.remove(name), name).close();
     }
@@ -116,7 +116,7 @@ final class LocalMembers implements AutoCloseable {
 
   /// Waits until each of these members has a leader and lists exactly them, with the URLs of their
   /// last start, in `GetMembers` and in the etcd member list.
-  void awaitMembers(String... names) {
+  public void awaitMembers(String... names) {
     var expected =
         Arrays.stream(names)
             .map(name -> {

@@ -1,4 +1,4 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
 /// A Region's leader has reported a new term.
 ///

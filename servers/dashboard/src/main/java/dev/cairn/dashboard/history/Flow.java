@@ -1,4 +1,4 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
 /// An amount of client traffic, or a rate of it.
 public record Flow(double readBytes, double writeBytes, double readKeys, double writeKeys) {

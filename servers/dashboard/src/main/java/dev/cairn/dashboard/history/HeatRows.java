@@ -1,8 +1,8 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.pd.history.HeatColumn.Span;
+import dev.cairn.dashboard.history.HeatColumn.Span;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
 /// Copies a history between members, page by page. Copied entries are merged with the member's own,
 /// so a member loses nothing to a leader that knows less.

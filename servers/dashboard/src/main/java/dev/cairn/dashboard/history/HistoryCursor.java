@@ -1,4 +1,4 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
 /// How far a member has copied another member's history.
 ///

@@ -1,4 +1,4 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
 /// An immutable part of the history. It replaces an entry with the same time and id in its table.
 sealed interface HistoryEntry permits SeriesStep, HeatColumn, Event, Recovery {

@@ -1,9 +1,9 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.pd.history.HeatColumn.Span;
-import dev.cairn.pd.history.History.Change;
+import dev.cairn.dashboard.history.HeatColumn.Span;
+import dev.cairn.dashboard.history.History.Change;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

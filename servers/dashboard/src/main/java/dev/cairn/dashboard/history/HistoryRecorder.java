@@ -1,4 +1,4 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Clock;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
 /// The time from `from` to `to`, which is later.
 record Interval(long from, long to) {

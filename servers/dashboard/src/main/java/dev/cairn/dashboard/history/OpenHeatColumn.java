@@ -1,7 +1,7 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.pd.history.HeatColumn.Span;
+import dev.cairn.dashboard.history.HeatColumn.Span;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

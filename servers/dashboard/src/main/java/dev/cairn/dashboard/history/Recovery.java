@@ -1,4 +1,4 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
 /// A Region that a failed or evicted store led, and how it got its next leader.
 ///

@@ -1,7 +1,7 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
-import dev.cairn.pd.history.Recovery.Cause;
-import dev.cairn.pd.history.Recovery.State;
+import dev.cairn.dashboard.history.Recovery.Cause;
+import dev.cairn.dashboard.history.Recovery.State;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.time.Duration;
 import java.util.ArrayDeque;

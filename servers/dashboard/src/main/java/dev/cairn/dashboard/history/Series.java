@@ -1,6 +1,6 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
-import static dev.cairn.pd.history.HistoryTable.SERIES;
+import static dev.cairn.dashboard.history.HistoryTable.SERIES;
 
 import dev.cairn.net.placement.RequestTotals;
 import java.time.Duration;

@@ -1,12 +1,12 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
+import dev.cairn.dashboard.history.Event.Kind;
+import dev.cairn.dashboard.history.Event.Severity;
+import dev.cairn.dashboard.history.Recovery.Cause;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreInfo.Condition;
 import dev.cairn.pd.cluster.StoresInfo;
 import dev.cairn.pd.health.StoreHealthStatus;
-import dev.cairn.pd.history.Event.Kind;
-import dev.cairn.pd.history.Event.Severity;
-import dev.cairn.pd.history.Recovery.Cause;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.time.Duration;
 import java.util.Arrays;

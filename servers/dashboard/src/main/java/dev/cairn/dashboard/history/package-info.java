@@ -6,6 +6,6 @@
 /// `HistoryService` runs one or the other on its own thread. `Series`, `HeatMap` and `EventList`
 /// answer queries. Times are epoch milliseconds by the leader's wall clock.
 @NullMarked
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
 import org.jspecify.annotations.NullMarked;

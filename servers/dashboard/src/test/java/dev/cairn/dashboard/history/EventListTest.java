@@ -1,11 +1,11 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
-import static dev.cairn.pd.history.RecordedCluster.range;
-import static dev.cairn.pd.history.RecordedCluster.region;
+import static dev.cairn.dashboard.history.RecordedCluster.range;
+import static dev.cairn.dashboard.history.RecordedCluster.region;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.dashboard.history.Event.Kind;
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.pd.history.Event.Kind;
 import dev.cairn.pd.schedule.scheduler.SchedulerType;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
-import static dev.cairn.pd.history.RecordedCluster.range;
-import static dev.cairn.pd.history.RecordedCluster.region;
+import static dev.cairn.dashboard.history.RecordedCluster.range;
+import static dev.cairn.dashboard.history.RecordedCluster.region;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 

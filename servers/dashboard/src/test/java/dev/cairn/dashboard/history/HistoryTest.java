@@ -1,6 +1,6 @@
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
-import static dev.cairn.pd.history.RecordedCluster.totals;
+import static dev.cairn.dashboard.history.RecordedCluster.totals;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 

@@ -1,4 +1,4 @@
 @NullMarked
-package dev.cairn.pd.history;
+package dev.cairn.dashboard.history;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.pd.extension;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.pd.health.HealthConfig;
@@ -8,7 +8,7 @@ import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.util.function.Predicate;
 
-/// The services of the current term that the views read.
+/// The services of the current term that an extension may read.
 ///
 /// @param clock the clock that timestamps follow
 /// @param isAlive whether a PD member has responded to the leader recently

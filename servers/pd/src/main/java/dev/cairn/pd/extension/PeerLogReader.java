@@ -1,4 +1,4 @@
-package dev.cairn.pd.dashboard;
+package dev.cairn.pd.extension;
 
 import java.util.concurrent.CompletableFuture;
 

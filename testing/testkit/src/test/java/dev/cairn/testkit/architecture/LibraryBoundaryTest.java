@@ -39,6 +39,7 @@ final class LibraryBoundaryTest {
                 "mvcc..",
                 "store..",
                 "pd..",
+                "dashboard..",
                 "coprocessor..",
                 "client..",
                 "cdc..",

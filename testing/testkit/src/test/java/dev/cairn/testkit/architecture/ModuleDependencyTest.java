@@ -36,6 +36,7 @@ final class ModuleDependencyTest {
     table.put("mvcc", Set.of("engine", "base"));
     table.put("store", Set.of("multiraft", "raft", "engine", "base"));
     table.put("pd", Set.of("multiraft", "raft", "engine", "net", "base"));
+    table.put("dashboard", Set.of("pd", "engine", "net", "base"));
     table.put("coprocessor", Set.of("mvcc", "engine", "base"));
     table.put("client", Set.of("net", "base"));
     table.put("cdc", Set.of("store", "mvcc", "engine", "base"));
@@ -145,6 +146,7 @@ final class ModuleDependencyTest {
                 "backup",
                 "store",
                 "pd",
+                "dashboard",
                 "server",
                 "client",
                 "embedded",

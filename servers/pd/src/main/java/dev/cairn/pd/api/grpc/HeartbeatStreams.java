@@ -3,7 +3,7 @@ package dev.cairn.pd.api.grpc;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
 import dev.cairn.pd.api.admission.CpuThrottle;
-import dev.cairn.pd.history.HistoryRecorder;
+import dev.cairn.pd.extension.HeartbeatListener;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.driver.RegionHeartbeatResult;
 import dev.cairn.pd.schedule.operator.ScheduleCommand;
@@ -36,7 +36,7 @@ public final class HeartbeatStreams {
 
   private final RpcDispatcher dispatcher;
   private final PlacementDriver driver;
-  private final HistoryRecorder history;
+  private final List<HeartbeatListener> listeners;
   private final Clock clock;
   private final Loop resumeLoop;
   private final CpuThrottle throttle;
@@ -47,10 +47,10 @@ public final class HeartbeatStreams {
   HeartbeatStreams(
       RpcDispatcher dispatcher,
       PlacementDriver driver,
-      HistoryRecorder history,
+      List<HeartbeatListener> listeners,
       Clock clock,
       Loop resumeLoop) {
-    this.history = history;
+    this.listeners = listeners;
     this.dispatcher = dispatcher;
     this.driver = driver;
     this.clock = clock;
@@ -137,7 +137,9 @@ public final class HeartbeatStreams {
         var previous = driver.region(info.id());
         outcome = driver.regionHeartbeat(info);
         if (outcome instanceof RegionHeartbeatResult.Accepted) {
-          history.onRegionHeartbeat(previous, info, HistoryReports.period(heartbeat));
+          for (var listener : listeners) {
+            listener.onRegionHeartbeat(previous, info, heartbeat);
+          }
         }
       } catch (IllegalArgumentException e) {
         outcome = new RegionHeartbeatResult.Invalid(String.valueOf(e.getMessage()));

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param fastRoutes routes that read cached state and run on the event loop
 /// @param slowRoutes routes that may block and run on another thread
-/// @param pages registers the dashboard's pages
+/// @param pages registers the extensions' routes
 public record LocalStatusRoutes(
     List<StatusRoute> fastRoutes,
     List<StatusRoute> slowRoutes,

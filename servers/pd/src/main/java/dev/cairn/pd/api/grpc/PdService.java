@@ -4,7 +4,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.pd.api.grpc.etcd.GlobalConfigHandler;
-import dev.cairn.pd.history.HistoryRecorder;
+import dev.cairn.pd.extension.HeartbeatListener;
 import dev.cairn.pd.metadata.format.FormatCoordinator;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.member.Membership;
@@ -14,6 +14,7 @@ import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.pd.service.tso.ExternalTimestamp;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.function.Consumer;
 import kvproto.pdpb.AdvanceGCSafePointRequest;
 import kvproto.pdpb.AdvanceGCSafePointResponse;
@@ -141,7 +142,7 @@ public final class PdService extends PDGrpc.PDImplBase {
       IdAllocator ids,
       GcStateManager safePoints,
       FormatCoordinator formats,
-      HistoryRecorder history,
+      List<HeartbeatListener> listeners,
       EtcdStore etcd,
       String version) {}
 
@@ -171,15 +172,15 @@ public final class PdService extends PDGrpc.PDImplBase {
             components.ids,
             components.version,
             components.formats,
-            components.history);
-    this.regions = new RegionHandler(dispatcher, components.driver, components.history);
+            components.listeners);
+    this.regions = new RegionHandler(dispatcher, components.driver, components.listeners);
     this.queries = new QueryRegionHandler(dispatcher, components.driver, regions);
     this.gc = new GcHandler(dispatcher, components.safePoints);
     this.legacyGc = new LegacyGcHandler(dispatcher, components.safePoints);
     this.globalConfig = new GlobalConfigHandler(components.etcd);
     this.heartbeats =
         new HeartbeatStreams(
-            dispatcher, components.driver, components.history, components.clock, jobLoop);
+            dispatcher, components.driver, components.listeners, components.clock, jobLoop);
     this.splitScatter =
         new SplitScatterHandler(dispatcher, components.driver, jobLoop, heartbeats::send);
   }

@@ -1,5 +1,10 @@
 package dev.cairn.pd.api.grpc;
 
+import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.grpc.GrpcService;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.format.MemberFormat;
@@ -17,8 +22,6 @@ import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.pd.api.tls.PdTls;
-import dev.cairn.pd.history.HistoryCursor;
-import dev.cairn.pd.history.HistoryService;
 import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.metadata.member.PeerHints;
@@ -29,8 +32,8 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -49,7 +52,7 @@ public final class PeerConnections implements AutoCloseable {
   private final GrpcPeerProbe probe;
   private final PeerLocator locator;
   private final PeerRaftService raftService = new PeerRaftService();
-  private final PeerHistoryRoute historyRoute;
+  private final Map<String, HttpService> httpRoutes = new ConcurrentHashMap<>();
   private final @Nullable GrpcTransport transport;
   private final Deque<Runnable> closeActions = new ArrayDeque<>();
   private volatile Member self;
@@ -70,7 +73,6 @@ public final class PeerConnections implements AutoCloseable {
     this.tls = tls;
     this.membership = membership;
     this.listen = listen;
-    this.historyRoute = new PeerHistoryRoute(membership::clusterId);
     this.self = membership.self().withClientUrls(List.of());
     var eventLoops = EventLoops.open("pd-peers", EVENT_LOOPS);
     closeActions.push(eventLoops::close);
@@ -126,19 +128,20 @@ public final class PeerConnections implements AutoCloseable {
     }
   }
 
-  /// Starts this member's history, which it copies from the leader and serves to the other members.
-  /// The caller closes it.
-  public HistoryService openHistory(Env historyEnv, Supplier<@Nullable Member> leader) {
-    var history = new HistoryService(historyEnv, cursor -> fetchHistory(leader.get(), cursor));
-    historyRoute.open(history);
-    return history;
+  /// The peer address of `member`, or null if it is this member or its address is unknown.
+  public @Nullable String addressOfOther(@Nullable Member member) {
+    return member == null || member.id() == self.id() ? null : locator.address(member.id());
   }
 
-  private CompletionStage<byte[]> fetchHistory(@Nullable Member leader, HistoryCursor cursor) {
-    var address = leader == null || leader.id() == self.id() ? null : locator.address(leader.id());
-    return address == null
-        ? CompletableFuture.failedStage(new IllegalStateException("no other member is the leader"))
-        : historyRoute.fetch(tls, address, cursor);
+  /// Serves these GET routes on the peer port from now on. Each path starts with `/pd/`.
+  public void addRoutes(Map<String, HttpService> routes) {
+    httpRoutes.putAll(routes);
+  }
+
+  private HttpResponse serveHttp(ServiceRequestContext context, HttpRequest request)
+      throws Exception {
+    var route = httpRoutes.get(context.path());
+    return route == null ? HttpResponse.of(HttpStatus.NOT_FOUND) : route.serve(context, request);
   }
 
   /// The transport for Raft messages to the other members.
@@ -169,7 +172,7 @@ public final class PeerConnections implements AutoCloseable {
         ReconfigurableServer.open(
             portConfig,
             server -> {
-              server.route().get(PeerHistoryRoute.PATH).build(historyRoute);
+              server.route().get("prefix:/pd/").build(this::serveHttp);
               limits.addGrpc(
                   server,
                   GrpcService.builder().addService(raftService).addService(members),

@@ -5,7 +5,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.history.HistoryRecorder;
+import dev.cairn.pd.extension.HeartbeatListener;
 import dev.cairn.pd.schedule.driver.AskSplitResult;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.operator.OperatorStatus;
@@ -34,10 +34,11 @@ import org.jspecify.annotations.Nullable;
 final class RegionHandler {
   private final RpcDispatcher dispatcher;
   private final PlacementDriver driver;
-  private final HistoryRecorder history;
+  private final List<HeartbeatListener> listeners;
 
-  RegionHandler(RpcDispatcher dispatcher, PlacementDriver driver, HistoryRecorder history) {
-    this.history = history;
+  RegionHandler(
+      RpcDispatcher dispatcher, PlacementDriver driver, List<HeartbeatListener> listeners) {
+    this.listeners = listeners;
     this.dispatcher = dispatcher;
     this.driver = driver;
   }
@@ -179,7 +180,7 @@ final class RegionHandler {
     var header = dispatcher.bootstrapCheckedHeader();
     if (!header.hasError()) {
       var regions = request.getRegionsList().stream().map(MetapbCodec::fromProto).toList();
-      history.onSplit(regions);
+      listeners.forEach(listener -> listener.onSplit(regions));
       var error = driver.reportSplit(regions);
       if (error != null) {
         header = dispatcher.errorHeader(ErrorType.UNKNOWN, error);

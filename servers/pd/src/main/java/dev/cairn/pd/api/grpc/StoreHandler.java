@@ -10,12 +10,13 @@ import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreSettings;
-import dev.cairn.pd.history.HistoryRecorder;
+import dev.cairn.pd.extension.HeartbeatListener;
 import dev.cairn.pd.metadata.format.FormatCoordinator;
 import dev.cairn.pd.metadata.format.FormatRefusedException;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import io.grpc.Status;
+import java.util.List;
 import kvproto.metapb.NodeState;
 import kvproto.metapb.Store;
 import kvproto.pdpb.AllocIDRequest;
@@ -45,7 +46,7 @@ final class StoreHandler {
   private final IdAllocator ids;
   private final String version;
   private final FormatCoordinator formats;
-  private final HistoryRecorder history;
+  private final List<HeartbeatListener> listeners;
 
   StoreHandler(
       RpcDispatcher dispatcher,
@@ -53,8 +54,8 @@ final class StoreHandler {
       IdAllocator ids,
       String version,
       FormatCoordinator formats,
-      HistoryRecorder history) {
-    this.history = history;
+      List<HeartbeatListener> listeners) {
+    this.listeners = listeners;
     this.dispatcher = dispatcher;
     this.driver = driver;
     this.ids = ids;
@@ -213,7 +214,7 @@ final class StoreHandler {
     switch (driver.storeHeartbeat(id, PdpbCodec.fromProto(request.getStats()))) {
       case ACCEPTED -> {
         formats.onStoreReport(id, FormatFields.member(request.getStats()));
-        HistoryReports.record(history, request.getStats());
+        listeners.forEach(listener -> listener.onStoreHeartbeat(request.getStats()));
         var store = driver.store(id);
         out.setHeader(header)
             .setClusterVersion(version)

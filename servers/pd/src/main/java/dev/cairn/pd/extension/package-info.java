@@ -1,0 +1,6 @@
+/// The interface through which another module, such as the dashboard, runs inside a PD member. It
+/// is internal to Cairn. Start with `PdExtension`.
+@NullMarked
+package dev.cairn.pd.extension;
+
+import org.jspecify.annotations.NullMarked;
