@@ -1,5 +1,5 @@
 # Cairn's PD has no leader and one of its stores is down. The other jobs have a leader and problems of their own.
-rule_files: [../../../../deploy/prometheus/alerts.yml]
+rule_files: [../../../../../deploy/prometheus/alerts.yml]
 tests:
   - interval: 1m
     input_series:
