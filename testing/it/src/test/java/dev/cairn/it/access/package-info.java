@@ -1,4 +1,4 @@
-/// Tests of roles by certificate name, on servers in this JVM that use mutual TLS.
+/// Tests of TLS, and of roles by certificate name.
 @NullMarked
 package dev.cairn.it.access;
 

@@ -1,4 +1,4 @@
-/// Tests of `cairn pd-recover`.
+/// Tests of `cairn pd-recover` and of unsafe recovery.
 @NullMarked
 package dev.cairn.it.recovery;
 

@@ -1,0 +1,106 @@
+package dev.cairn.it.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.Ctl;
+import dev.cairn.it.cluster.Member;
+import dev.cairn.it.cluster.OfficialClient;
+import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.load.RecordedLoad;
+import dev.cairn.it.load.TimestampLoad;
+import dev.cairn.sim.check.LinearizabilityChecker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import kvproto.metapb.Store;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Kills each of three PDs and four stores in turn, isolates the PD leader, removes one store and
+/// replaces a dead one. The official client must make progress throughout, with a linearizable
+/// history.
+@Tag("seeded")
+final class EveryMachineFailsIT {
+  @RegisterExtension
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(() -> RealCluster.partitionable(3, 4));
+
+  private static final int THREADS = 8;
+  private static final int CALLS_PER_FAULT = 300;
+
+  private final List<String> recoveryTimes = new ArrayList<>();
+
+  @Test
+  void clientsMakeProgressAndNothingIsLost(TestReporter reporter) {
+    long seed = Long.getLong("it.seed", System.nanoTime());
+    var cluster = CLUSTER.cluster();
+    var addresses = cluster.pds().stream().map(Member::address).toList();
+    try (var client = OfficialClient.connectAtomicWithShortTimeout(cluster.pdAddresses());
+        var timestamps = new TimestampLoad(cluster.channels(), addresses);
+        var load = new RecordedLoad(client.raw(), seed, THREADS)) {
+      load.start();
+      for (var member : cluster.members()) {
+        member.process().kill();
+        awaitProgress(member.name() + " is killed", load, timestamps);
+        cluster.start();
+      }
+      var leader = RealCluster.retrying("a PD leader", cluster::pdLeader);
+      cluster.isolate(leader);
+      awaitProgress(leader.name() + ", the PD leader, is isolated", load, timestamps);
+      cluster.rejoin(leader);
+      cluster.awaitReplicated();
+
+      remove(cluster, cluster.stores().getFirst());
+      awaitProgress("a store is removed and purged", load, timestamps);
+      replaceByNewMachine(cluster, cluster.stores().getFirst());
+      awaitProgress("a dead machine is replaced", load, timestamps);
+
+      load.stop();
+      timestamps.check();
+      reporter.publishEntry("client recovery times in ms", recoveryTimes.toString());
+      reporter.publishEntry("history", load + ", " + timestamps);
+      assertThat(LinearizabilityChecker.findAnomaly(load.history()))
+          .as("-Dit.seed=%d", seed)
+          .isEmpty();
+    }
+  }
+
+  /// Waits until clients make progress and PD allocates timestamps despite the fault.
+  private void awaitProgress(String event, RecordedLoad load, TimestampLoad timestamps) {
+    long faultNanos = System.nanoTime();
+    long enough = load.completedCalls() + CALLS_PER_FAULT;
+    RealCluster.awaiting("responses after " + event)
+        .until(() -> load.completedCalls() >= enough && timestamps.hasProgressedSince(faultNanos));
+    recoveryTimes.add(event + ": " + Duration.ofNanos(System.nanoTime() - faultNanos).toMillis());
+  }
+
+  private static void remove(RealCluster cluster, Member store) {
+    long id = idOf(cluster, store);
+    assertThat(Ctl.run(cluster, "store", "delete", "" + id).code()).isZero();
+    RealCluster.awaiting("store " + id + " is empty")
+        .until(() -> cluster.pdView().stores().stream().noneMatch(one -> one.getId() == id));
+    store.process().kill();
+    cluster.forgetStore(store);
+    assertThat(Ctl.run(cluster, "store", "remove-tombstone").code()).isZero();
+  }
+
+  private static void replaceByNewMachine(RealCluster cluster, Member store) {
+    long id = idOf(cluster, store);
+    store.process().kill();
+    cluster.forgetStore(store);
+    assertThat(Ctl.run(cluster, "store", "delete", "" + id, "--force").code()).isZero();
+    cluster.addStore("store-new").process().start();
+    cluster.awaitReplicated();
+  }
+
+  private static long idOf(RealCluster cluster, Member member) {
+    return RealCluster.retrying("the stores", cluster.pdView()::stores).stream()
+        .filter(store -> store.getAddress().equals(member.address()))
+        .mapToLong(Store::getId)
+        .findFirst()
+        .orElseThrow();
+  }
+}

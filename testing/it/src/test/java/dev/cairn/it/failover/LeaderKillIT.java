@@ -1,0 +1,66 @@
+package dev.cairn.it.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.OfficialClient;
+import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.Replica;
+import dev.cairn.it.load.RegisterLoad;
+import java.time.Duration;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Kills the leader's store with SIGKILL under load, three times.
+@Tag("smoke")
+final class LeaderKillIT {
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
+
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(10);
+
+  @RepeatedTest(3)
+  void nothingIsLostOrStaleAndWritesResume(RepetitionInfo repetition, TestReporter reporter) {
+    var cluster = CLUSTER.cluster();
+    cluster.awaitReplicated();
+    try (var client = OfficialClient.connectWithShortTimeout(cluster.pd().address());
+        var load =
+            new RegisterLoad(client.raw(), "round-" + repetition.getCurrentRepetition(), 6, 3)) {
+      load.start();
+      RealCluster.awaiting("writes before the kill").until(() -> load.acknowledged() > 500);
+
+      var leader = cluster.awaitLeader(ByteString.EMPTY);
+      leader.process().kill();
+      long killed = System.nanoTime();
+      RealCluster.awaiting("every writer writes again")
+          .atMost(RECOVERY_TIMEOUT)
+          .until(() -> load.hasProgressedSince(killed));
+      var outage = Duration.ofNanos(System.nanoTime() - killed);
+      load.check();
+
+      leader.process().start();
+      cluster.awaitReplicated();
+      long restarted = System.nanoTime();
+      RealCluster.awaiting("every writer writes with the killed store back")
+          .until(() -> load.hasProgressedSince(restarted));
+      load.stop();
+      load.checkAll(client.raw());
+      reporter.publishEntry(
+          "outage", outage.toMillis() + " ms after " + leader.name() + " died; " + load);
+      awaitEqualReplicas(cluster);
+    }
+  }
+
+  /// The killed store has caught up when all checksums match.
+  private static void awaitEqualReplicas(RealCluster cluster) {
+    RealCluster.awaiting("the same data on all replicas")
+        .untilAsserted(() -> {
+          var sums = cluster.replicas(ByteString.EMPTY).stream().map(Replica::checksum).toList();
+          assertThat(sums).hasSize(3).allMatch(sum -> !sum.hasRegionError());
+          assertThat(sums).allMatch(sum -> sum.equals(sums.getFirst()));
+        });
+  }
+}

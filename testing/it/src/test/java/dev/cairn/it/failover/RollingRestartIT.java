@@ -1,0 +1,60 @@
+package dev.cairn.it.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.OfficialClient;
+import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.load.PrivateKeysLoad;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Gracefully restarts all stores and PDs, one at a time. The official client must see no errors.
+final class RollingRestartIT {
+  @RegisterExtension
+  static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.withPds(3, 3));
+
+  private static final int USERS = 6;
+  private static final int CALLS_BETWEEN = 300;
+
+  @Test
+  void clientsSeeNoErrors(TestReporter reporter) {
+    var cluster = CLUSTER.cluster();
+    try (var client = OfficialClient.connect(cluster.pdAddresses())) {
+      var users =
+          IntStream.range(0, USERS)
+              .mapToObj(user -> PrivateKeysLoad.start(client.raw(), user))
+              .toList();
+      try {
+        awaitCalls(users);
+        for (var member : cluster.members()) {
+          member.process().stop(RealCluster.DEADLINE);
+          cluster.start();
+          // The documented rolling restart procedure.
+          RealCluster.awaiting(member.name() + " has caught up")
+              .until(() -> member.status("/ready?level=full") == 200);
+          awaitCalls(users);
+        }
+      } finally {
+        users.forEach(PrivateKeysLoad::close);
+      }
+      assertThat(users).flatMap(PrivateKeysLoad::errors).isEmpty();
+      reporter.publishEntry("calls without an error", "" + done(users));
+    }
+  }
+
+  private static long done(List<PrivateKeysLoad> users) {
+    return users.stream().mapToLong(PrivateKeysLoad::completedCalls).sum();
+  }
+
+  /// Also returns after an error, because a failed workload may have stopped.
+  private static void awaitCalls(List<PrivateKeysLoad> users) {
+    long enough = done(users) + CALLS_BETWEEN;
+    RealCluster.awaiting(CALLS_BETWEEN + " more calls")
+        .until(() ->
+            done(users) >= enough || users.stream().anyMatch(user -> !user.errors().isEmpty()));
+  }
+}

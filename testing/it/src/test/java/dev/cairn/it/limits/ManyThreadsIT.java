@@ -1,0 +1,91 @@
+package dev.cairn.it.limits;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.OfficialClient;
+import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.RegionCheckRun;
+import dev.cairn.it.load.OfficialBank;
+import dev.cairn.it.load.RecordedLoad;
+import dev.cairn.sim.check.LinearizabilityChecker;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Runs raw and transactional workloads on stores with eight threads in every pool, while their
+/// Regions split and a store is killed.
+final class ManyThreadsIT {
+  private static final List<String> EIGHT_THREADS =
+      Stream.of(
+              "server.grpc-concurrency",
+              "raftstore.store-pool-size",
+              "raftstore.apply-pool-size",
+              "readpool.max-thread-count",
+              "rocksdb.max-background-jobs")
+          .flatMap(key -> Stream.of("--set", key + "=8"))
+          .toList();
+
+  @RegisterExtension
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(() -> new RealCluster(3, EIGHT_THREADS));
+
+  private static final int THREADS = 8;
+  private static final int ROUNDS = 4;
+  private static final int CALLS_PER_ROUND = 500;
+  private static final List<String> ACCOUNT_PREFIXES =
+      IntStream.range(0, THREADS).mapToObj(i -> "bank/" + i).toList();
+
+  @Test
+  void historiesAndReplicasStayCorrect(TestReporter reporter) {
+    var cluster = CLUSTER.cluster();
+    try (var raw = OfficialClient.connectAtomicWithShortTimeout(cluster.pd().address());
+        var txn = OfficialClient.connectTransactional(cluster.pd().address());
+        var registers = new RecordedLoad(raw.raw(), 1, THREADS);
+        var bank = new OfficialBank(txn, ACCOUNT_PREFIXES)) {
+      registers.start();
+      bank.start();
+      for (int round = 0; round < ROUNDS; round++) {
+        awaitProgress(registers, bank);
+        split(cluster, txn, round);
+      }
+      awaitProgress(registers, bank);
+      var store = cluster.stores().getFirst();
+      store.process().kill();
+      awaitProgress(registers, bank);
+      store.process().start();
+      cluster.awaitServing(store, RealCluster.DEADLINE);
+      awaitProgress(registers, bank);
+      registers.stop();
+      bank.check();
+      assertThat(LinearizabilityChecker.findAnomaly(registers.history())).isEmpty();
+      reporter.publishEntry("load", registers + "; " + bank);
+    }
+    cluster.awaitReplicated();
+    var check = RegionCheckRun.checkWithoutMerges(cluster);
+    assertThat(check.code()).as(check.output()).isZero();
+  }
+
+  /// Splits between the keys of both workloads. The transactional client encodes the split keys,
+  /// since it could not decode other Region bounds.
+  private static void split(RealCluster cluster, OfficialClient txn, int round) {
+    int before = cluster.pdView().regions().size();
+    var keys =
+        Stream.of("bank/", "once/", "shared/")
+            .flatMap(prefix -> Stream.of(prefix + round, prefix + (round + ROUNDS)))
+            .map(key -> key.getBytes(UTF_8))
+            .toList();
+    txn.session().splitRegionAndScatter(keys);
+    RealCluster.awaiting("new Regions").until(() -> cluster.pdView().regions().size() > before);
+  }
+
+  private static void awaitProgress(RecordedLoad registers, OfficialBank bank) {
+    long enough = registers.completedCalls() + CALLS_PER_ROUND;
+    bank.awaitProgress();
+    RealCluster.awaiting("more responses").until(() -> registers.completedCalls() >= enough);
+  }
+}

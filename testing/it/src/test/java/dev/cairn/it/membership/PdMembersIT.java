@@ -1,0 +1,107 @@
+package dev.cairn.it.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.Ctl;
+import dev.cairn.it.cluster.Etcdctl;
+import dev.cairn.it.cluster.Member;
+import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.load.TimestampLoad;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Adds and removes PD members while the cluster runs.
+final class PdMembersIT {
+  @RegisterExtension
+  static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.withPds(3, 3));
+
+  /// Generous; the actual pause is reported.
+  private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
+
+  @Test
+  void allThreeMembersAreReplacedWithoutDisruption(TestReporter reporter) {
+    var cluster = CLUSTER.cluster();
+    var first = cluster.pds();
+    try (var timestamps =
+        new TimestampLoad(
+            cluster.channels(), () -> cluster.pds().stream().map(Member::address).toList())) {
+      for (int i = 4; i <= 6; i++) {
+        var joining = cluster.joinPd("pd-" + i);
+        awaitVoter(joining);
+        var leader = RealCluster.retrying("a PD leader", cluster::pdLeader);
+        var leaving = first.contains(leader) ? leader : anyOf(first);
+        remove(leaving);
+        timestamps.check();
+      }
+      long all = System.nanoTime();
+      RealCluster.awaiting("timestamps from the new members")
+          .until(() -> timestamps.hasProgressedSince(all));
+      assertThat(timestamps.longestPause()).isLessThan(PAUSE_MAX);
+      reporter.publishEntry("longest pause", timestamps.longestPause().toString());
+    }
+    // The stores were started with only the removed members' addresses.
+    cluster.awaitReplicated();
+    assertThat(cluster.pds()).doesNotContainAnyElementsOf(first);
+    transferLeaderWithEtcdctl();
+  }
+
+  private static Member anyOf(List<Member> some) {
+    return some.stream()
+        .filter(pd -> CLUSTER.cluster().pds().contains(pd))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static void awaitVoter(Member pd) {
+    RealCluster.awaiting(pd.name() + " to vote")
+        .failFast(pd.name() + " is dead", () -> !pd.process().isAlive())
+        .until(() ->
+            Ctl.run(CLUSTER.cluster(), "member")
+                .output()
+                .lines()
+                .anyMatch(line -> line.startsWith(pd.name()) && !line.contains("learner")));
+  }
+
+  private static void remove(Member pd) {
+    var cluster = CLUSTER.cluster();
+    // The leader refuses a removal while it has not just heard from enough other members.
+    var outcome =
+        RealCluster.awaiting("a quorum without " + pd.name())
+            .until(
+                () -> Ctl.run(cluster, "member", "delete", "name", pd.name()).output(),
+                output -> !output.contains("would lose the quorum"));
+    assertThat(outcome).contains("removed, pd: " + pd.name());
+    assertThat(pd.process().awaitExit(RealCluster.DEADLINE)).isZero();
+    assertThat(pd.process().logTail(20)).contains("was removed from its cluster");
+    cluster.forgetPd(pd);
+    pd.process().start();
+    assertThat(pd.process().awaitExit(RealCluster.DEADLINE)).isEqualTo(1);
+    assertThat(pd.process().logTail(1))
+        .contains("PD '" + pd.name() + "' was removed from its cluster")
+        .contains("give --join");
+  }
+
+  private static void transferLeaderWithEtcdctl() {
+    var cluster = CLUSTER.cluster();
+    // Any PD accepts the request, but rejects it while there is no leader or the target lags.
+    RealCluster.awaiting("all PDs are ready")
+        .until(() -> cluster.pds().stream().allMatch(pd -> pd.status("/ready?level=full") == 200));
+    var before = RealCluster.retrying("a PD leader", cluster::pdLeader);
+    var target = cluster.pds().stream().filter(pd -> !pd.equals(before)).findFirst().orElseThrow();
+    var etcdctl = new Etcdctl(before.address());
+    var line =
+        etcdctl
+            .run("member", "list")
+            .lines()
+            .filter(one -> one.contains(target.name()))
+            .findFirst()
+            .orElseThrow();
+    var id = line.substring(0, line.indexOf(','));
+    assertThat(etcdctl.run("move-leader", id)).contains("Leadership transferred");
+    RealCluster.awaiting(target.name() + " to lead").until(() -> cluster.pdLeader().equals(target));
+  }
+}

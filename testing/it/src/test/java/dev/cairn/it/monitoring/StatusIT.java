@@ -1,0 +1,240 @@
+package dev.cairn.it.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
+import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.ExternalProgram;
+import dev.cairn.it.cluster.Member;
+import dev.cairn.it.cluster.Prometheus;
+import dev.cairn.it.cluster.RealCluster;
+import io.grpc.ConnectivityState;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import kvproto.pdpb.GetMembersRequest;
+import kvproto.pdpb.PDGrpc;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Tests health checks, the HTTP API, metrics and keepalive pings.
+@TestMethodOrder(OrderAnnotation.class)
+final class StatusIT {
+  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
+
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Path DEPLOY = Path.of("../..", "deploy");
+
+  /// Matches a metric and its label selector in an expression.
+  private static final Pattern METRIC =
+      Pattern.compile("\\b(?:up\\b|(?:etcd|pd|tikv|cairn|jvm|process)_\\w+(?:\\{[^}]*})?)");
+
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .connectTimeout(Duration.ofSeconds(5))
+          .build();
+
+  /// Opened first, idle except for pings, and checked by the last test.
+  private static final List<ManagedChannel> PINGING = new ArrayList<>();
+
+  private static long pingingSince;
+
+  @BeforeAll
+  static void openConnectionsThatOnlyPing() {
+    for (Member member : CLUSTER.cluster().members()) {
+      var channel =
+          Grpc.newChannelBuilder(member.address(), InsecureChannelCredentials.create())
+              .keepAliveTime(10, TimeUnit.SECONDS)
+              .keepAliveTimeout(20, TimeUnit.SECONDS)
+              .keepAliveWithoutCalls(true)
+              .build();
+      PINGING.add(channel);
+      assertThat(health(channel)).isEqualTo(ServingStatus.SERVING);
+    }
+    pingingSince = System.nanoTime();
+  }
+
+  @AfterAll
+  static void closeConnections() {
+    PINGING.forEach(ManagedChannel::shutdownNow);
+  }
+
+  @Test
+  @Order(1)
+  void pdAnswersGrpcHealthAndHttpOnOnePort() throws IOException, InterruptedException {
+    var cluster = CLUSTER.cluster();
+    var pd = cluster.pd();
+    var members =
+        PDGrpc.newBlockingStub(cluster.channels().to(pd.address()))
+            .getMembers(GetMembersRequest.getDefaultInstance());
+    assertThat(members.getLeader().getMemberId()).isNotZero();
+    assertThat(members.getLeader().getClientUrls(0)).isEqualTo("http://" + pd.address());
+    assertThat(health(cluster.channels().to(pd.address()))).isEqualTo(ServingStatus.SERVING);
+
+    assertThat(json(pd, "/pd/api/v1/members").get("members")).hasSize(1);
+    assertThat(json(pd, "/pd/api/v1/health")).hasSize(1);
+    var stores = json(pd, "/pd/api/v1/stores");
+    assertThat(stores.get("count").asInt()).isEqualTo(3);
+    for (JsonNode store : stores.get("stores")) {
+      assertThat(store.get("store").get("state_name").asText()).isEqualTo("Up");
+    }
+    var regions = json(pd, "/pd/api/v1/regions");
+    assertThat(regions.get("count").asInt()).isEqualTo(cluster.pdView().regions().size());
+    assertThat(regions.get("regions").get(0).get("peers")).hasSize(3);
+  }
+
+  @Test
+  @Order(2)
+  void eachStoreIsHealthy() {
+    for (Member store : CLUSTER.cluster().stores()) {
+      assertThat(health(CLUSTER.cluster().channels().to(store.address())))
+          .isEqualTo(ServingStatus.SERVING);
+    }
+  }
+
+  @Test
+  @Order(3)
+  void eachStoreShowsStatusConfigurationAndMetrics() throws IOException, InterruptedException {
+    for (Member store : CLUSTER.cluster().stores()) {
+      assertThat(get(store, "/status").statusCode()).isEqualTo(200);
+      var storage = json(store, "/config").get("storage");
+      assertThat(storage.get("api-version").asInt()).isEqualTo(1);
+      assertThat(storage.get("enable-ttl").asBoolean()).isFalse();
+      var metrics = get(store, "/metrics");
+      assertThat(metrics.statusCode()).isEqualTo(200);
+      assertThat(metrics.body()).contains("# TYPE ");
+      assertThat(get(store, "/nothing/here").statusCode()).isEqualTo(404);
+    }
+  }
+
+  @Test
+  @Order(4)
+  void pdKnowsEachStoresStatusAddress() {
+    var addresses = CLUSTER.cluster().stores().stream().map(Member::statusAddress).toList();
+    assertThat(CLUSTER.cluster().pdView().stores())
+        .extracting(kvproto.metapb.Store::getStatusAddress)
+        .containsExactlyInAnyOrderElementsOf(addresses);
+    assertThat(CLUSTER.cluster().pdView().stores())
+        .allSatisfy(store -> assertThat(store.getVersion()).matches("\\d+\\.\\d+\\.\\d+.*"));
+  }
+
+  @Test
+  @Order(5)
+  void anEmptyKeyIsInSomeRegion() {
+    assertThat(CLUSTER.cluster().pdView().region(ByteString.EMPTY).getRegion().getId()).isNotZero();
+  }
+
+  /// Dashboards and alerts fail silently when a metric is renamed, so a real Prometheus queries
+  /// every metric that they use.
+  @Test
+  @Order(6)
+  void everyDashboardAndAlertMetricExists() throws IOException {
+    assumeTrue(
+        ExternalProgram.isInstalled("prometheus"),
+        "Prometheus is not installed: apt-get install prometheus");
+    var dashboard = JSON.readTree(DEPLOY.resolve("grafana/cairn.json").toFile());
+    try (var prometheus =
+            new Prometheus(CLUSTER.cluster(), DEPLOY.resolve("prometheus/alerts.yml"));
+        var client = CLUSTER.cluster().client()) {
+      var queries = new ArrayList<String>();
+      dashboard
+          .findValuesAsText("expr")
+          .forEach(expression -> queries.add(expression.replace("$__rate_interval", "1m")));
+      assertThat(queries).hasSizeGreaterThan(10);
+      for (JsonNode rule : prometheus.rules()) {
+        METRIC
+            .matcher(rule.get("query").asText())
+            .results()
+            .forEach(metric -> queries.add(metric.group()));
+      }
+      var key = org.tikv.shade.com.google.protobuf.ByteString.copyFromUtf8("metrics");
+      for (String query : queries) {
+        RealCluster.awaiting("a result for " + query)
+            .until(() -> {
+              client.raw().put(key, key);
+              return !prometheus.query(query).isEmpty();
+            });
+      }
+      RealCluster.awaiting("no alert fires in a healthy cluster")
+          .untilAsserted(() -> {
+            // With so few writes, a single slow one would set the 99th percentile.
+            for (int i = 0; i < 100; i++) {
+              client.raw().put(key, key);
+            }
+            assertThat(prometheus.rules())
+                .isNotEmpty()
+                .allSatisfy(rule -> {
+                  assertThat(rule.get("health").asText()).isEqualTo("ok");
+                  assertThat(rule.get("state").asText())
+                      .as("%s", rule.get("name"))
+                      .isEqualTo("inactive");
+                });
+          });
+    }
+  }
+
+  /// A server that forbids these pings sends GOAWAY after the third and closes the connection.
+  @Test
+  @Order(7)
+  void connectionsThatPingEveryTenSecondsWithoutCallsAreKept() {
+    var enough = Duration.ofSeconds(45);
+    RealCluster.awaiting("four pings on each connection")
+        .failFast(
+            "a connection was closed",
+            () ->
+                !PINGING.stream()
+                    .allMatch(channel -> channel.getState(false) == ConnectivityState.READY))
+        .until(() -> System.nanoTime() - pingingSince > enough.toNanos());
+    for (ManagedChannel channel : PINGING) {
+      assertThat(health(channel)).isEqualTo(ServingStatus.SERVING);
+    }
+  }
+
+  private static ServingStatus health(ManagedChannel channel) {
+    return HealthGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(10, TimeUnit.SECONDS)
+        .check(HealthCheckRequest.getDefaultInstance())
+        .getStatus();
+  }
+
+  private static JsonNode json(Member member, String path)
+      throws IOException, InterruptedException {
+    var response = get(member, path);
+    assertThat(response.statusCode())
+        .as("%s of %s: %s", path, member.name(), response.body())
+        .isEqualTo(200);
+    return JSON.readTree(response.body());
+  }
+
+  private static HttpResponse<String> get(Member member, String path)
+      throws IOException, InterruptedException {
+    var request =
+        HttpRequest.newBuilder(URI.create("http://" + member.statusAddress() + path))
+            .timeout(Duration.ofSeconds(10))
+            .build();
+    return HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+  }
+}

@@ -1,0 +1,5 @@
+/// Transactions, through the official Java client and client-go.
+@NullMarked
+package dev.cairn.it.txn;
+
+import org.jspecify.annotations.NullMarked;
