@@ -29,6 +29,7 @@ final class LauncherTest {
         "cairn",
         ScriptSandbox.source("cairn")
             .replaceFirst("system_jdks=\\([^)]*\\)", "system_jdks=(/nowhere)"));
+    box.write("build/commands.sh", ScriptSandbox.source("build/commands.sh"));
     box.script("tools/mvn", "mkdir -p apps/cli/target/cairn/lib; " + PRINT_ARGUMENTS);
     box.write("pom.xml", "<project>\n  <version>1.2.3</version>\n</project>\n");
   }
@@ -50,7 +51,7 @@ final class LauncherTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"cairn", "mvnw"})
+  @ValueSource(strings = {"cairn", "build/commands.sh", "mvnw"})
   void noCommonConstructOfBash4IsUsed(String script) throws IOException {
     assertThat(ScriptSandbox.source(script))
         .doesNotContainPattern("\\$\\{\\w+(\\^|,|@|\\[-)")

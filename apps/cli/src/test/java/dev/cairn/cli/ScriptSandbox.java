@@ -48,10 +48,12 @@ final class ScriptSandbox {
         .findFirst();
   }
 
-  /// The text of one of the repository's scripts.
+  /// The text of one of the repository's scripts. Those named `*.sh` are sourced, not executed.
   static String source(String name) throws IOException {
     var script = Path.of("../..", name);
-    assertThat(script).isExecutable();
+    if (!name.endsWith(".sh")) {
+      assertThat(script).isExecutable();
+    }
     return Files.readString(script);
   }
 

@@ -1,0 +1,114 @@
+# shellcheck shell=bash
+# The commands of ./cairn that need the source code:
+#   ./cairn test [--full | --soak | --tidb PATH] [MAVEN ARGUMENTS]   lint and one tier of tests (docs/internals/testing.md)
+#   ./cairn format     formats the code
+#   ./cairn build      compiles without lint or tests
+#   ./cairn install    installs cairn-client and cairn-embedded in the local Maven repository
+#   ./cairn release    packages a release, which needs only Java and Bash
+# ./cairn sources this file, and provides $home (the checkout), $out (the build's output), $jdk and die.
+# It must run on bash 3.2, which macOS ships.
+
+maven() {
+  local mvn=mvn
+  command -v mvn >/dev/null || mvn=$home/mvnw
+  local options="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
+  # The compilers run inside Maven's JVM. Error Prone is reloaded for each module, so the optimizing JIT compiler never pays off.
+  options+=" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:InitialRAMPercentage=10 -XX:MaxRAMPercentage=50"
+  [[ "${MAVEN_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *-XX:+Use*GC* ]] || options+=" -XX:+UseParallelGC"
+  (cd "$home" && JAVA_HOME=$jdk MAVEN_OPTS="$options ${MAVEN_OPTS:-}" exec "$mvn" -B -ntp "$@")
+}
+
+run_tests() {
+  local tier= tidb arguments=(verify)
+  while (($#)); do
+    case $1 in
+      --full | --soak)
+        [[ -z $tier ]] || die "test takes one tier, but got $tier and $1"
+        tier=$1
+        arguments+=("-P${1#--}")
+        ;;
+      --tidb | --tidb=*)
+        [[ -z $tier ]] || die "test takes one tier, but got $tier and --tidb"
+        tier=--tidb
+        if [[ $1 == *=* ]]; then tidb=${1#*=}; else tidb=${2:-}; shift; fi
+        [[ -n $tidb ]] || die "--tidb needs the path of a tidb-server"
+        [[ -f $tidb && -x $tidb ]] || die "--tidb $tidb is not an executable file; give the path of a tidb-server"
+        [[ $tidb == /* ]] || tidb=$PWD/$tidb
+        arguments+=(-Ptidb "-Dit.tidb=$tidb" -pl :cairn-it -am)
+        ;;
+      -h | --help)
+        echo "Usage: cairn test [--full | --soak | --tidb PATH] [MAVEN ARGUMENTS]
+  (default)    Lint, unit tests, fixed simulator seeds and one real cluster.
+  --full       The default tier, the remaining integration tests and all mutants.
+  --soak       Fresh seeds, long runs and large loads.
+  --tidb PATH  Only the SQL tests, with this tidb-server. They need sysbench, go-tpc and cc."
+        return
+        ;;
+      *) arguments+=("$1") ;;
+    esac
+    shift
+  done
+  maven "${arguments[@]}"
+}
+
+is_built() {
+  [[ -f $out/built && -d $out/lib ]] || return 1
+  local newer
+  newer=$(cd "$home" && find pom.xml .mvn/* */*/pom.xml */*/src/main -newer "$out/built" -print 2>/dev/null | head -n 1)
+  [[ -z $newer ]]
+}
+
+# Compiles only: lint, static analysis and tests are left to ./cairn test.
+build() {
+  mkdir -p "$out"
+  if command -v flock >/dev/null; then
+    exec 9>"$out/lock"
+    flock 9
+    is_built && { exec 9>&-; return; }
+  fi
+  local log=$out/build.log line begun=$SECONDS progress='Building cairn-([a-z]+) .*\[([0-9]+/[0-9]+)\]'
+  echo "cairn: building (the first time takes a minute or two, plus downloads)" >&2
+  : >"$out/building"
+  rm -rf "$out/built" "$out/lib" "$out"/*.aot
+  if ! maven package -pl :cairn-cli -am -Dquick 2>&1 |
+    tee "$log" | while IFS= read -r line; do
+      if [[ $line =~ $progress ]]; then
+        echo "  [${BASH_REMATCH[2]}] ${BASH_REMATCH[1]}" >&2
+      fi
+    done; then
+    grep '^\[ERROR\]' "$log" | head -n 40 >&2 || tail -n 40 "$log" >&2
+    die "the build failed (the full log is in $log)"
+  fi
+  mv "$out/building" "$out/built"
+  echo "cairn: built in $((SECONDS - begun)) s" >&2
+  exec 9>&-
+}
+
+release() {
+  is_built || build
+  local version line name target=$home/apps/cli/target element='^<version>(.*)</version>'
+  while read -r line; do
+    [[ $line =~ $element ]] && { version=${BASH_REMATCH[1]}; break; }
+  done <"$home/pom.xml"
+  name=cairn-$version
+  rm -rf "${target:?}/$name"
+  mkdir -p "$target/$name"
+  cp -R "$out/lib" "$home/cairn" "$home/LICENSE" "$home"/{README,ARCHITECTURE,CONTRIBUTING}.md "$home/docs" "$home/deploy" "$target/$name"
+  cp "$home/cairn" "$target/$name/tikv-server"
+  cp "$home/cairn" "$target/$name/pd-server"
+  tar -C "$target" -czf "$target/$name.tar.gz" "$name"
+  rm -rf "${target:?}/$name"
+  echo "$target/$name.tar.gz"
+}
+
+build_command() {
+  local name=$1
+  shift
+  case $name in
+    test) run_tests "$@" ;;
+    format) maven -q spotless:apply "$@" ;;
+    build) is_built || build ;;
+    install) maven install -pl :cairn-client,:cairn-embedded -am -Dquick -Pdocs "$@" ;;
+    release) release ;;
+  esac
+}
