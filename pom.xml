@@ -126,9 +126,11 @@
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-base</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.cairn</groupId><artifactId>cairn-base</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-rpc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.cairn</groupId><artifactId>cairn-rpc</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-net</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-multiraft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-mvcc</artifactId><version>${project.version}</version></dependency>

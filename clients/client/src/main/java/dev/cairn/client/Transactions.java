@@ -1,5 +1,6 @@
 package dev.cairn.client;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.ConflictException;
 import dev.cairn.client.error.DeadlockException;
 import dev.cairn.client.internal.TxnContext;
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// Starts transactions and snapshots. Thread-safe.
 
 public final class Transactions {
-  private static final int LOGICAL_BITS = 18;
 
   private final TxnContext context;
 
@@ -133,7 +133,7 @@ public final class Transactions {
   /// Returns a snapshot at an earlier commit timestamp or result of [#timestamp].
   public KvSnapshot snapshotAt(long timestamp) {
     context.calls().checkOpen();
-    if (timestamp >>> LOGICAL_BITS == 0 || timestamp < 0) {
+    if (Timestamps.physicalMillis(timestamp) == 0 || timestamp < 0) {
       throw new IllegalArgumentException(timestamp + " is not a timestamp from PD");
     }
     // Later commits could still appear in such a snapshot.

@@ -7,6 +7,7 @@ import com.google.protobuf.StringValue;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Clock;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.coprocessor.context.Resources;
 import dev.cairn.coprocessor.context.TestContexts;
 import dev.cairn.coprocessor.storage.KvCursor;
@@ -37,7 +38,6 @@ import org.junit.jupiter.api.Test;
 ///
 /// The ScanResponse holds the tables' pairs, and the StringValue is the SQL statement.
 final class ReplayTest {
-  private static final int TSO_LOGICAL_BITS = 18;
 
   private final NavigableMap<Key, byte[]> pairs = new TreeMap<>();
 
@@ -68,7 +68,7 @@ final class ReplayTest {
     var defaults = TestContexts.resources();
     var resources =
         new Resources(
-            new StoppedClock(request.getStartTs() >>> TSO_LOGICAL_BITS),
+            new StoppedClock(Timestamps.physicalMillis(request.getStartTs())),
             defaults.dice(),
             defaults.memory(),
             defaults.stop());

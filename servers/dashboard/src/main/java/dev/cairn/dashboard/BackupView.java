@@ -1,5 +1,6 @@
 package dev.cairn.dashboard;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.pd.extension.LeaderState;
 import java.time.Duration;
 import java.util.List;
@@ -78,8 +79,8 @@ final class BackupView implements DashboardView {
 
   static LogTask logTask(LogTaskStatusResponse status, long nowMillis, ViewRequest request) {
     var task = status.getTask();
-    long start = GcJson.millis(task.getStartTs());
-    long checkpoint = GcJson.millis(task.getCheckpoint());
+    long start = Timestamps.physicalMillis(task.getStartTs());
+    long checkpoint = Timestamps.physicalMillis(task.getCheckpoint());
     long lag = Math.max(0, nowMillis - checkpoint);
     var stateWithoutError = task.getPaused() ? PAUSED : "running";
     return new LogTask(

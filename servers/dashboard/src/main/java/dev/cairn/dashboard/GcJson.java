@@ -1,9 +1,9 @@
 package dev.cairn.dashboard;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.pd.service.safepoint.GcBarrier;
 import dev.cairn.pd.service.safepoint.GcOwner;
 import dev.cairn.pd.service.safepoint.GcState;
-import dev.cairn.pd.service.tso.Timestamp;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +38,7 @@ record GcJson(
       long ttlMillis = TimeUnit.SECONDS.toMillis(barrier.ttlSeconds());
       return new Barrier(
           barrier.id(),
-          millis(barrier.timestamp()),
+          Timestamps.physicalMillis(barrier.timestamp()),
           ttlMillis >= Long.MAX_VALUE - nowMillis ? null : nowMillis + ttlMillis);
     }
   }
@@ -53,7 +53,8 @@ record GcJson(
             .toList();
     boolean byPd = state.owner() == GcOwner.PD;
     boolean enabled = !byPd || lifeTime.isPositive();
-    long wantedMillis = byPd ? nowMillis - lifeTime.toMillis() : millis(state.txnSafePoint());
+    long wantedMillis =
+        byPd ? nowMillis - lifeTime.toMillis() : Timestamps.physicalMillis(state.txnSafePoint());
     var holder =
         enabled && !barriers.isEmpty() && barriers.getFirst().time <= wantedMillis
             ? barriers.getFirst()
@@ -61,7 +62,8 @@ record GcJson(
     // The safe point follows two rounds behind, and a new leader starts with the first.
     long allowedMillis =
         (byPd ? lifeTime.multipliedBy(2).plus(ROUND_ALLOWANCE) : CLIENT_HOLD_MAX).toMillis();
-    long lagMillis = Math.min(termAge.toMillis(), nowMillis - millis(state.gcSafePoint()));
+    long lagMillis =
+        Math.min(termAge.toMillis(), nowMillis - Timestamps.physicalMillis(state.gcSafePoint()));
     boolean stalled =
         (holder != null && nowMillis - holder.time > allowedMillis)
             || (byPd && enabled && lagMillis > allowedMillis);
@@ -76,12 +78,7 @@ record GcJson(
         barriers);
   }
 
-  /// The physical part of a timestamp.
-  static long millis(long timestamp) {
-    return timestamp >>> Timestamp.LOGICAL_BITS;
-  }
-
   static @Nullable Long millisIfSet(long timestamp) {
-    return timestamp == 0 ? null : millis(timestamp);
+    return timestamp == 0 ? null : Timestamps.physicalMillis(timestamp);
   }
 }

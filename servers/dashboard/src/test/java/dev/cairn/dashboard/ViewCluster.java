@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.QueryParams;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
@@ -32,7 +33,6 @@ import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.pd.service.safepoint.MapGcEtcd;
-import dev.cairn.pd.service.tso.Timestamp;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -191,7 +191,7 @@ final class ViewCluster {
   }
 
   long timestamp() {
-    return clock.wallMillis() << Timestamp.LOGICAL_BITS;
+    return Timestamps.ofMillis(clock.wallMillis());
   }
 
   static ViewRequest request(String query) {

@@ -2,6 +2,7 @@ package dev.cairn.mvcc;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.ReadOutcome;
@@ -20,7 +21,6 @@ import dev.cairn.mvcc.read.MvccReader;
 import dev.cairn.mvcc.read.TxnCursor;
 import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.mvcc.record.Timestamps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -2,10 +2,10 @@ package dev.cairn.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.mvcc.command.FlashbackWrite;
-import dev.cairn.mvcc.record.Timestamps;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;

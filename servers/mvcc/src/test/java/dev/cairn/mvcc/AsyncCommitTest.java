@@ -3,9 +3,9 @@ package dev.cairn.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.mvcc.command.AcquirePessimisticLock;
-import dev.cairn.mvcc.record.Timestamps;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

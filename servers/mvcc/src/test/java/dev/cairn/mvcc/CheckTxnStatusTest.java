@@ -8,7 +8,7 @@ import static kvproto.kvrpcpb.Action.TTLExpirePessimisticRollback;
 import static kvproto.kvrpcpb.Action.TTLExpireRollback;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.base.tso.Timestamps;
 import kvproto.kvrpcpb.CheckTxnStatusResponse;
 import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.PessimisticLockWakeUpMode;

@@ -2,8 +2,8 @@ package dev.cairn.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.command.ResolveLock;
-import dev.cairn.mvcc.record.Timestamps;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;

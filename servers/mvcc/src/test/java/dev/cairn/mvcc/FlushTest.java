@@ -2,9 +2,9 @@ package dev.cairn.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.mvcc.record.Timestamps;
 import kvproto.kvrpcpb.Action;
 import kvproto.kvrpcpb.Assertion;
 import kvproto.kvrpcpb.AssertionLevel;

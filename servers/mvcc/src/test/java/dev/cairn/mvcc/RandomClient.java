@@ -2,7 +2,7 @@ package dev.cairn.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.base.tso.Timestamps;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -3,11 +3,11 @@ package dev.cairn.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.Dice;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.MvccReadOptions;
 import dev.cairn.mvcc.read.PointGetter;
-import dev.cairn.mvcc.record.Timestamps;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -6,13 +6,13 @@ import static dev.cairn.mvcc.read.MvccReadOptions.Isolation.SNAPSHOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.MvccReadOptions;
 import dev.cairn.mvcc.read.PointGetter;
 import dev.cairn.mvcc.record.LastChange;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.mvcc.record.WriteRecord;
 import java.util.Objects;
 import java.util.Set;

@@ -236,7 +236,7 @@ final class PdLeaderServices implements LeadershipListener {
     var keyspaces = new KeyspaceManager(meta, env.clock());
     var etcd = EtcdRuntime.open(env, meta, leaderTerm.term(), membership, this::onFailure);
     var gc = openGc(meta, oracle.clock(), keyspaces, etcd);
-    var logTasks = new LogBackupTasks(meta, env.clock(), gc, () -> oracle.next(1).value());
+    var logTasks = new LogBackupTasks(meta, env.clock(), gc, () -> oracle.next(1));
     logBackupTasks = logTasks;
 
     var jobLoop = env.loops().open("pd-region-jobs", this::onFailure);
@@ -341,7 +341,7 @@ final class PdLeaderServices implements LeadershipListener {
             dependencies.env().loops(),
             dependencies.probes().lockResolverClient(driver),
             tasks::task,
-            () -> oracle.next(1).value(),
+            () -> oracle.next(1),
             this::onFailure);
     scheduleRepeating(timer, TICK, tasks::tick);
     scheduleRepeating(timer, TICK, lockResolver::tick);
@@ -394,7 +394,7 @@ final class PdLeaderServices implements LeadershipListener {
             dependencies.probes().lockResolverClient(driver),
             () ->
                 driver.withCoordinator(scheduling -> scheduling.settings().schedule().gcLifeTime()),
-            () -> oracle.next(1).value(),
+            () -> oracle.next(1),
             this::onFailure));
   }
 

@@ -5,6 +5,7 @@ import dev.cairn.base.env.WatchedLoops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.MemberFormat;
+import dev.cairn.base.format.TikvVersion;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
@@ -74,7 +75,7 @@ import org.slf4j.LoggerFactory;
 /// that order. The leader-only services are in [PdLeaderServices]. Thread-safe.
 public final class PdServer implements AutoCloseable {
   /// The version reported for PD and the cluster; TiKV clients enable features based on it.
-  public static final String VERSION = "8.5.0";
+  public static final String VERSION = TikvVersion.REPORTED;
 
   private static final Logger log = LoggerFactory.getLogger(PdServer.class);
 

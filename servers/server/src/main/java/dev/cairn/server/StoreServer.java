@@ -9,6 +9,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.ActiveFormatLevel;
 import dev.cairn.base.format.FormatGate;
+import dev.cairn.base.format.TikvVersion;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.RocksLibrary;
@@ -60,7 +61,7 @@ import org.slf4j.LoggerFactory;
 /// close the store and exit.
 public final class StoreServer implements AutoCloseable {
   /// The TiKV version reported to PD. Clients choose their features by it.
-  public static final String REPORTED_VERSION = "8.5.0";
+  public static final String REPORTED_VERSION = TikvVersion.REPORTED;
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreServer.class);
   private static final int DISK_READS_MAX = 16_384;

@@ -4,13 +4,12 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.full.BackupTotals;
-import java.time.Instant;
+import dev.cairn.base.tso.Timestamps;
 import java.util.List;
 import java.util.Locale;
 
 /// Describes a full backup as text or JSON.
 final class BackupReport {
-  private static final int LOGICAL_BITS = 18;
   private static final double KIB = 1024;
   private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
 
@@ -55,7 +54,7 @@ final class BackupReport {
 
   /// The physical time of a timestamp, in UTC.
   static String time(long timestamp) {
-    return Instant.ofEpochMilli(timestamp >>> LOGICAL_BITS).toString();
+    return Timestamps.toInstant(timestamp).toString();
   }
 
   static String size(long bytes) {

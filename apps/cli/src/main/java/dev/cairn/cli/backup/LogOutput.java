@@ -3,11 +3,11 @@ package dev.cairn.cli.backup;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.base.config.DurationText;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +16,6 @@ import picocli.CommandLine.Option;
 
 /// The `--json` option of the `cairn log` commands, and what their outputs share.
 final class LogOutput {
-  private static final int LOGICAL_BITS = 18;
 
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
@@ -58,9 +57,7 @@ final class LogOutput {
 
   /// Adds `name_ts` and `name_time`.
   static void putTime(ObjectNode result, String name, long tso) {
-    result
-        .put(name + "_ts", tso)
-        .put(name + "_time", Instant.ofEpochMilli(tso >>> LOGICAL_BITS).toString());
+    result.put(name + "_ts", tso).put(name + "_time", Timestamps.toInstant(tso).toString());
   }
 
   static String time(long tso) {
@@ -69,7 +66,7 @@ final class LogOutput {
 
   /// The time from one timestamp to another, at least 0.
   static long millisBetween(long earlierTs, long laterTs) {
-    return Math.max(0, (laterTs >>> LOGICAL_BITS) - (earlierTs >>> LOGICAL_BITS));
+    return Math.max(0, Timestamps.physicalMillis(laterTs) - Timestamps.physicalMillis(earlierTs));
   }
 
   /// A duration to a tenth of a second, or to a second from one minute on.

@@ -2,8 +2,8 @@ package dev.cairn.cli.backup;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.tso.Timestamps;
 import java.time.DateTimeException;
-import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -21,8 +21,7 @@ record TimeArgument(long tso, ZoneId zone) {
   static final String FORMS =
       "RFC 3339 (2026-03-01T14:30:00Z), a date and time in the local zone ('2026-03-01 14:30:00'), or a TSO";
 
-  private static final int LOGICAL_BITS = 18;
-  private static final long MILLIS_MAX = Long.MAX_VALUE >>> LOGICAL_BITS;
+  private static final long MILLIS_MAX = Timestamps.physicalMillis(Long.MAX_VALUE);
   private static final Pattern TSO = Pattern.compile("[0-9]+");
   private static final Pattern DATE_TIME =
       Pattern.compile("([0-9]{4}-[0-9]{2}-[0-9]{2})[T ]([0-9:.]+) ?(Z|[+-][0-9:]+)?");
@@ -61,7 +60,7 @@ record TimeArgument(long tso, ZoneId zone) {
     if (millis < 0 || millis > MILLIS_MAX) {
       throw invalid(text, "timestamps cover the years 1970 to 3084", null);
     }
-    return new TimeArgument(millis << LOGICAL_BITS, zone);
+    return new TimeArgument(Timestamps.ofMillis(millis), zone);
   }
 
   private static CairnException invalid(String text, String reason, @Nullable Throwable cause) {
@@ -71,7 +70,7 @@ record TimeArgument(long tso, ZoneId zone) {
 
   /// The date, time, zone and TSO, so that the user sees how the argument was understood.
   String describe() {
-    var time = SHOWN.format(Instant.ofEpochMilli(tso >>> LOGICAL_BITS).atZone(zone));
+    var time = SHOWN.format(Timestamps.toInstant(tso).atZone(zone));
     return time + " (" + (zone instanceof ZoneOffset ? "" : zone + ", ") + "TSO " + tso + ")";
   }
 }

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.bytes.Printable;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
@@ -38,7 +38,6 @@ import picocli.CommandLine.Parameters;
     subcommands = GcCtl.Owner.class)
 final class GcCtl implements Callable<Integer> {
   private static final String PATH = "/pd/api/v1/gc";
-  private static final int LOGICAL_BITS = 18;
 
   private final Console console;
 
@@ -74,7 +73,7 @@ final class GcCtl implements Callable<Integer> {
   }
 
   private static String time(JsonNode timestamp) {
-    var instant = Instant.ofEpochMilli(timestamp.asLong() >>> LOGICAL_BITS);
+    var instant = Timestamps.toInstant(timestamp.asLong());
     return timestamp.asLong() == 0 ? "0" : instant.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 

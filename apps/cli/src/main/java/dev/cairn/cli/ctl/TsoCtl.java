@@ -1,6 +1,7 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.tools.io.TextTable;
@@ -23,7 +24,6 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"", "Examples:", "  cairn ctl tso", "  cairn ctl tso 395181938313123110"})
 final class TsoCtl implements Callable<Integer> {
-  private static final int LOGICAL_BITS = 18;
 
   private final Console console;
 
@@ -42,8 +42,8 @@ final class TsoCtl implements Callable<Integer> {
   @Override
   public Integer call() {
     long timestamp = given == null ? fetchTimestamp() : given;
-    long millis = timestamp >>> LOGICAL_BITS;
-    long logical = timestamp & ((1L << LOGICAL_BITS) - 1);
+    long millis = Timestamps.physicalMillis(timestamp);
+    long logical = Timestamps.logical(timestamp);
     var time = Instant.ofEpochMilli(millis).toString();
     var response =
         JsonNodeFactory.instance

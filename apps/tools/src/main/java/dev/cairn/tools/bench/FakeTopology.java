@@ -1,6 +1,7 @@
 package dev.cairn.tools.bench;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.format.TikvVersion;
 import java.util.Locale;
 import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
@@ -30,7 +31,7 @@ public record FakeTopology(int regions, int stores) {
     return Store.newBuilder()
         .setId(id)
         .setAddress("simulated-" + id + ":20160")
-        .setVersion("8.5.0")
+        .setVersion(TikvVersion.REPORTED)
         .build();
   }
 

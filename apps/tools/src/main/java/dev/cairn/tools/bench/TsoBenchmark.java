@@ -1,5 +1,6 @@
 package dev.cairn.tools.bench;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.net.placement.PdClient;
 import java.net.URI;
 import java.time.Duration;
@@ -16,7 +17,7 @@ public final class TsoBenchmark {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /// The most timestamps that PD allocates per request.
-  private static final int COUNT_MAX = 1 << 18;
+  private static final int COUNT_MAX = Timestamps.LOGICAL_LIMIT;
 
   private final ClusterAddress pd;
   private final RequestLayout shape;

@@ -1,5 +1,6 @@
 package dev.cairn.tools.bench;
 
+import dev.cairn.base.tso.Timestamps;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -16,7 +17,6 @@ import kvproto.pdpb.TsoResponse;
 ///
 /// Runs on the channel's event loop, except for [#stop].
 final class TsoStreamLoad extends ClientCall.Listener<TsoResponse> {
-  private static final int LOGICAL_BITS = 18;
 
   private final ClientCall<TsoRequest, TsoResponse> call;
   private final TsoRequest request;
@@ -76,7 +76,7 @@ final class TsoStreamLoad extends ClientCall.Listener<TsoResponse> {
   public void onMessage(TsoResponse response) {
     recorder.success(System.nanoTime() - inFlight.removeFirst());
     var timestamp = response.getTimestamp();
-    long newest = (timestamp.getPhysical() << LOGICAL_BITS) + timestamp.getLogical();
+    long newest = Timestamps.of(timestamp.getPhysical(), timestamp.getLogical());
     if (response.getCount() != request.getCount() || newest - response.getCount() < last) {
       recorder.failure("timestamps out of order, or wrong count");
     }

@@ -1,5 +1,6 @@
 package dev.cairn.tools.drill;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.placement.PdClient;
 import io.grpc.CallOptions;
@@ -22,7 +23,6 @@ final class TsoOrderChecker implements AutoCloseable {
   /// The activity name in [DowntimeTracker].
   static final String NAME = "timestamps";
 
-  private static final int LOGICAL_BITS = 18;
   private static final Duration CALL_MAX = Duration.ofMillis(500);
   private static final Duration PAUSE = Duration.ofMillis(10);
 
@@ -79,7 +79,7 @@ final class TsoOrderChecker implements AutoCloseable {
                 CallOptions.DEFAULT.withDeadlineAfter(CALL_MAX.toMillis(), TimeUnit.MILLISECONDS),
                 TsoRequest.newBuilder().setHeader(header).setCount(1).build())
             .getTimestamp();
-    return (timestamp.getPhysical() << LOGICAL_BITS) + timestamp.getLogical();
+    return Timestamps.of(timestamp.getPhysical(), timestamp.getLogical());
   }
 
   /// The first violation, if any.

@@ -1,5 +1,6 @@
 package dev.cairn.client.saga;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.KvTransaction;
 import dev.cairn.client.Transactions;
 import dev.cairn.client.policy.Durations;
@@ -7,7 +8,6 @@ import dev.cairn.client.saga.internal.BarrierRecord;
 import dev.cairn.client.saga.internal.BarrierRecord.State;
 import dev.cairn.client.saga.internal.IdempotentCommits;
 import dev.cairn.client.saga.internal.KeySpace;
-import dev.cairn.client.saga.internal.RunRecord;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -69,7 +69,7 @@ public final class Barrier {
   /// forgets those steps, so `age` must exceed the life of any run and of any delayed call.
   public long deleteOlderThan(Duration age) {
     Durations.check("age", age);
-    long limit = RunRecord.millis(txn.timestamp()) - age.toMillis();
+    long limit = Timestamps.physicalMillis(txn.timestamp()) - age.toMillis();
     return records.deleteIf(txn, record -> record.updatedMillis() <= limit);
   }
 
@@ -85,7 +85,7 @@ public final class Barrier {
               if (isDuplicate(recorded, target, key)) {
                 return false;
               }
-              long now = RunRecord.millis(transaction.startTimestamp());
+              long now = Timestamps.physicalMillis(transaction.startTimestamp());
               records.put(transaction, key, new BarrierRecord(target, now));
               if (target != State.CANCELLED || recorded != null) {
                 body.accept(transaction);

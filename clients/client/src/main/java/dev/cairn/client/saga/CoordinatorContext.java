@@ -1,8 +1,8 @@
 package dev.cairn.client.saga;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.Transactions;
 import dev.cairn.client.policy.RetryPolicy;
-import dev.cairn.client.saga.internal.RunRecord;
 import dev.cairn.client.saga.internal.RunStore;
 import java.time.Duration;
 
@@ -11,6 +11,6 @@ record CoordinatorContext(
     Transactions txn, RunStore store, Barrier barrier, Duration lease, RetryPolicy retryPolicy) {
   /// The time by PD's clock.
   long nowMillis() {
-    return RunRecord.millis(txn.timestamp());
+    return Timestamps.physicalMillis(txn.timestamp());
   }
 }

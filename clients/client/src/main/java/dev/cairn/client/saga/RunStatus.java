@@ -1,5 +1,6 @@
 package dev.cairn.client.saga;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.saga.internal.RunRecord;
 import java.time.Instant;
 import java.util.Optional;
@@ -57,7 +58,7 @@ public final class RunStatus {
 
   /// When it started, by PD's clock.
   public Instant startedAt() {
-    return Instant.ofEpochMilli(RunRecord.millis(run.startTs()));
+    return Instant.ofEpochMilli(Timestamps.physicalMillis(run.startTs()));
   }
 
   /// When its progress last changed, by PD's clock.

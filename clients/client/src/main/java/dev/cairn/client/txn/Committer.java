@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.error.Invariant;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.Attempt;
 import dev.cairn.client.routing.CallDeadline;
@@ -327,7 +328,7 @@ final class Committer {
             .setMinCommitTs(minCommitTs)
             // Bounds the commit ts if a read in the future has pushed the store's max_ts, which
             // would make the commit invisible.
-            .setMaxCommitTs(plan.startTs() + (lockMillis << LockResolver.LOGICAL_BITS))
+            .setMaxCommitTs(plan.startTs() + Timestamps.ofMillis(lockMillis))
             .setForUpdateTs(plan.forUpdateTs())
             .setTryOnePc(inOnePhase)
             .setUseAsyncCommit(isAsync && !inOnePhase);

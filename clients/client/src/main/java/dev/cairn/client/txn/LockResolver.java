@@ -1,5 +1,6 @@
 package dev.cairn.client.txn;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.txn.RegionGroups.Next;
@@ -30,9 +31,6 @@ import kvproto.kvrpcpb.ResolveLockRequest;
 final class LockResolver {
   /// How long to wait before checking again for a primary lock that is not there yet.
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);
-
-  /// The logical bits of a timestamp; the higher bits are milliseconds.
-  static final int LOGICAL_BITS = 18;
 
   private final RegionRequestSender sender;
   private final RegionGroups regions;
@@ -164,8 +162,8 @@ final class LockResolver {
 
   /// The remaining TTL by the physical time of PD timestamps; zero once expired.
   private static Duration remainingTtl(long startTs, long ttlMillis, long now) {
-    long until = (startTs >>> LOGICAL_BITS) + ttlMillis + 1;
-    return Duration.ofMillis(Math.max(0, until - (now >>> LOGICAL_BITS)));
+    long until = Timestamps.physicalMillis(startTs) + ttlMillis + 1;
+    return Duration.ofMillis(Math.max(0, until - Timestamps.physicalMillis(now)));
   }
 
   /// Decides an expired async commit transaction. A secondary lock that is missing at this check

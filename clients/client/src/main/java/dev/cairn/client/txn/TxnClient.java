@@ -3,6 +3,7 @@ package dev.cairn.client.txn;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Dice;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
@@ -63,7 +64,7 @@ public final class TxnClient {
 
   /// Returns a snapshot of that long before a new PD timestamp.
   public Snapshot ago(Duration age) {
-    long timestamp = now() - (age.toMillis() << LockResolver.LOGICAL_BITS);
+    long timestamp = now() - Timestamps.ofMillis(age.toMillis());
     return new Snapshot(
         sender, resolver, config.patience(), timestamp, Snapshot.GC_LIFE_TIME_MIN.minus(age));
   }

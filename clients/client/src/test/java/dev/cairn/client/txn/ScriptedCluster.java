@@ -6,6 +6,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Dice;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.routing.KeyCodec;
 import java.time.Duration;
@@ -38,7 +39,6 @@ import kvproto.metapb.RegionEpoch;
 /// A fake cluster of two Regions, split at key `m`, with scripted responses. Time advances only
 /// when a caller sleeps. Not thread-safe.
 final class ScriptedCluster implements TxnCluster, Clock {
-  private static final int COUNTER_BITS = 18;
   private static final long BEGUN_MILLIS = 1_000_000;
   private static final ByteString MIDDLE = stored("m");
 
@@ -130,7 +130,7 @@ final class ScriptedCluster implements TxnCluster, Clock {
 
   @Override
   public OptionalLong timestamp() {
-    return OptionalLong.of((wallMillis() << COUNTER_BITS) + ++counter);
+    return OptionalLong.of(Timestamps.of(wallMillis(), ++counter));
   }
 
   @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.txn.TxnCluster.Reply;
 import java.time.Duration;
 import java.util.Collections;
@@ -231,7 +232,7 @@ final class TransactionTest {
 
   @Test
   void maxCommitTsIsSetAndFallbackWaitsForEveryMinCommitTs() {
-    long future = cluster.timestamp().orElseThrow() + (500L << LockResolver.LOGICAL_BITS);
+    long future = cluster.timestamp().orElseThrow() + Timestamps.ofMillis(500L);
     cluster.respondWith(request ->
         request instanceof PrewriteRequest one
             ? reply(
@@ -246,7 +247,7 @@ final class TransactionTest {
     assertThat(cluster.requests(PrewriteRequest.class))
         .allSatisfy(one ->
             assertThat(one.getMaxCommitTs() - one.getStartVersion())
-                .isEqualTo(one.getLockTtl() << LockResolver.LOGICAL_BITS));
+                .isEqualTo(Timestamps.ofMillis(one.getLockTtl())));
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.net.channel.Deadline;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class TsoStream implements PdStream.Listener<TsoResponse> {
   private static final int IN_FLIGHT_MAX = 1;
   private static final int BATCH_MAX = 10_000;
-  private static final int LOGICAL_BITS = 18;
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
   /// PD's members need at least this long to replace a silent leader.
@@ -132,7 +132,7 @@ final class TsoStream implements PdStream.Listener<TsoResponse> {
       return;
     }
     var last = message.getTimestamp();
-    long first = (last.getPhysical() << LOGICAL_BITS) + last.getLogical() - message.getCount() + 1;
+    long first = Timestamps.of(last.getPhysical(), last.getLogical()) - message.getCount() + 1;
     for (Waiter waiter : batch.waiters) {
       waiter.future.complete(first++);
     }

@@ -10,7 +10,7 @@ import dev.cairn.backup.format.RecordBatch;
 import dev.cairn.backup.scan.SnapshotWriter;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.bytes.RangeMax;
-import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.base.tso.Timestamps;
 import java.util.ArrayList;
 import java.util.List;
 

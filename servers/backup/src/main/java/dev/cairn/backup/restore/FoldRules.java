@@ -7,8 +7,8 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.RangeMax;
 import dev.cairn.base.error.Invariant;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
-import dev.cairn.mvcc.record.Timestamps;
 import java.util.EnumMap;
 import java.util.Map;
 

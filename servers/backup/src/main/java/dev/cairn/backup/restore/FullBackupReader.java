@@ -11,7 +11,7 @@ import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.Invariant;
-import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.base.tso.Timestamps;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 

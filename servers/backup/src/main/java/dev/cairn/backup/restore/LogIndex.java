@@ -9,7 +9,7 @@ import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.bytes.RangeMax;
-import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.base.tso.Timestamps;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

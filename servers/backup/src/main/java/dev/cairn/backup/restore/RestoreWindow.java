@@ -4,8 +4,7 @@ import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.storage.StorageException;
-import dev.cairn.mvcc.record.Timestamps;
-import java.time.Instant;
+import dev.cairn.base.tso.Timestamps;
 
 /// The timestamps that a full backup and a log backup can restore together.
 ///
@@ -77,9 +76,6 @@ public record RestoreWindow(long from, long to, String lostManifest) {
 
   /// A timestamp for messages: in RFC 3339 UTC and as a TSO.
   static String describe(long ts) {
-    return Instant.ofEpochMilli(Timestamps.physicalMillis(ts))
-        + " (TSO "
-        + Long.toUnsignedString(ts)
-        + ")";
+    return Timestamps.toInstant(ts) + " (TSO " + Long.toUnsignedString(ts) + ")";
   }
 }

@@ -2,11 +2,11 @@ package dev.cairn.mvcc.command;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.concurrency.WaiterManager;
 import dev.cairn.mvcc.read.Version;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.SharedLock;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.mvcc.record.WriteRecord;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,8 +1,8 @@
 package dev.cairn.mvcc.command;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.record.Lock;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.mvcc.record.WriteRecord;
 import kvproto.kvrpcpb.KeyError;
 import org.jspecify.annotations.Nullable;

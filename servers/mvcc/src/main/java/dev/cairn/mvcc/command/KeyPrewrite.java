@@ -1,11 +1,11 @@
 package dev.cairn.mvcc.command;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.read.Version;
 import dev.cairn.mvcc.record.LastChange;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.SharedLock;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.mvcc.record.WriteRecord;
 import java.util.List;
 import kvproto.kvrpcpb.Assertion;

@@ -1,8 +1,8 @@
 package dev.cairn.mvcc.command;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.record.Lock;
-import dev.cairn.mvcc.record.Timestamps;
 import java.util.Collection;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.PessimisticRollbackRequest;

@@ -1,9 +1,9 @@
 package dev.cairn.mvcc.command;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.SharedLock;
-import dev.cairn.mvcc.record.Timestamps;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

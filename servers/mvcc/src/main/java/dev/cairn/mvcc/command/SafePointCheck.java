@@ -3,9 +3,9 @@ package dev.cairn.mvcc.command;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.mvcc.record.Timestamps;
 import kvproto.kvrpcpb.KeyError;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package dev.cairn.mvcc.command;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.read.MvccReader;
 import dev.cairn.mvcc.read.Version;
 import dev.cairn.mvcc.record.Lock;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.mvcc.record.WriteRecord;
 import org.jspecify.annotations.Nullable;
 

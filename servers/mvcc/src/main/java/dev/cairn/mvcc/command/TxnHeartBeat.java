@@ -1,7 +1,7 @@
 package dev.cairn.mvcc.command;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.base.tso.Timestamps;
 import java.util.List;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.TxnHeartBeatRequest;

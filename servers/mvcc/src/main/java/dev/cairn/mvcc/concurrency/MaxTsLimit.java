@@ -1,7 +1,7 @@
 package dev.cairn.mvcc.concurrency;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.base.tso.Timestamps;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -2,11 +2,11 @@ package dev.cairn.mvcc.gc;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.mvcc.record.WriteRecord;
 import java.util.ArrayList;
 import java.util.List;

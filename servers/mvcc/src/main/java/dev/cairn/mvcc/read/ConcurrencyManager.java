@@ -2,8 +2,8 @@ package dev.cairn.mvcc.read;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.record.Lock;
-import dev.cairn.mvcc.record.Timestamps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.cairn.mvcc.read;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.base.tso.Timestamps;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /// A fixed-size table of the latest timestamp of each key. When full it evicts the oldest entries,

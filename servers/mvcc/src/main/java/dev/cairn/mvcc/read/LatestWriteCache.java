@@ -1,8 +1,8 @@
 package dev.cairn.mvcc.read;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.mvcc.record.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /// Caches the ts of each key's latest write record. Reads use it for a point lookup instead of a

@@ -1,9 +1,9 @@
 package dev.cairn.mvcc.read;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.mvcc.record.Timestamps;
 import java.util.Set;
 
 /// A read's timestamp, isolation level and knowledge of other transactions.

@@ -2,11 +2,11 @@ package dev.cairn.mvcc.read;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.mvcc.record.Timestamps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

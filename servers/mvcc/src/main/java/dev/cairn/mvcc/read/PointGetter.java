@@ -1,10 +1,10 @@
 package dev.cairn.mvcc.read;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.mvcc.record.Lock;
-import dev.cairn.mvcc.record.Timestamps;
 import java.util.NavigableMap;
 import java.util.function.Function;
 import java.util.function.Predicate;

@@ -1,6 +1,7 @@
 package dev.cairn.mvcc.record;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.tso.Timestamps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -89,11 +90,6 @@ public record Lock(
   /// Whether any of [#holders] matches `filter`.
   public boolean hasHolder(Predicate<Lock> filter) {
     return isShared() ? shared.holders().stream().anyMatch(filter) : filter.test(this);
-  }
-
-  /// Whether its transaction is pessimistic.
-  public boolean isPessimisticTxn() {
-    return forUpdateTs != 0;
   }
 
   public boolean isAsyncCommit() {

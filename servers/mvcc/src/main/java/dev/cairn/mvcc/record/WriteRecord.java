@@ -1,5 +1,6 @@
 package dev.cairn.mvcc.record;
 
+import dev.cairn.base.tso.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /// A write record: a transaction's outcome on one key. It is stored in the `write` column family at

@@ -3,7 +3,7 @@ package dev.cairn.mvcc.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.base.tso.Timestamps;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Random;

@@ -3,8 +3,8 @@ package dev.cairn.mvcc.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.mvcc.record.Timestamps;
 import org.junit.jupiter.api.Test;
 
 final class LatestWriteCacheTest {

@@ -1,8 +1,8 @@
 package dev.cairn.server.raw;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.WriteCommand;
-import dev.cairn.mvcc.record.Timestamps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

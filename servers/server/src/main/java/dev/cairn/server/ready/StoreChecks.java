@@ -11,6 +11,7 @@ import static dev.cairn.net.ready.Subsystem.VERSIONS;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.WatchedLoops;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.ready.Finding;
 import dev.cairn.net.ready.MachineChecks;
@@ -59,7 +60,6 @@ public final class StoreChecks {
   private static final Duration PD_SILENCE_MAX = Duration.ofSeconds(30);
 
   private static final long CLOCK_SKEW_MILLIS_MAX = 5_000;
-  private static final int PHYSICAL_SHIFT = 18;
   private static final Duration SLOW_CHECK_INTERVAL = Duration.ofSeconds(10);
   private static final int REGIONS_SHOWN_MAX = 5;
   private static final Pattern MAJOR = Pattern.compile("v?(\\d{1,4})\\.");
@@ -201,7 +201,7 @@ public final class StoreChecks {
 
   private Finding clock() {
     long before = dependencies.clock.wallMillis();
-    long pdMillis = PdClient.await(dependencies.pd.timestamp()) >>> PHYSICAL_SHIFT;
+    long pdMillis = Timestamps.physicalMillis(PdClient.await(dependencies.pd.timestamp()));
     long after = dependencies.clock.wallMillis();
     // TSO may be ahead of PD's clock by up to the window that PD has reserved.
     long skew = Math.max(0, Math.max(before - pdMillis, pdMillis - after));

@@ -2,6 +2,7 @@ package dev.cairn.server.ttl;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionContext;
@@ -9,7 +10,6 @@ import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
-import dev.cairn.mvcc.record.Timestamps;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.cairn.server.txn;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.command.TxnProtoConverter;
@@ -9,7 +10,6 @@ import dev.cairn.mvcc.read.MvccReader;
 import dev.cairn.mvcc.read.TxnCursor;
 import dev.cairn.mvcc.read.Version;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.mvcc.record.WriteRecord;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.handler.ReadExecutor;

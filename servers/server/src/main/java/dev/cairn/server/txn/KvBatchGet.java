@@ -1,6 +1,7 @@
 package dev.cairn.server.txn;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.command.KeyErrors;
@@ -8,7 +9,6 @@ import dev.cairn.mvcc.command.SafePointCheck;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.PointGetter;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.ReadExecutor;

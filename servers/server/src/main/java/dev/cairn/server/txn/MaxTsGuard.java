@@ -1,13 +1,13 @@
 package dev.cairn.server.txn;
 
 import dev.cairn.base.env.Loops;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.Stages;
 import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.concurrency.BoundedTso;
 import dev.cairn.mvcc.concurrency.MaxTsLimit;
 import dev.cairn.mvcc.read.ConcurrencyManager;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.error.ErrorMapper;
 import java.util.function.Consumer;

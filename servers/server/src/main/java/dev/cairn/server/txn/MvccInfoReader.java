@@ -2,6 +2,7 @@ package dev.cairn.server.txn;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.mvcc.command.TxnProtoConverter;
@@ -9,7 +10,6 @@ import dev.cairn.mvcc.read.MvccReader;
 import dev.cairn.mvcc.read.Version;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.mvcc.record.WriteRecord;
 import kvproto.kvrpcpb.MvccInfo;
 import kvproto.kvrpcpb.MvccLock;

@@ -2,9 +2,9 @@ package dev.cairn.server.txn;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.mvcc.TxnScheduler;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;

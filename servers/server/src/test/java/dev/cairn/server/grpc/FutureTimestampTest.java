@@ -4,7 +4,7 @@ import static dev.cairn.server.grpc.GrpcTestServer.bytes;
 import static dev.cairn.server.grpc.GrpcTestServer.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.base.tso.Timestamps;
 import java.util.concurrent.CompletableFuture;
 import kvproto.kvrpcpb.BatchGetRequest;
 import kvproto.kvrpcpb.CheckSecondaryLocksRequest;

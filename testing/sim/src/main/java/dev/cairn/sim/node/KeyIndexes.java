@@ -3,6 +3,7 @@ package dev.cairn.sim.node;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
@@ -10,7 +11,6 @@ import dev.cairn.mvcc.gc.GarbageIndex;
 import dev.cairn.mvcc.read.LatestWriteCache;
 import dev.cairn.mvcc.read.LatestWriteCacheLoader;
 import dev.cairn.mvcc.read.LockedKeyFilter;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.store.region.DataKeys;
 import java.util.concurrent.atomic.AtomicLong;
 

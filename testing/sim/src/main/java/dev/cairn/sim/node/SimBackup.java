@@ -6,7 +6,6 @@ import dev.cairn.backup.storage.MemoryStorage;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.SimProcess;
@@ -56,8 +55,7 @@ public final class SimBackup {
 
   /// Allocates a timestamp. Runs on PD's leader.
   public long allocateTs(TsoAllocator oracle) {
-    var last = oracle.next(1);
-    long ts = Timestamps.ofMillis(last.physical()) + last.logical();
+    long ts = oracle.next(1);
     latestTs = Math.max(latestTs, ts);
     return ts;
   }

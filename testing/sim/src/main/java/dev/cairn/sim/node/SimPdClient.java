@@ -4,6 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.format.TikvVersion;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.BootstrapOutcome;
 import dev.cairn.pd.cluster.Buckets;
@@ -36,7 +37,6 @@ final class SimPdClient implements PdGateway {
   private static final long TIMEOUT_NANOS = 3_000_000_000L;
   private static final long RETRY_NANOS = 1_000_000_000L;
   private static final int PUT_STORE_ATTEMPTS_MAX = 60;
-  private static final int LOGICAL_BITS = 18;
 
   private final SimPdCluster pd;
   private final SimProcess process;
@@ -67,10 +67,7 @@ final class SimPdClient implements PdGateway {
 
   /// Requests a timestamp; fails if PD does not respond in time.
   CompletableFuture<Long> timestamp() {
-    return request(services -> {
-      var last = services.oracle().next(1);
-      return (last.physical() << LOGICAL_BITS) + last.logical();
-    });
+    return request(services -> services.oracle().next(1));
   }
 
   /// Sends any request; fails if PD does not respond in time.
@@ -293,7 +290,7 @@ final class SimPdClient implements PdGateway {
         store,
         process.machine().name() + ":20160",
         new StoreMeta.Endpoints("", ""),
-        new StoreMeta.Build("8.5.0", "", ""),
+        new StoreMeta.Build(TikvVersion.REPORTED, "", ""),
         List.of(),
         0,
         StoreMeta.State.UP,

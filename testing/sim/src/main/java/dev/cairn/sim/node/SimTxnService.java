@@ -4,6 +4,7 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.QueueLoad;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.ReplicatedKv;
@@ -51,7 +52,7 @@ public final class SimTxnService {
       new PessimisticLockTable.Limits(1 << 10, 1 << 20, true);
 
   /// Ten seconds as a timestamp difference.
-  private static final long RESOLVED_TS_LEAD = 10_000L << 18;
+  private static final long RESOLVED_TS_LEAD = Timestamps.ofMillis(10_000L);
 
   private static final int THREADS = 2;
   private static final int QUEUE_MAX = 1024;

@@ -1,6 +1,7 @@
 package dev.cairn.sim.workload;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.txn.TxnCluster.Reply;
 import java.time.Duration;
 import java.util.function.LongConsumer;
@@ -23,8 +24,7 @@ final class GcWorkload implements Workload {
     this.onSafePoint = onSafePoint;
     this.client = client;
     this.cluster = new SimTxnCluster(client, false);
-    this.lifeTime =
-        dev.cairn.mvcc.record.Timestamps.ofMillis(client.random().between(4_000, 12_000));
+    this.lifeTime = Timestamps.ofMillis(client.random().between(4_000, 12_000));
   }
 
   @Override

@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Used by the fibers of one client process.
 final class SimTxnCluster implements TxnCluster {
-  private static final int LOGICAL_BITS = 18;
 
   /// The time limit of one client task.
   private static final long TASK_NANOS = 3_600_000_000_000L;
@@ -57,7 +56,7 @@ final class SimTxnCluster implements TxnCluster {
     return client
         .session()
         .callPd(services -> services.oracle().next(1))
-        .map(last -> OptionalLong.of((last.physical() << LOGICAL_BITS) + last.logical()))
+        .map(OptionalLong::of)
         .orElse(OptionalLong.empty());
   }
 

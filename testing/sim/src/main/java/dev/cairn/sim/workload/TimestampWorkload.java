@@ -5,7 +5,6 @@ import java.util.List;
 
 /// The TSO workload: requests batches of timestamps from PD.
 final class TimestampWorkload implements Workload {
-  private static final int LOGICAL_BITS = 18;
   private static final int BATCH_MAX = 50;
 
   private final Client client;
@@ -27,11 +26,7 @@ final class TimestampWorkload implements Workload {
           .ifPresent(last ->
               batches.add(
                   new Batch(
-                      client.number(),
-                      invokedAt,
-                      client.cluster().world().now(),
-                      (last.physical() << LOGICAL_BITS) + last.logical(),
-                      count)));
+                      client.number(), invokedAt, client.cluster().world().now(), last, count)));
       client.think();
     }
   }

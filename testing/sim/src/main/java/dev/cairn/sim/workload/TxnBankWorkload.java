@@ -1,6 +1,7 @@
 package dev.cairn.sim.workload;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.txn.LockOutcome;
 import dev.cairn.client.txn.Snapshot;
 import dev.cairn.client.txn.Transaction;
@@ -19,7 +20,6 @@ final class TxnBankWorkload implements Workload {
 
   private static final int ACCOUNTS = 6;
   private static final long PAST_MILLIS = 20_000;
-  private static final int LOGICAL_BITS = 18;
   private static final String FIRST = "a";
 
   private final Client client;
@@ -58,7 +58,7 @@ final class TxnBankWorkload implements Workload {
       transfer();
     } else {
       long now = txnClient.transactions().now();
-      long before = roll < 8 ? 0 : client.random().logUniform(1, PAST_MILLIS) << LOGICAL_BITS;
+      long before = roll < 8 ? 0 : Timestamps.ofMillis(client.random().logUniform(1, PAST_MILLIS));
       readBalances(txnClient.transactions().at(now - before), roll % 2 == 0);
     }
     return true;

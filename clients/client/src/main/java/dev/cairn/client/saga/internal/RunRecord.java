@@ -1,6 +1,7 @@
 package dev.cairn.client.saga.internal;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.tso.Timestamps;
 
 /// The stored record of a run. Its times are PD timestamps, or their physical part.
 ///
@@ -16,7 +17,6 @@ public record RunRecord(
     long token,
     long updatedMillis,
     Progress progress) {
-  private static final int LOGICAL_BITS = 18;
 
   /// A new run, owned by the caller that got `timestamp`.
   public static RunRecord create(
@@ -28,13 +28,8 @@ public record RunRecord(
         timestamp,
         timeoutMillis,
         timestamp,
-        millis(timestamp),
+        Timestamps.physicalMillis(timestamp),
         Progress.START);
-  }
-
-  /// The Unix milliseconds of a PD timestamp.
-  public static long millis(long timestamp) {
-    return timestamp >>> LOGICAL_BITS;
   }
 
   /// The same run with another owner.
@@ -52,6 +47,6 @@ public record RunRecord(
   public boolean isLate(long nowMillis) {
     return progress.phase() == Phase.RUNNING
         && timeoutMillis > 0
-        && nowMillis - millis(startTs) >= timeoutMillis;
+        && nowMillis - Timestamps.physicalMillis(startTs) >= timeoutMillis;
   }
 }

@@ -1,5 +1,6 @@
 package dev.cairn.client.saga.internal;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.KvTransaction;
 import dev.cairn.client.Transactions;
 import java.time.Duration;
@@ -55,11 +56,11 @@ public final class TxnRunStore implements RunStore {
         && leases
             .get(transaction, run.id())
             .orElse(Lease.RELEASED)
-            .isExpired(RunRecord.millis(timestamp));
+            .isExpired(Timestamps.physicalMillis(timestamp));
   }
 
   private RunRecord claim(KvTransaction transaction, RunRecord run, Duration lease) {
-    long expires = RunRecord.millis(transaction.startTimestamp()) + lease.toMillis();
+    long expires = Timestamps.physicalMillis(transaction.startTimestamp()) + lease.toMillis();
     runs.put(transaction, run.id(), run);
     leases.put(transaction, run.id(), new Lease(run.token(), expires));
     return run;

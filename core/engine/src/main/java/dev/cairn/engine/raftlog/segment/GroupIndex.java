@@ -281,18 +281,6 @@ final class GroupIndex {
     return noteSegment;
   }
 
-  /// The lowest position of any entry, or [LogPosition#NONE] if there is none.
-  synchronized long oldestEntryPosition() {
-    long oldest = LogPosition.NONE;
-    for (int i = 0; i < entries.size(); i++) {
-      long position = entries.position(entries.first() + i);
-      if (oldest == LogPosition.NONE || position < oldest) {
-        oldest = position;
-      }
-    }
-    return oldest;
-  }
-
   // --- cache and recovery
 
   /// Evicts cached entries written before `position`. Cached positions ascend with the index,

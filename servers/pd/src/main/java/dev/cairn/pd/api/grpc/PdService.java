@@ -358,7 +358,7 @@ public final class PdService extends PDGrpc.PDImplBase {
         () ->
             GetMinTSResponse.newBuilder()
                 .setHeader(dispatcher.okHeader())
-                .setTimestamp(PdpbCodec.toProto(oracle.next(1)))
+                .setTimestamp(PdpbCodec.timestamp(oracle.next(1)))
                 .build());
   }
 
@@ -384,7 +384,7 @@ public final class PdService extends PDGrpc.PDImplBase {
         () -> {
           var response = SetExternalTimestampResponse.newBuilder().setHeader(dispatcher.okHeader());
           try {
-            externalTimestamp.advance(request.getTimestamp(), oracle.next(1).value());
+            externalTimestamp.advance(request.getTimestamp(), oracle.next(1));
           } catch (IllegalArgumentException failure) {
             var message = String.valueOf(failure.getMessage());
             response.setHeader(dispatcher.errorHeader(ErrorType.INVALID_VALUE, message));

@@ -1,5 +1,6 @@
 package dev.cairn.pd.api.grpc;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.Buckets;
 import dev.cairn.pd.cluster.MetapbCodec;
@@ -9,7 +10,6 @@ import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import dev.cairn.pd.schedule.operator.SplitPolicy;
-import dev.cairn.pd.service.tso.Timestamp;
 import java.util.List;
 import java.util.Set;
 import kvproto.eraftpb.ConfChangeType;
@@ -24,6 +24,7 @@ import kvproto.pdpb.RegionHeartbeatRequest;
 import kvproto.pdpb.RegionHeartbeatResponse;
 import kvproto.pdpb.ResponseHeader;
 import kvproto.pdpb.SplitRegion;
+import kvproto.pdpb.Timestamp;
 import kvproto.pdpb.TransferLeader;
 
 /// Converts between PD's types and `pdpb` messages.
@@ -33,10 +34,10 @@ final class PdpbCodec {
 
   private PdpbCodec() {}
 
-  static kvproto.pdpb.Timestamp toProto(Timestamp timestamp) {
-    return kvproto.pdpb.Timestamp.newBuilder()
-        .setPhysical(timestamp.physical())
-        .setLogical(timestamp.logical())
+  static Timestamp timestamp(long timestamp) {
+    return Timestamp.newBuilder()
+        .setPhysical(Timestamps.physicalMillis(timestamp))
+        .setLogical(Timestamps.logical(timestamp))
         .build();
   }
 

@@ -2,7 +2,6 @@ package dev.cairn.pd.api.grpc;
 
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.service.tso.Timestamp;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import dev.cairn.pd.service.tso.TsoThrottle;
 import io.grpc.Status;
@@ -77,7 +76,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
           return;
         }
         var last = oracle.tryNext(count);
-        if (last == null) {
+        if (last.isEmpty()) {
           if (!dispatcher.trySubmitToCommitPool(() -> serveAfterCommit(count))) {
             fail(
                 Status.UNAVAILABLE.withDescription(
@@ -85,7 +84,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
           }
           return;
         }
-        respond(last);
+        respond(last.getAsLong());
       }
       completeIfHalfClosed();
     } catch (IllegalArgumentException e) {
@@ -111,12 +110,12 @@ final class TsoStream implements StreamObserver<TsoRequest> {
 
   /// Responds to the first waiting request. It stays in the queue meanwhile, because sending may
   /// deliver the next request.
-  private void respond(Timestamp last) {
+  private void respond(long last) {
     out.onNext(
         TsoResponse.newBuilder()
             .setHeader(dispatcher.okHeader())
             .setCount(waiting.getFirst())
-            .setTimestamp(PdpbCodec.toProto(last))
+            .setTimestamp(PdpbCodec.timestamp(last))
             .build());
     waiting.removeFirst();
   }

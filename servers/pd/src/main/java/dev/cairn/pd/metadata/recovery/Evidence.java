@@ -1,6 +1,7 @@
 package dev.cairn.pd.metadata.recovery;
 
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.net.recovery.RecoveryRequest;
@@ -10,7 +11,6 @@ import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.metadata.kv.MetaView;
-import dev.cairn.pd.service.tso.Timestamp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +96,7 @@ final class Evidence {
               .formatted(gaps.size(), gaps.getFirst()));
     }
     long expected = Math.max(nowMillis, MetaNumberCodec.read(base, MetaKeys.TSO_BOUND, 0));
-    var ahead = Duration.ofMillis((highestTimestamp() >>> Timestamp.LOGICAL_BITS) - expected);
+    var ahead = Duration.ofMillis(Timestamps.physicalMillis(highestTimestamp()) - expected);
     if (ahead.compareTo(AHEAD_MAX) > 0 && !request.allowFutureTimestamp()) {
       obstacles.add(
           "timestamp %s is %d hours ahead of PD's clock: correct the clock, or add --allow-future-timestamp to continue from there"

@@ -8,6 +8,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.base.format.ClusterFormat;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.net.recovery.StoreSurvey;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.StoreMeta;
@@ -20,7 +21,6 @@ import dev.cairn.pd.metadata.raft.ForcedCluster;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcStateManager;
-import dev.cairn.pd.service.tso.Timestamp;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,7 +135,7 @@ final class MetadataRebuild {
   }
 
   private void raiseAllocators() {
-    long seenMillis = evidence.highestTimestamp() >>> Timestamp.LOGICAL_BITS;
+    long seenMillis = Timestamps.physicalMillis(evidence.highestTimestamp());
     long tsoBound =
         Math.max(
             Math.max(seenMillis, stored(MetaKeys.TSO_BOUND)) + TIMESTAMP_MARGIN_MILLIS,
@@ -148,8 +148,7 @@ final class MetadataRebuild {
             tsoBound * ForcedCluster.IDS_PER_MILLI);
     commit.put(MetaKeys.TSO_BOUND, tsoBound).put(MetaKeys.ID_BOUND, idBound);
     findings.add("new ids start at " + idBound);
-    findings.add(
-        "new timestamps start at " + StoreReport.describe(tsoBound << Timestamp.LOGICAL_BITS));
+    findings.add("new timestamps start at " + StoreReport.describe(Timestamps.ofMillis(tsoBound)));
   }
 
   private long stored(Key key) {

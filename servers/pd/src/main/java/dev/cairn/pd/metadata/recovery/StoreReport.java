@@ -1,12 +1,11 @@
 package dev.cairn.pd.metadata.recovery;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.net.recovery.StoreSurvey;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.service.tso.Timestamp;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -60,8 +59,6 @@ record StoreReport(
   }
 
   static String describe(long timestamp) {
-    return timestamp == 0
-        ? "none"
-        : timestamp + " (" + Instant.ofEpochMilli(timestamp >>> Timestamp.LOGICAL_BITS) + ")";
+    return timestamp == 0 ? "none" : timestamp + " (" + Timestamps.toInstant(timestamp) + ")";
   }
 }

@@ -1,9 +1,9 @@
 package dev.cairn.pd.monitoring.metrics;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.safepoint.GcOwner;
 import dev.cairn.pd.service.safepoint.GcState;
-import dev.cairn.pd.service.tso.Timestamp;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
@@ -61,6 +61,6 @@ public final class GcMetrics {
   }
 
   private static double seconds(long timestamp) {
-    return (timestamp >>> Timestamp.LOGICAL_BITS) / 1000.0;
+    return Timestamps.physicalMillis(timestamp) / 1000.0;
   }
 }

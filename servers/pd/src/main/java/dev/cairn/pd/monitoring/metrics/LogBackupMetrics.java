@@ -1,7 +1,7 @@
 package dev.cairn.pd.monitoring.metrics;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
-import dev.cairn.pd.service.tso.Timestamp;
 import dev.cairn.pd.service.tso.TsoClock;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -47,7 +47,7 @@ public final class LogBackupMetrics {
   }
 
   private static double lagSeconds(LogTaskInfo task, @Nullable TsoClock clock) {
-    long checkpointMillis = task.getCheckpoint() >>> Timestamp.LOGICAL_BITS;
+    long checkpointMillis = Timestamps.physicalMillis(task.getCheckpoint());
     return clock == null ? 0 : Math.max(0, clock.wallMillis() - checkpointMillis) / 1000.0;
   }
 

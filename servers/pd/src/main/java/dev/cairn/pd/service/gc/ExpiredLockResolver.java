@@ -3,7 +3,7 @@ package dev.cairn.pd.service.gc;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.service.tso.Timestamp;
+import dev.cairn.base.tso.Timestamps;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -28,7 +28,7 @@ public final class ExpiredLockResolver implements AutoCloseable {
 
   /// The tolerated lag beyond the flush interval, the minimum age of a resolved lock, and the pause
   /// between scans, as a difference of timestamps.
-  private static final long GRACE = Duration.ofSeconds(30).toMillis() << Timestamp.LOGICAL_BITS;
+  private static final long GRACE = Timestamps.ofMillis(Duration.ofSeconds(30).toMillis());
 
   private final Loops loops;
   private final LockResolverClient client;
@@ -69,7 +69,7 @@ public final class ExpiredLockResolver implements AutoCloseable {
   private void runBatch(LogTaskInfo running) {
     try {
       long now = timestamps.getAsLong();
-      long interval = running.getFlushIntervalMs() << Timestamp.LOGICAL_BITS;
+      long interval = Timestamps.ofMillis(running.getFlushIntervalMs());
       if (now - running.getCheckpoint() <= interval + GRACE) {
         scan = null;
       } else if (scan == null && now - lastScanEndTs >= GRACE) {

@@ -1,6 +1,6 @@
 package dev.cairn.pd.service.gc;
 
-import dev.cairn.pd.service.tso.Timestamp;
+import dev.cairn.base.tso.Timestamps;
 import java.time.Duration;
 import java.util.ArrayDeque;
 
@@ -35,6 +35,6 @@ final class GcHorizon {
   }
 
   private static long span(long millis) {
-    return millis << Timestamp.LOGICAL_BITS;
+    return Timestamps.ofMillis(millis);
   }
 }

@@ -3,7 +3,7 @@ package dev.cairn.pd.service.gc;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
-import dev.cairn.pd.service.tso.Timestamp;
+import dev.cairn.base.tso.Timestamps;
 import java.io.IOException;
 import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
 import kvproto.kvrpcpb.CheckTxnStatusRequest;
@@ -89,8 +89,8 @@ record TxnStatusResolver(LockResolverClient client) {
   }
 
   private static boolean hasExpired(LockInfo lock, long now) {
-    return (lock.getLockVersion() >>> Timestamp.LOGICAL_BITS) + lock.getLockTtl()
-        < now >>> Timestamp.LOGICAL_BITS;
+    return Timestamps.physicalMillis(lock.getLockVersion()) + lock.getLockTtl()
+        < Timestamps.physicalMillis(now);
   }
 
   private static void throwOnError(LockInfo lock, boolean hasError, KeyError error)

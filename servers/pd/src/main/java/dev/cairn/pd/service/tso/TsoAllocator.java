@@ -3,15 +3,16 @@ package dev.cairn.pd.service.tso;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.metadata.kv.MetaStore;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// The TSO allocator. Its timestamps strictly increase across restarts, PD leader changes and wall
 /// clock jumps.
@@ -71,33 +72,33 @@ public final class TsoAllocator {
   /// [IllegalArgumentException] if `count` is not between 1 and 2^18, and [CairnException] if the
   /// bound cannot be saved, timestamps are exhausted, or another PD may be leader; no timestamp is
   /// issued then.
-  public Timestamp next(int count) {
+  public long next(int count) {
     while (true) {
       var timestamp = tryNext(count);
-      if (timestamp != null) {
-        return timestamp;
+      if (timestamp.isPresent()) {
+        return timestamp.getAsLong();
       }
       MetaStore.await(advanceBound());
     }
   }
 
-  /// Like [#next], but returns null instead of blocking.
-  public @Nullable Timestamp tryNext(int count) {
-    if (count < 1 || count > Timestamp.LOGICAL_LIMIT) {
+  /// Like [#next], but returns nothing instead of blocking.
+  public OptionalLong tryNext(int count) {
+    if (count < 1 || count > Timestamps.LOGICAL_LIMIT) {
       throw new IllegalArgumentException(
           count < 1
               ? "tso count should be positive"
-              : "tso count " + count + " exceeds " + Timestamp.LOGICAL_LIMIT);
+              : "tso count " + count + " exceeds " + Timestamps.LOGICAL_LIMIT);
     }
     var timestamp = generate(count);
-    if (timestamp != null && !isLeader.getAsBoolean()) {
+    if (timestamp.isPresent() && !isLeader.getAsBoolean()) {
       throw new CairnException(
           ErrorCode.PD_NOT_LEADING, "not leader: this PD cannot confirm its leadership");
     }
     return timestamp;
   }
 
-  private synchronized @Nullable Timestamp generate(int count) {
+  private synchronized OptionalLong generate(int count) {
     long physicalMillis = physical;
     long first = nextLogical;
     long now = clock.wallMillis();
@@ -105,17 +106,17 @@ public final class TsoAllocator {
       physicalMillis = now;
       first = 0;
     }
-    if (first + count > Timestamp.LOGICAL_LIMIT) {
+    if (first + count > Timestamps.LOGICAL_LIMIT) {
       physicalMillis++;
       first = 0;
     }
     if (physicalMillis >= bound) {
-      return null;
+      return OptionalLong.empty();
     }
     physical = physicalMillis;
     nextLogical = first + count;
     lastOverrunMillis = physicalMillis - Math.max(now, startMillis);
-    return new Timestamp(physicalMillis, nextLogical - 1);
+    return OptionalLong.of(Timestamps.of(physicalMillis, nextLogical - 1));
   }
 
   /// How far logical overflows have moved the physical part ahead of the clock. The lead that this
@@ -135,24 +136,24 @@ public final class TsoAllocator {
   /// Returns an error message if `timestamp` has already passed or is more than a day ahead, unless
   /// `isForced`, or if it is too large to leave any timestamps. Throws like [#next].
   public Optional<String> resetTimestamp(long timestamp, boolean isForced) {
-    var latest = next(1);
-    if (Long.compareUnsigned(timestamp, latest.value()) <= 0) {
+    long latest = next(1);
+    if (Long.compareUnsigned(timestamp, latest) <= 0) {
       return isForced
           ? Optional.empty()
           : Optional.of(
               "timestamp " + timestamp + " has already passed; all new timestamps are greater");
     }
-    long physicalMillis = timestamp >>> Timestamp.LOGICAL_BITS;
-    if (physicalMillis + 1 >= Timestamp.PHYSICAL_LIMIT - windowMillis) {
+    long physicalMillis = Timestamps.physicalMillis(timestamp);
+    if (physicalMillis + 1 >= Timestamps.PHYSICAL_LIMIT - windowMillis) {
       return Optional.of("no timestamps are left after " + Long.toUnsignedString(timestamp));
     }
-    var ahead = Duration.ofMillis(physicalMillis - latest.physical());
+    var ahead = Duration.ofMillis(physicalMillis - Timestamps.physicalMillis(latest));
     if (!isForced && ahead.compareTo(RESET_GAP_MAX) > 0) {
       return Optional.of(
           "timestamp %d is %d hours ahead, and the reset cannot be undone; if it is correct, send force-use-larger"
               .formatted(timestamp, ahead.toHours()));
     }
-    skipTo(physicalMillis, timestamp & (Timestamp.LOGICAL_LIMIT - 1));
+    skipTo(physicalMillis, Timestamps.logical(timestamp));
     // Allocate and discard one, which forces the durable bound past the new time.
     var _ = next(1);
     return Optional.empty();
@@ -185,7 +186,7 @@ public final class TsoAllocator {
     long now = clock.wallMillis();
     // A logical overflow needs the next millisecond.
     long physicalMillis = Math.max(physical + 1, now);
-    if (physicalMillis >= Timestamp.PHYSICAL_LIMIT - windowMillis) {
+    if (physicalMillis >= Timestamps.PHYSICAL_LIMIT - windowMillis) {
       return CompletableFuture.failedFuture(
           new CairnException(
               ErrorCode.REQUEST_FAILED,

@@ -1,6 +1,7 @@
 package dev.cairn.pd.service.tso;
 
 import dev.cairn.base.env.Clock;
+import dev.cairn.base.tso.Timestamps;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +31,8 @@ public final class TsoClock implements Clock {
   TsoClock(Clock system, long startMillis) {
     this.system = system;
     long wall = system.wallMillis();
-    this.anchorMillis = wall < Timestamp.PHYSICAL_LIMIT ? Math.max(wall, startMillis) : startMillis;
+    this.anchorMillis =
+        wall < Timestamps.PHYSICAL_LIMIT ? Math.max(wall, startMillis) : startMillis;
     this.anchorNanos = system.monotonicNanos();
   }
 
@@ -67,7 +69,7 @@ public final class TsoClock implements Clock {
       return continued;
     }
     // A time that no timestamp can hold is not kept, so that correcting the clock ends the outage.
-    if (wall < Timestamp.PHYSICAL_LIMIT) {
+    if (wall < Timestamps.PHYSICAL_LIMIT) {
       logJump(wall - anchorMillis - elapsed / NANOS_PER_MILLI);
       anchorMillis = wall;
       anchorNanos = nanos;

@@ -84,7 +84,7 @@ final class RecoveringPd implements ClusterRecovery.Services {
   }
 
   long nextTimestamp() {
-    return new TsoAllocator(meta, clock, Duration.ofSeconds(3), () -> true).next(1).value();
+    return new TsoAllocator(meta, clock, Duration.ofSeconds(3), () -> true).next(1);
   }
 
   @Override

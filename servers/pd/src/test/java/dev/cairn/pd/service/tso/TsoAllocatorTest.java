@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.error.CairnException;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
@@ -48,12 +49,13 @@ final class TsoAllocatorTest {
           int count = random.nextInt(10) == 0 ? 1 << random.nextInt(19) : 1 + random.nextInt(64);
           try {
             var got = oracle.next(count);
-            long first = got.value() - count + 1;
+            long first = got - count + 1;
             assertThat(first).as("step %d, seed %d", i, seed).isGreaterThan(last);
-            assertThat(got.logical()).isBetween((long) count - 1, Timestamp.LOGICAL_LIMIT - 1);
-            assertThat(got.physical())
+            assertThat(Timestamps.logical(got))
+                .isBetween(count - 1L, Timestamps.LOGICAL_LIMIT - 1L);
+            assertThat(Timestamps.physicalMillis(got))
                 .isLessThan(MetaNumberCodec.read(meta, MetaKeys.TSO_BOUND, 0));
-            last = got.value();
+            last = got;
           } catch (CairnException e) {
             assertThat(e).hasMessageContaining("no room");
           }
@@ -66,8 +68,8 @@ final class TsoAllocatorTest {
   @Test
   void theFirstTimestampUsesTheWallClock() {
     var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
-    assertThat(oracle.next(1)).isEqualTo(new Timestamp(clock.wallMillis(), 0));
-    assertThat(oracle.next(10)).isEqualTo(new Timestamp(clock.wallMillis(), 10));
+    assertThat(oracle.next(1)).isEqualTo(Timestamps.of(clock.wallMillis(), 0));
+    assertThat(oracle.next(10)).isEqualTo(Timestamps.of(clock.wallMillis(), 10));
   }
 
   @Test
@@ -75,9 +77,9 @@ final class TsoAllocatorTest {
     var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
     long now = clock.wallMillis();
     oracle.next(1 << 18);
-    assertThat(oracle.next(1)).isEqualTo(new Timestamp(now + 1, 0));
+    assertThat(oracle.next(1)).isEqualTo(Timestamps.of(now + 1, 0));
     // A batch never spans two milliseconds.
-    assertThat(oracle.next(1 << 18)).isEqualTo(new Timestamp(now + 2, (1 << 18) - 1));
+    assertThat(oracle.next(1 << 18)).isEqualTo(Timestamps.of(now + 2, (1 << 18) - 1));
   }
 
   @Test
@@ -104,17 +106,17 @@ final class TsoAllocatorTest {
     leads = false;
     assertThatThrownBy(() -> oracle.next(1)).hasMessageContaining("not leader");
     leads = true;
-    assertThat(oracle.next(1).value()).isGreaterThan(before.value());
+    assertThat(oracle.next(1)).isGreaterThan(before);
   }
 
   @Test
   void timestampsAfterAResetAreGreaterThanTheResetValue() {
     var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
-    long restored = new Timestamp(clock.wallMillis() + 3_600_000, 7).value();
+    long restored = Timestamps.of(clock.wallMillis() + 3_600_000, 7);
     assertThat(oracle.resetTimestamp(restored, false)).isEmpty();
     var successor = new TsoAllocator(meta, clock, WINDOW, () -> leads);
-    assertThat(successor.next(1).value()).isGreaterThan(restored);
-    assertThat(oracle.next(1).value()).isGreaterThan(restored);
+    assertThat(successor.next(1)).isGreaterThan(restored);
+    assertThat(oracle.next(1)).isGreaterThan(restored);
     assertThat(oracle.resetTimestamp(restored, false))
         .get()
         .asString()
@@ -126,12 +128,13 @@ final class TsoAllocatorTest {
   void aResetOverADayAheadNeedsForceAndCannotExhaustTimestamps() {
     var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
     var before = oracle.next(1);
-    long farAhead = new Timestamp(clock.wallMillis() + 48 * 3_600_000, 0).value();
+    long farAhead = Timestamps.of(clock.wallMillis() + 48 * 3_600_000, 0);
     assertThat(oracle.resetTimestamp(farAhead, false)).get().asString().contains("48 hours ahead");
     assertThat(oracle.resetTimestamp(-1, true)).get().asString().contains("no timestamps are left");
-    assertThat(oracle.next(1).physical()).isEqualTo(before.physical());
+    assertThat(Timestamps.physicalMillis(oracle.next(1)))
+        .isEqualTo(Timestamps.physicalMillis(before));
     assertThat(oracle.resetTimestamp(farAhead, true)).isEmpty();
-    assertThat(oracle.next(1).value()).isGreaterThan(farAhead);
+    assertThat(oracle.next(1)).isGreaterThan(farAhead);
   }
 
   @Test
@@ -140,7 +143,7 @@ final class TsoAllocatorTest {
     oracle.updateBoundIfNeeded();
     for (int i = 0; i < 100; i++) {
       clock.advance(Duration.ofMillis(500));
-      assertThat(oracle.tryNext(1)).isNotNull();
+      assertThat(oracle.tryNext(1)).isPresent();
       oracle.updateBoundIfNeeded();
     }
     assertThat(meta.writes()).isLessThan(40);
@@ -153,7 +156,7 @@ final class TsoAllocatorTest {
     clock.jump(1L << 46);
     assertThatThrownBy(() -> oracle.next(1)).hasMessageContaining("exhausted");
     clock.jump(-(1L << 46));
-    assertThat(oracle.next(1).value()).isEqualTo(before.value() + 1);
+    assertThat(oracle.next(1)).isEqualTo(before + 1);
   }
 
   private TsoAllocator newLeader() {
@@ -164,13 +167,13 @@ final class TsoAllocatorTest {
 
   /// Lets time pass, and returns how far the physical part advanced.
   private long run(TsoAllocator oracle, Duration time) {
-    long start = oracle.next(1).physical();
+    long start = Timestamps.physicalMillis(oracle.next(1));
     for (long passed = 0; passed < time.toMillis(); passed += 500) {
       clock.advance(Duration.ofMillis(500));
       oracle.updateBoundIfNeeded();
-      assertThat(oracle.tryNext(1)).isNotNull();
+      assertThat(oracle.tryNext(1)).isPresent();
     }
-    return oracle.next(1).physical() - start;
+    return Timestamps.physicalMillis(oracle.next(1)) - start;
   }
 
   @Test
@@ -184,17 +187,17 @@ final class TsoAllocatorTest {
 
   @Test
   void aNewLeaderWithASlowerClockContinuesTheTime() {
-    long last = newLeader().next(1).physical();
+    long last = Timestamps.physicalMillis(newLeader().next(1));
     clock.jump(-DAY.toMillis());
     var oracle = newLeader();
     assertThat(run(oracle, Duration.ofSeconds(100))).isEqualTo(95_000 - WINDOW.toMillis());
-    assertThat(oracle.next(1).physical()).isEqualTo(last + 95_000);
+    assertThat(Timestamps.physicalMillis(oracle.next(1))).isEqualTo(last + 95_000);
   }
 
   @Test
   void timestampsAdvanceAfterAResetIntoTheFuture() {
     var oracle = newLeader();
-    long ahead = new Timestamp(clock.wallMillis() + 3_600_000, 0).value();
+    long ahead = Timestamps.of(clock.wallMillis() + 3_600_000, 0);
     assertThat(oracle.resetTimestamp(ahead, false)).isEmpty();
     assertThat(run(oracle, Duration.ofSeconds(100))).isEqualTo(95_000);
   }
@@ -205,7 +208,7 @@ final class TsoAllocatorTest {
     clock.jump(-60_000);
     run(oracle, Duration.ofMinutes(21));
     assertThat(oracle.clock().skew()).isZero();
-    assertThat(oracle.next(1).physical()).isEqualTo(clock.wallMillis());
+    assertThat(Timestamps.physicalMillis(oracle.next(1))).isEqualTo(clock.wallMillis());
   }
 
   @ParameterizedTest
@@ -214,7 +217,7 @@ final class TsoAllocatorTest {
     newLeader().next(1);
     clock.jump(-setBackMillis);
     for (int i = 0; i < 1_000; i++) {
-      long physical = newLeader().next(1).physical();
+      long physical = Timestamps.physicalMillis(newLeader().next(1));
       assertThat(physical - clock.wallMillis()).isLessThan(setBackMillis + WINDOW.toMillis() + 100);
       clock.advance(Duration.ofMillis(100));
     }
@@ -222,11 +225,11 @@ final class TsoAllocatorTest {
 
   @Test
   void timeAdvancesUnderFrequentLeaderChangesWhileTheClockIsBehind() {
-    long first = newLeader().next(1).physical();
+    long first = Timestamps.physicalMillis(newLeader().next(1));
     clock.jump(-DAY.toMillis());
     for (int i = 0; i < 100; i++) {
       run(newLeader(), Duration.ofSeconds(1));
     }
-    assertThat(newLeader().next(1).physical() - first).isBetween(90_000L, 100_000L);
+    assertThat(Timestamps.physicalMillis(newLeader().next(1)) - first).isBetween(90_000L, 100_000L);
   }
 }

@@ -2,6 +2,7 @@ package dev.cairn.pd.service.tso;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
@@ -33,7 +34,7 @@ final class TsoThrottleTest {
   }
 
   private long leadMillis() {
-    return oracle.next(1).physical() - oracle.clock().wallMillis();
+    return Timestamps.physicalMillis(oracle.next(1)) - oracle.clock().wallMillis();
   }
 
   @ParameterizedTest
@@ -81,13 +82,14 @@ final class TsoThrottleTest {
         assertThat(takeAll(heavy, COUNT_MAX)).isPositive();
         clock.advance(Duration.ofMillis(100));
       }
-      assertThat(oracle.next(1).physical() - clock.wallMillis()).isLessThan(WINDOW.toMillis());
+      assertThat(Timestamps.physicalMillis(oracle.next(1)) - clock.wallMillis())
+          .isLessThan(WINDOW.toMillis());
     }
   }
 
   @Test
   void aResetIntoTheFutureDelaysNobody() {
-    long ahead = new Timestamp(clock.wallMillis() + 3_600_000, 0).value();
+    long ahead = Timestamps.of(clock.wallMillis() + 3_600_000, 0);
     assertThat(oracle.resetTimestamp(ahead, false)).isEmpty();
     assertThat(new TsoThrottle(oracle).delayMillis(COUNT_MAX)).isZero();
   }

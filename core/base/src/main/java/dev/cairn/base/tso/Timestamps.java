@@ -1,4 +1,6 @@
-package dev.cairn.mvcc.record;
+package dev.cairn.base.tso;
+
+import java.time.Instant;
 
 /// Operations on PD timestamps: Unix milliseconds in the upper 46 bits and a logical counter in the
 /// lower 18. They are unsigned, so compare them with these methods. 0 means none.
@@ -8,7 +10,18 @@ public final class Timestamps {
 
   private static final int LOGICAL_BITS = 18;
 
+  /// The number of timestamps per millisecond.
+  public static final int LOGICAL_LIMIT = 1 << LOGICAL_BITS;
+
+  /// The first physical time that PD does not allocate, because clients would read it as negative.
+  public static final long PHYSICAL_LIMIT = 1L << (Long.SIZE - 1 - LOGICAL_BITS);
+
   private Timestamps() {}
+
+  /// The timestamp with these two parts.
+  public static long of(long physicalMillis, long logical) {
+    return ofMillis(physicalMillis) + logical;
+  }
 
   /// Whether this is a real timestamp, not a request for the latest version: the unsigned maximum,
   /// or the signed maximum that Java clients send.
@@ -41,7 +54,18 @@ public final class Timestamps {
     return timestamp >>> LOGICAL_BITS;
   }
 
-  /// The first timestamp of a millisecond.
+  /// The physical part as a time.
+  public static Instant toInstant(long timestamp) {
+    return Instant.ofEpochMilli(physicalMillis(timestamp));
+  }
+
+  /// The counter within the millisecond.
+  public static long logical(long timestamp) {
+    return timestamp & (LOGICAL_LIMIT - 1);
+  }
+
+  /// The first timestamp of a millisecond; also the difference between timestamps that are `millis`
+  /// apart.
   public static long ofMillis(long millis) {
     return millis << LOGICAL_BITS;
   }
