@@ -145,6 +145,11 @@ public final class Main implements Runnable {
     }
   }
 
+  /// The model of all commands.
+  public static CommandLine commandLine(Console console) {
+    return commandLine(console, COMMANDS);
+  }
+
   private static CommandLine commandLine(Console console, List<Subcommand> commands) {
     var exit = new Exit(console);
     var factory = new CommandFactory(console);
