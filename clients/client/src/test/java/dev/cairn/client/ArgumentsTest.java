@@ -27,13 +27,13 @@ final class ArgumentsTest {
           .withMessageContaining("host:port");
     }
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> CairnClient.connect("https://" + cluster.pd.address))
+        .isThrownBy(() -> CairnClient.connect("https://" + cluster.pd.address()))
         .withMessageContaining("needs TLS");
   }
 
   @Test
   void settings(@TempDir Path directory) {
-    var builder = CairnClient.builder(cluster.pd.address);
+    var builder = CairnClient.builder(cluster.pd.address());
     assertThatIllegalArgumentException()
         .isThrownBy(() -> builder.timeout(Duration.ZERO))
         .withMessageContaining("timeout");

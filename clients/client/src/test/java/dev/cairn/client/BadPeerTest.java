@@ -82,7 +82,7 @@ final class BadPeerTest {
   void hungPdMemberDoesNotHideAWorkingOne() throws IOException {
     try (var peer = hungPeer();
         var client =
-            CairnClient.connect("127.0.0.1:" + peer.getLocalPort() + "," + cluster.pd.address)) {
+            CairnClient.connect("127.0.0.1:" + peer.getLocalPort() + "," + cluster.pd.address())) {
       assertThat(client.raw().get("a")).contains("a");
     }
   }
@@ -90,7 +90,7 @@ final class BadPeerTest {
   @Test
   void writeToAStoreThatNeverCompletesTheHandshakeHadNoEffect() throws IOException {
     try (var peer = hungPeer()) {
-      cluster.pd.storeAddress = "127.0.0.1:" + peer.getLocalPort();
+      cluster.pd.setStore(1, "127.0.0.1:" + peer.getLocalPort());
       var client = cluster.connect(builder -> builder.timeout(SHORT));
       assertThatThrownBy(() -> client.raw().put("a", "1")).isInstanceOf(UnavailableException.class);
       assertThatThrownBy(() -> client.raw().compareAndSwap("a", null, "1"))
@@ -101,7 +101,7 @@ final class BadPeerTest {
   @Test
   void refusedConnectionsOpenTheBreakerAndCallsThenFailAtOnce() throws IOException {
     try (var port = closedPort()) {
-      cluster.pd.storeAddress = "127.0.0.1:" + port.getLocalPort();
+      cluster.pd.setStore(1, "127.0.0.1:" + port.getLocalPort());
       var client =
           cluster.connect(
               builder -> builder.circuitBreaker(new CircuitBreakerPolicy(3, Duration.ofHours(1))));
@@ -135,7 +135,7 @@ final class BadPeerTest {
   @Test
   @Tag("full")
   void hungStoreOpensTheBreaker() {
-    assertThat(statesAfterTimeouts(Duration.ofSeconds(3), cluster.store::hang))
+    assertThat(statesAfterTimeouts(FakeCluster.EXPIRING_TIMEOUT, cluster.store::hang))
         .containsEntry(1L, BreakerState.OPEN);
   }
 
@@ -143,7 +143,8 @@ final class BadPeerTest {
   @Tag("full")
   void stuckRegionDoesNotOpenTheBreakerOfAnOtherwiseIdleClient() {
     // A health check must succeed in the second half of the timeout.
-    assertThat(statesAfterTimeouts(Duration.ofSeconds(6), () -> cluster.store.script = _ -> null))
+    var timeout = FakeCluster.EXPIRING_TIMEOUT.multipliedBy(2);
+    assertThat(statesAfterTimeouts(timeout, () -> cluster.store.script = _ -> null))
         .containsEntry(1L, BreakerState.CLOSED);
   }
 }

@@ -148,8 +148,8 @@ final class EndedCallTest {
   void requestAfterCloseRegistersNoGauge() {
     var config =
         new ConnectionConfig(
-            List.of(cluster.pd.address),
-            Duration.ofSeconds(1),
+            List.of(cluster.pd.address()),
+            Duration.ofMinutes(1),
             Tls.NONE,
             RequestPolicy.DEFAULT,
             CircuitBreakerPolicy.DEFAULT,

@@ -3,6 +3,7 @@ package dev.cairn.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.net.testing.FakePd;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ final class KeyspaceSafePointTest {
   @Test
   void theClustersSafePointIsUsed() {
     try (var connection =
-        ClusterConnection.connect(List.of(cluster.pd.address), Duration.ofSeconds(20), 1)) {
+        ClusterConnection.connect(List.of(cluster.pd.address()), Duration.ofSeconds(20), 1)) {
       assertThat(Keyspace.safePoint(connection.pd(), 1).join()).isEqualTo(FakePd.GC_SAFE_POINT);
     }
   }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.OffsetClock;
 import dev.cairn.client.CairnClient;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
@@ -27,7 +27,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import kvproto.metapb.PeerRole;
 import kvproto.metapb.Store;
 import org.junit.jupiter.api.AfterEach;
@@ -44,7 +43,7 @@ final class StoreAddressChangeTest {
   private final EventLoops eventLoops = EventLoops.open("test", 2);
   private final ChannelPool channels =
       new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT);
-  private final AtomicLong skippedNanos = new AtomicLong();
+  private final OffsetClock pdClock = new OffsetClock(env.clock());
   private final Map<String, StoreServer> stores = new TreeMap<>();
   private final Path dir;
   private PdServer pd;
@@ -63,26 +62,14 @@ final class StoreAddressChangeTest {
   }
 
   private PdServer startPd() {
-    var clock =
-        new Clock() {
-          @Override
-          public long wallMillis() {
-            return env.clock().wallMillis();
-          }
-
-          @Override
-          public long monotonicNanos() {
-            return env.clock().monotonicNanos() + skippedNanos.get();
-          }
-        };
     return PdServer.start(
-        new Env(clock, env.dice(), env.disk(), env.loops()),
+        new Env(pdClock, env.dice(), env.disk(), env.loops()),
         PdConfig.of(dir.resolve("pd"), FreePorts.nextUrl()));
   }
 
   /// Saves the wait until PD takes the stopped stores for disconnected.
   private void skipSilence() {
-    skippedNanos.addAndGet(StoresInfo.DISCONNECTED_AFTER.toNanos());
+    pdClock.advanceMonotonic(StoresInfo.DISCONNECTED_AFTER);
   }
 
   private void start(String name, int port) {

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.StringValue;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.env.Clock;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.coprocessor.context.Resources;
 import dev.cairn.coprocessor.context.TestContexts;
@@ -68,7 +68,8 @@ final class ReplayTest {
     var defaults = TestContexts.resources();
     var resources =
         new Resources(
-            new StoppedClock(Timestamps.physicalMillis(request.getStartTs())),
+            // A cast from a time of day takes today's date, so use the recorded time.
+            new ManualClock(0, Timestamps.physicalMillis(request.getStartTs())),
             defaults.dice(),
             defaults.memory(),
             defaults.stop());
@@ -110,14 +111,6 @@ final class ReplayTest {
 
   private static Key key(ByteString bytes) {
     return Key.of(bytes.toByteArray());
-  }
-
-  /// A cast from a time of day takes today's date, so requests run at their recorded time.
-  private record StoppedClock(long wallMillis) implements Clock {
-    @Override
-    public long monotonicNanos() {
-      return 0;
-    }
   }
 
   private static final class Cursor implements KvCursor {

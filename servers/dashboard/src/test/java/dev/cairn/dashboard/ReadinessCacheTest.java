@@ -2,7 +2,7 @@ package dev.cairn.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.pd.metadata.kv.TestClock;
+import dev.cairn.base.testing.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class ReadinessCacheTest {
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private final List<CompletableFuture<NodeReadiness>> requests = new ArrayList<>();
   private final ReadinessCache cache =
       new ReadinessCache(

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.api.tls.PdTls;
-import dev.cairn.pd.metadata.kv.TestClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ReadinessClientTest {
   private final ReadinessClient client =
-      new ReadinessClient(new PdTls(Tls.NONE, null, SystemEnv.create().loops()), new TestClock());
+      new ReadinessClient(new PdTls(Tls.NONE, null, SystemEnv.create().loops()), new ManualClock());
 
   /// What the client makes of a node that responds so.
   private NodeReadiness fetch(int status, String body) throws IOException {

@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.QueryParams;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
@@ -24,7 +25,6 @@ import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
-import dev.cairn.pd.metadata.kv.TestClock;
 import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
@@ -49,7 +49,7 @@ final class ViewCluster {
   static final long CAPACITY = 1000;
   static final NodeReadiness READY = new NodeReadiness(true, null, 1L, List.of());
 
-  final TestClock clock = new TestClock();
+  final ManualClock clock = new ManualClock();
   final Set<Long> silentStores = new HashSet<>();
   final Map<Long, StoreStats> stats = new HashMap<>();
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.testing.ManualClock;
+import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Mutation;
@@ -34,7 +36,7 @@ final class SingleRegionStore {
   static final RegionContext CONTEXT = new RegionContext(1, 0, 0, new Epoch(1, 1), 0, false);
 
   final DirectKv kv = new DirectKv();
-  final ManualExecutor thread = new ManualExecutor();
+  final ManualLoop thread = new ManualLoop(new ManualClock(0, 0));
   ConcurrencyManager memory = new ConcurrencyManager();
   LatestWriteCache newest = newest();
   TxnScheduler transactions;
@@ -82,7 +84,7 @@ final class SingleRegionStore {
     return new TxnScheduler(
         new TxnScheduler.Dependencies(
             kv,
-            thread,
+            thread.clock(),
             thread,
             thread,
             thread,

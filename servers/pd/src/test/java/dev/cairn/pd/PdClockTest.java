@@ -3,9 +3,9 @@ package dev.cairn.pd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.OffsetClock;
 import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -15,7 +15,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,29 +22,15 @@ import org.junit.jupiter.api.io.TempDir;
 final class PdClockTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  private record ShiftedClock(Clock real, AtomicLong shiftMillis) implements Clock {
-    @Override
-    public long monotonicNanos() {
-      return real.monotonicNanos();
-    }
-
-    @Override
-    public long wallMillis() {
-      return real.wallMillis() + shiftMillis.get();
-    }
-  }
-
   @Test
   void theSkewIsReportedAndPdStaysInService(@TempDir Path dir)
       throws IOException, InterruptedException {
     var system = SystemEnv.create();
-    var shift = new AtomicLong();
-    var env =
-        new Env(
-            new ShiftedClock(system.clock(), shift), system.dice(), system.disk(), system.loops());
+    var clock = new OffsetClock(system.clock());
+    var env = new Env(clock, system.dice(), system.disk(), system.loops());
     try (var pd = PdServer.start(env, PdConfig.of(dir, FreePorts.nextUrl()))) {
       awaitStatus(pd, "/ready?level=advisory", 200);
-      shift.set(-86_500_000);
+      clock.shiftWallClock(Duration.ofSeconds(-86_500));
       awaitStatus(pd, "/ready/clock", 503);
       awaitStatus(pd, "/ready?level=full", 200);
       assertThat(get(pd, "/ready?level=full").body())
@@ -53,7 +38,7 @@ final class PdClockTest {
       assertThat(get(pd, "/ready").body()).isEqualTo("ok\n");
       assertThat(get(pd, "/metrics").body())
           .containsPattern("\ncairn_tso_clock_skew_seconds 86\\d{3}\\.");
-      shift.set(0);
+      clock.shiftWallClock(Duration.ofSeconds(86_500));
       awaitStatus(pd, "/ready?level=advisory", 200);
     }
   }

@@ -3,24 +3,23 @@ package dev.cairn.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.multiraft.transport.AddressBook.StoreAddress;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdClientConfig;
+import dev.cairn.net.testing.FakePd;
 import dev.cairn.server.pd.PdAddressBook;
-import java.io.IOException;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import kvproto.metapb.Store;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class PdAddressBookTest {
@@ -28,40 +27,15 @@ final class PdAddressBookTest {
   private final EventLoops eventLoops = EventLoops.open("test", 1);
   private final ChannelPool channels =
       new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT);
-  private final FakePdServer pd = new FakePdServer(eventLoops);
+  private final FakePd pd = new FakePd();
   private final PdClient client =
       PdClient.open(
           env,
           channels,
-          PdClientConfig.of(List.of(pd.address())).withCallTimeout(Duration.ofSeconds(3)));
-  private final AtomicLong nanos = new AtomicLong();
+          PdClientConfig.of(List.of(pd.address())).withCallTimeout(Duration.ofMinutes(1)));
+  private final ManualClock clock = new ManualClock();
   private final AtomicBoolean isPdSilent = new AtomicBoolean();
-  private final PdAddressBook book =
-      new PdAddressBook(
-          client,
-          new Clock() {
-            @Override
-            public long monotonicNanos() {
-              return nanos.get();
-            }
-
-            @Override
-            public long wallMillis() {
-              return 0;
-            }
-          },
-          isPdSilent::get);
-
-  PdAddressBookTest() throws IOException {}
-
-  /// Connecting in a new JVM can take longer than the call timeout.
-  @BeforeEach
-  void connect() {
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .ignoreExceptions()
-        .until(() -> client.store(1).join(), _ -> true);
-  }
+  private final PdAddressBook book = new PdAddressBook(client, clock, isPdSilent::get);
 
   @AfterEach
   void close() {
@@ -78,21 +52,17 @@ final class PdAddressBookTest {
   }
 
   private void advanceOneMinute() {
-    nanos.addAndGet(Duration.ofMinutes(1).toNanos());
-  }
-
-  private void put(long id, String address) {
-    pd.stores.put(id, Store.newBuilder().setId(id).setAddress(address).build());
+    clock.advanceMonotonic(Duration.ofMinutes(1));
   }
 
   @Test
-  void aMovedStoreIsFoundAndTheLastAddressIsUsedWhilePdIsDown() {
-    put(4, "h4:1");
+  void aMovedStoreIsFoundAndTheLastAddressIsUsedWhilePdFails() {
+    pd.setStore(4, "h4:1");
     assertThat(find(4)).isEqualTo(new StoreAddress.At("h4:1"));
-    put(4, "h5:1");
+    pd.setStore(4, "h5:1");
     advanceOneMinute();
     assertThat(find(4)).isEqualTo(new StoreAddress.At("h5:1"));
-    pd.close();
+    pd.failWith = Status.INTERNAL;
     advanceOneMinute();
     assertThat(find(4)).isEqualTo(new StoreAddress.At("h5:1"));
     assertThat(find(5)).isInstanceOf(StoreAddress.Unknown.class);
@@ -100,9 +70,9 @@ final class PdAddressBookTest {
 
   @Test
   void aKnownAddressDoesNotWaitForASilentPdButIsStillRefreshed() {
-    put(4, "h4:1");
+    pd.setStore(4, "h4:1");
     assertThat(find(4)).isEqualTo(new StoreAddress.At("h4:1"));
-    put(4, "h5:1");
+    pd.setStore(4, "h5:1");
     isPdSilent.set(true);
     advanceOneMinute();
     assertThat(find(4)).isEqualTo(new StoreAddress.At("h4:1"));
@@ -124,13 +94,13 @@ final class PdAddressBookTest {
   @Test
   void anUnknownStoreIsLookedUpAgainButATombstoneIsNot() {
     assertThat(find(4)).isEqualTo(new StoreAddress.Unregistered(4));
-    put(4, "h4:1");
+    pd.setStore(4, "h4:1");
     advanceOneMinute();
     assertThat(find(4)).isEqualTo(new StoreAddress.At("h4:1"));
     pd.remove(4);
     advanceOneMinute();
     assertThat(find(4)).isEqualTo(new StoreAddress.Removed());
-    put(4, "h4:1");
+    pd.setStore(4, "h4:1");
     advanceOneMinute();
     assertThat(find(4)).isEqualTo(new StoreAddress.Removed());
   }

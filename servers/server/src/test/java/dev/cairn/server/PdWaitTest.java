@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.port.FreePorts;
+import dev.cairn.net.testing.FakePd;
 import dev.cairn.server.config.StoreServerConfig;
 import io.grpc.Status;
 import java.io.IOException;
@@ -35,12 +35,11 @@ final class PdWaitTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Duration CALL_TIMEOUT = Duration.ofMillis(300);
 
-  private final EventLoops eventLoops = EventLoops.open("test", 1);
-  private final FakePdServer pd = new FakePdServer(eventLoops);
+  private final FakePd pd = new FakePd();
   private final HostPort status = new HostPort("127.0.0.1", FreePorts.next());
   private final StoreServerConfig config;
 
-  PdWaitTest(@TempDir Path root) throws IOException {
+  PdWaitTest(@TempDir Path root) {
     var base =
         StoreServerConfig.DEFAULT
             .withServer(StoreServerConfig.Server.DEFAULT.at(new HostPort("127.0.0.1", 0), status))
@@ -53,7 +52,6 @@ final class PdWaitTest {
   @AfterEach
   void close() {
     pd.close();
-    eventLoops.close();
   }
 
   private CompletableFuture<StoreServer> start() {

@@ -8,6 +8,7 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.testing.FakePd;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.memory.MemoryPlan;
 import java.io.IOException;
@@ -26,7 +27,7 @@ final class StallTriggersTest {
   private static final long GIBIBYTE = 1L << 30;
 
   private final EventLoops eventLoops = EventLoops.open("test", 1);
-  private final FakePdServer pd = new FakePdServer(eventLoops);
+  private final FakePd pd = new FakePd();
   private final Path root;
 
   StallTriggersTest(@TempDir Path root) throws IOException {

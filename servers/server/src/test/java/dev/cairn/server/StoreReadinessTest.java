@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.OffsetClock;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.testing.FakePd;
 import dev.cairn.server.config.StoreServerConfig;
 import java.io.IOException;
 import java.net.URI;
@@ -24,8 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawCASRequest;
 import kvproto.tikvpb.TikvGrpc;
@@ -48,13 +47,13 @@ final class StoreReadinessTest {
   private final Env real = SystemEnv.create();
   private final FaultyDisk disk = new FaultyDisk(real.disk());
   private final BlockableLoops loops = new BlockableLoops(real.loops());
-  private final JumpingClock clock = new JumpingClock(real.clock());
+  private final OffsetClock clock = new OffsetClock(real.clock());
   private final Env env = new Env(clock, real.dice(), disk, loops);
   private final EventLoops eventLoops = EventLoops.open("test", 2);
   private final ChannelPool channels =
       new ChannelPool(eventLoops, real.loops(), ChannelPool.Config.DEFAULT);
   private final HttpClient http = HttpClient.newHttpClient();
-  private final FakePdServer pd = new FakePdServer(eventLoops);
+  private final FakePd pd = new FakePd();
   private final StoreServerConfig config;
   private StoreServer store;
 
@@ -79,30 +78,6 @@ final class StoreReadinessTest {
     channels.close();
     pd.close();
     eventLoops.close();
-  }
-
-  /// A clock that the test can move forward.
-  private static final class JumpingClock implements Clock {
-    private final Clock real;
-    private final AtomicLong ahead = new AtomicLong();
-
-    JumpingClock(Clock real) {
-      this.real = real;
-    }
-
-    void pass(Duration time) {
-      ahead.addAndGet(time.toNanos());
-    }
-
-    @Override
-    public long monotonicNanos() {
-      return real.monotonicNanos() + ahead.get();
-    }
-
-    @Override
-    public long wallMillis() {
-      return real.wallMillis() + TimeUnit.NANOSECONDS.toMillis(ahead.get());
-    }
   }
 
   private HttpResponse<String> httpGet(String path) {
@@ -194,25 +169,27 @@ final class StoreReadinessTest {
         "pd",
         "PD has accepted no heartbeat",
         () -> {
-          pd.isDeaf = true;
-          clock.pass(Duration.ofSeconds(40));
+          pd.rejectsStoreHeartbeats = true;
+          clock.advance(Duration.ofSeconds(40));
           // Startup checks stay passed, unless the request asks for the current state.
           awaitStatus("/ready?live", 503);
           assertThat(httpGet("/ready").statusCode()).isEqualTo(200);
-          return () -> pd.isDeaf = false;
+          return () -> pd.rejectsStoreHeartbeats = false;
         });
   }
 
   @Test
   void aClockThatDiffersFromPdsIsReportedButKeepsTheStoreInService() {
     awaitStatus("/ready/clock", 200);
-    pd.skewMillis = 60_000;
+    var ahead = new OffsetClock(real.clock());
+    ahead.shiftWallClock(Duration.ofMinutes(1));
+    pd.clock = ahead;
     awaitStatus("/ready/clock", 503);
     awaitStatus("/ready?level=full", 200);
     assertThat(httpGet("/ready?level=full").body())
         .startsWith("ok\nwarning: clock: the clock differs from PD's by");
     assertThat(httpGet("/ready?level=advisory").statusCode()).isEqualTo(503);
-    pd.skewMillis = 0;
+    pd.clock = real.clock();
     awaitStatus("/ready?level=advisory", 200);
   }
 
@@ -255,7 +232,7 @@ final class StoreReadinessTest {
           var held = loops.block("-expiry");
           // The watchdog must first send the thread a probe task.
           awaitStatus("/ready/threads", 200);
-          clock.pass(Duration.ofSeconds(20));
+          clock.advance(Duration.ofSeconds(20));
           return held::countDown;
         });
   }
@@ -291,12 +268,12 @@ final class StoreReadinessTest {
   @Test
   void aPdThatHasNeverAcceptedAHeartbeat() {
     store.close();
-    pd.isDeaf = true;
+    pd.rejectsStoreHeartbeats = true;
     store = start();
     awaitStatus("/ready/storage-engine", 200);
     assertThat(httpGet("/ready").statusCode()).isEqualTo(503);
     awaitResponse("/ready", 503, "connected-to-pd: PD has not accepted a heartbeat");
-    pd.isDeaf = false;
+    pd.rejectsStoreHeartbeats = false;
     awaitStatus("/ready", 200);
   }
 

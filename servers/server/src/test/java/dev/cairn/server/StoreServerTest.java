@@ -13,6 +13,7 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.testing.FakePd;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.region.PeerProperties;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -52,7 +53,7 @@ final class StoreServerTest {
   private final EventLoops eventLoops = EventLoops.open("test", 2);
   private final ChannelPool channels =
       new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT);
-  private final FakePdServer pd = new FakePdServer(eventLoops);
+  private final FakePd pd = new FakePd();
   private final Path root;
 
   StoreServerTest(@TempDir Path root) throws IOException {
@@ -279,7 +280,7 @@ final class StoreServerTest {
   void aStoreOfAnotherClusterIsRefused() {
     start().close();
     pd.cluster = 99;
-    assertStartRefused(config(), ErrorCode.CLUSTER_MISMATCH, "4242", "99");
+    assertStartRefused(config(), ErrorCode.CLUSTER_MISMATCH, "cluster " + FakePd.CLUSTER, "99");
   }
 
   @Test

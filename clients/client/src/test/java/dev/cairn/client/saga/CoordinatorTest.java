@@ -124,7 +124,7 @@ final class CoordinatorTest {
     assertThat(run(tcc).failure()).contains("step 'b' failed: java.io.IOException: down");
     assertThat(calls).containsExactly("a", "a", "b", "b", "b", "b", "-b", "-a");
     // Without jitter, each wait is half its delay.
-    assertThat(Duration.ofNanos(cluster.monotonicNanos())).hasMillis(250 + 250 + 500 + 1_000);
+    assertThat(Duration.ofNanos(cluster.clock.monotonicNanos())).hasMillis(250 + 250 + 500 + 1_000);
   }
 
   @Test

@@ -3,8 +3,9 @@ package dev.cairn.client.saga;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Dice;
+import dev.cairn.base.testing.ManualClock;
+import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.client.Transactions;
 import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.txn.Rpc;
@@ -13,11 +14,9 @@ import dev.cairn.client.txn.TxnConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.PriorityQueue;
 import java.util.TreeMap;
 import kvproto.kvrpcpb.BatchGetRequest;
 import kvproto.kvrpcpb.BatchGetResponse;
@@ -40,7 +39,7 @@ import kvproto.metapb.Region;
 
 /// A fake cluster of one Region, in which every commit is 1PC. Time advances only in [#pause] and
 /// [#freeze]. Not thread-safe.
-final class MemoryCluster implements TxnCluster, Clock {
+final class MemoryCluster implements TxnCluster {
   /// What happens to a commit whose client gets no response.
   enum Loss {
     REQUEST,
@@ -51,17 +50,14 @@ final class MemoryCluster implements TxnCluster, Clock {
 
   private record Version(long commitTs, boolean isPut, ByteString value) {}
 
-  private record Task(long dueNanos, Runnable action) {}
-
   private final TreeMap<ByteString, List<Version>> data =
       new TreeMap<>(ByteString.unsignedLexicographicalComparator());
-  private final PriorityQueue<Task> tasks =
-      new PriorityQueue<>(Comparator.comparingLong(Task::dueNanos));
   private final List<PrewriteRequest> delayed = new ArrayList<>();
   private Loss loss = Loss.REQUEST;
   private int commitsToLose;
   private long lostStartTs;
-  private long nanos;
+  final ManualClock clock = new ManualClock(0, 1_000_000);
+  private final ManualLoop background = new ManualLoop(clock);
   private long counter;
 
   /// The keys that gets and scans have returned.
@@ -80,7 +76,7 @@ final class MemoryCluster implements TxnCluster, Clock {
             return 0;
           }
         };
-    return new Transactions(TxnContext.of(this, this, dice, TxnConfig.DEFAULT));
+    return new Transactions(TxnContext.of(this, clock, dice, TxnConfig.DEFAULT));
   }
 
   /// Makes the next commits undetermined.
@@ -91,22 +87,12 @@ final class MemoryCluster implements TxnCluster, Clock {
 
   /// Lets time pass without running background tasks, as in a paused process.
   void freeze(Duration time) {
-    nanos += time.toNanos();
-  }
-
-  @Override
-  public long monotonicNanos() {
-    return nanos;
-  }
-
-  @Override
-  public long wallMillis() {
-    return 1_000_000 + nanos / 1_000_000;
+    clock.advance(time);
   }
 
   @Override
   public OptionalLong timestamp() {
-    return OptionalLong.of((wallMillis() << 18) + ++counter);
+    return OptionalLong.of((clock.wallMillis() << 18) + ++counter);
   }
 
   @Override
@@ -209,13 +195,7 @@ final class MemoryCluster implements TxnCluster, Clock {
 
   @Override
   public void pause(Duration time) {
-    long end = nanos + time.toNanos();
-    while (!tasks.isEmpty() && tasks.element().dueNanos() <= end) {
-      var task = tasks.remove();
-      nanos = Math.max(nanos, task.dueNanos());
-      task.action().run();
-    }
-    nanos = Math.max(nanos, end);
+    background.advance(time);
   }
 
   @Override
@@ -230,6 +210,6 @@ final class MemoryCluster implements TxnCluster, Clock {
 
   @Override
   public void later(Duration delay, Runnable task) {
-    tasks.add(new Task(nanos + delay.toNanos(), task));
+    background.schedule(delay, task);
   }
 }

@@ -2,10 +2,10 @@ package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Dice;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.routing.KeyCodec;
@@ -38,13 +38,13 @@ import kvproto.metapb.RegionEpoch;
 
 /// A fake cluster of two Regions, split at key `m`, with scripted responses. Time advances only
 /// when a caller sleeps. Not thread-safe.
-final class ScriptedCluster implements TxnCluster, Clock {
+final class ScriptedCluster implements TxnCluster {
   private static final long BEGUN_MILLIS = 1_000_000;
   private static final ByteString MIDDLE = stored("m");
 
   private final List<Object> requests = new ArrayList<>();
   private Function<Object, Reply<?>> script = _ -> new Reply.Lost<>();
-  private long nanos;
+  final ManualClock clock = new ManualClock(0, BEGUN_MILLIS);
   private long counter;
 
   /// PD's GC safe point.
@@ -115,22 +115,12 @@ final class ScriptedCluster implements TxnCluster, Clock {
             return 0;
           }
         };
-    return new TxnClient(this, this, dice, config);
-  }
-
-  @Override
-  public long monotonicNanos() {
-    return nanos;
-  }
-
-  @Override
-  public long wallMillis() {
-    return BEGUN_MILLIS + nanos / 1_000_000;
+    return new TxnClient(this, clock, dice, config);
   }
 
   @Override
   public OptionalLong timestamp() {
-    return OptionalLong.of(Timestamps.of(wallMillis(), ++counter));
+    return OptionalLong.of(Timestamps.of(clock.wallMillis(), ++counter));
   }
 
   @Override
@@ -180,7 +170,7 @@ final class ScriptedCluster implements TxnCluster, Clock {
 
   @Override
   public void pause(Duration time) {
-    nanos += time.toNanos();
+    clock.advance(time);
   }
 
   @Override

@@ -41,7 +41,7 @@ final class TransactTest {
   private final ScriptedCluster cluster = new ScriptedCluster();
   private final Transactions transactions =
       new Transactions(
-          TxnContext.of(cluster, cluster, SystemEnv.create().dice(), TxnConfig.DEFAULT));
+          TxnContext.of(cluster, cluster.clock, SystemEnv.create().dice(), TxnConfig.DEFAULT));
   private int runs;
 
   @BeforeEach
@@ -80,7 +80,7 @@ final class TransactTest {
     failFirstRuns(Integer.MAX_VALUE, PrewriteRequest.class, failedPrewrite(CONFLICT));
     assertThatThrownBy(() -> transactions.transact(this::update))
         .isInstanceOf(ConflictException.class);
-    assertThat(Duration.ofNanos(cluster.monotonicNanos()))
+    assertThat(Duration.ofNanos(cluster.clock.monotonicNanos()))
         .isBetween(Duration.ofSeconds(19), Duration.ofSeconds(20));
   }
 

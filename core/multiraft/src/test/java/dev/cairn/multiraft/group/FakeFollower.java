@@ -1,11 +1,11 @@
 package dev.cairn.multiraft.group;
 
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
 import dev.cairn.engine.raftlog.HardStateRecord;
 import dev.cairn.engine.raftlog.RaftLog;
-import dev.cairn.multiraft.ManualStepLoop;
 import dev.cairn.multiraft.apply.ApplyWorker;
 import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import dev.cairn.multiraft.persist.PersistRequest;
@@ -82,7 +82,7 @@ final class FakeFollower {
     var log = fake(RaftLog.class, stored);
     var env = SystemEnv.create();
     var engine = new MemoryEngine(env.disk(), MemoryOptions.UNWALLED);
-    var worker = new ApplyWorker(new ManualStepLoop(), engine, new RaftstoreMetrics(env.clock()));
+    var worker = new ApplyWorker(new ManualLoop(), engine, new RaftstoreMetrics(env.clock()));
     var services =
         new GroupServices(
             env.clock(),
@@ -97,7 +97,7 @@ final class FakeFollower {
     var start = new Group.Start(3, self, Configuration.ofVoters(1, 2, 4), RaftConfig.INITIAL_INDEX);
     var config = new RaftConfig(10, 2, 1 << 20, 256, 64L << 20, 8L << 20, true, true, false);
     var logic = fake(Logic.class, results);
-    var poller = new Poller<GroupInput<String, String>>(new ManualStepLoop(), () -> {});
+    var poller = new Poller<GroupInput<String, String>>(new ManualLoop(), () -> {});
     return new GroupActor<>(start, config, (from, _) -> from, services, poller, (_, _) -> logic);
   }
 }

@@ -2,30 +2,17 @@ package dev.cairn.multiraft.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.base.env.Clock;
+import dev.cairn.base.testing.ManualClock;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class RaftstoreMetricsTest {
-  private static final class ManualClock implements Clock {
-    private long nanos = 17;
-
-    @Override
-    public long monotonicNanos() {
-      return nanos;
-    }
-
-    @Override
-    public long wallMillis() {
-      throw new UnsupportedOperationException("wall time must not be used");
-    }
-  }
 
   private final ManualClock clock = new ManualClock();
   private final RaftstoreMetrics metrics = new RaftstoreMetrics(clock);
 
   private void advance(Duration time) {
-    clock.nanos += time.toNanos();
+    clock.advanceMonotonic(time);
   }
 
   @Test

@@ -1,10 +1,11 @@
 package dev.cairn.multiraft.persist;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.engine.raftlog.HardStateRecord;
-import dev.cairn.multiraft.ManualStepLoop;
 import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.MessageEpoch;
@@ -21,7 +22,7 @@ final class LogWriterTest {
   private static final PeerRef PEER = new PeerRef(1, 1, false);
 
   private final List<String> events = new ArrayList<>();
-  private final ManualStepLoop loop = new ManualStepLoop();
+  private final ManualLoop loop = new ManualLoop();
   private final RecordingRaftLog log = new RecordingRaftLog(events);
   private final LogWriter writer =
       new LogWriter(
@@ -62,7 +63,7 @@ final class LogWriterTest {
   void messagesAreSentOnlyAfterTheirChangesAreDurable() {
     submit(request(1, 2), request(2, 1));
     assertThat(events).isEmpty();
-    loop.run();
+    loop.runReady();
     assertThat(events)
         .containsExactly(
             "write [1, 2]",
@@ -86,7 +87,7 @@ final class LogWriterTest {
           assertThat(loop.queuedTasks()).isEqualTo(1);
         };
     submit(request(1, 0));
-    loop.run();
+    loop.runReady();
     assertThat(events.stream().filter(event -> event.startsWith("write ")))
         .containsExactly(
             "write [1]", "write [2, 102, 3, 103, 4, 104, 5, 105, 6, 106, 7, 107, 8, 108, 9, 109]");
@@ -97,11 +98,11 @@ final class LogWriterTest {
   void aRequestWithoutChangesKeepsItsOrderAndNeedsNoWrite() {
     var nothing = new PersistRequest(_ -> {}, List.of(), () -> events.add("durable nothing"));
     submit(nothing);
-    loop.run();
+    loop.runReady();
     assertThat(events).containsExactly("flush", "durable nothing");
     events.clear();
     submit(request(1, 1), nothing, request(2, 0));
-    loop.run();
+    loop.runReady();
     assertThat(events)
         .containsExactly(
             "write [1, 2]",
@@ -119,7 +120,7 @@ final class LogWriterTest {
     for (long group = 1; group <= 5; group++) {
       submit(request(group, 1));
     }
-    loop.run();
+    loop.runReady();
     assertThat(events.stream().filter(event -> event.startsWith("write ")))
         .containsExactly("write [1, 2]", "write [3, 4]", "write [5]");
     assertThat(events.stream().filter(event -> event.startsWith("durable")))
@@ -129,7 +130,7 @@ final class LogWriterTest {
   @Test
   void afterAWriteThatFailsNothingIsSentAndNothingRuns() {
     submit(request(1, 1));
-    loop.run();
+    loop.runReady();
     events.clear();
     log.duringWrite =
         () -> {
@@ -137,10 +138,9 @@ final class LogWriterTest {
         };
     submit(request(2, 3));
     submit(request(3, 3));
-    loop.run();
+    assertThatThrownBy(loop::runReady).hasMessage("the disk is gone");
     submit(request(4, 1));
-    loop.run();
-    assertThat(loop.failure()).hasMessage("the disk is gone");
+    loop.runReady();
     assertThat(events).containsExactly("write [2, 3]");
   }
 

@@ -3,7 +3,7 @@ package dev.cairn.multiraft.poll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.multiraft.ManualStepLoop;
+import dev.cairn.base.testing.ManualLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 final class PollerTest {
   private static final Duration TICK = Duration.ofMillis(250);
 
-  private final ManualStepLoop loop = new ManualStepLoop();
+  private final ManualLoop loop = new ManualLoop();
   private final List<String> events = new ArrayList<>();
   private final Poller<String> poller = new Poller<>(loop, () -> events.add("end of round"));
 
@@ -61,7 +61,7 @@ final class PollerTest {
     first.post("a");
     second.post("b");
     first.post("c");
-    loop.run();
+    loop.runReady();
     assertThat(events)
         .containsExactly(
             "first gets a",
@@ -78,7 +78,7 @@ final class PollerTest {
     var first = new RecordingActor("first");
     first.onMail = _ -> late.post("b");
     join(poller, first).post("a");
-    loop.run();
+    loop.runReady();
     assertThat(events)
         .containsExactly(
             "first gets a",
@@ -92,19 +92,19 @@ final class PollerTest {
   void manyPostsMakeOneRound() {
     var boxes =
         List.of(join(poller, new RecordingActor("one")), join(poller, new RecordingActor("other")));
-    loop.run();
+    loop.runReady();
     for (int i = 0; i < 100; i++) {
       boxes.get(i % 2).post("mail");
     }
     assertThat(loop.queuedTasks()).isEqualTo(1);
-    loop.run();
+    loop.runReady();
     assertThat(events.stream().filter("end of round"::equals)).hasSize(1);
   }
 
   @Test
   void noRoundRunsWithoutMessages() {
     join(poller, new RecordingActor("idle"));
-    loop.run();
+    loop.runReady();
     assertThat(events).isEmpty();
   }
 
@@ -119,7 +119,7 @@ final class PollerTest {
           }
         };
     box.post("x");
-    loop.run();
+    loop.runReady();
     assertThat(events.stream().filter(event -> event.startsWith("actor gets")))
         .containsExactly("actor gets x", "actor gets xx", "actor gets xxx", "actor gets xxxx");
     assertThat(events).endsWith("actor ends its turn", "end of round");
@@ -140,7 +140,7 @@ final class PollerTest {
     beforeBox.post("hello");
     betweenBox.post("hello");
     after.post("hello");
-    loop.run();
+    loop.runReady();
     assertThat(events).contains("before gets to before", "after gets to after");
   }
 
@@ -152,7 +152,7 @@ final class PollerTest {
       flooded.post("mail");
     }
     other.post("mail");
-    loop.run();
+    loop.runReady();
     assertThat(events.indexOf("other gets mail"))
         .isLessThan(events.lastIndexOf("flooded gets mail"));
     assertThat(events.stream().filter("flooded gets mail"::equals)).hasSize(10_000);
@@ -165,12 +165,12 @@ final class PollerTest {
     assertThat(box.tryPost("2", 2)).isTrue();
     assertThat(box.tryPost("3", 2)).isFalse();
     box.post("4");
-    loop.run();
+    loop.runReady();
     assertThat(box.tryPost("5", 2)).isTrue();
     box.close();
     assertThat(box.tryPost("6", 2)).isFalse();
     box.post("7");
-    loop.run();
+    loop.runReady();
     assertThat(events.stream().filter(event -> event.startsWith("actor gets")))
         .containsExactly(
             "actor gets 1", "actor gets 2", "actor gets 4", "actor gets 5", "actor gets 7");
@@ -214,8 +214,8 @@ final class PollerTest {
     var watching = new RecordingActor("watching");
     var times = new ArrayList<Duration>();
     var delays = new ArrayList<>(List.of(0, 240, 0, 1_000, 600, 0, 0, 10, 0, 0));
-    slow.onTick = () -> loop.advanceClock(Duration.ofMillis(delays.removeFirst()));
-    watching.onTick = () -> times.add(loop.now());
+    slow.onTick = () -> loop.clock().advance(Duration.ofMillis(delays.removeFirst()));
+    watching.onTick = () -> times.add(Duration.ofNanos(loop.clock().monotonicNanos()));
     join(poller, slow);
     join(poller, watching);
     poller.startTicking(TICK);

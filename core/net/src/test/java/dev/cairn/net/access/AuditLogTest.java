@@ -3,13 +3,11 @@ package dev.cairn.net.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.Env;
-import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.ManualLoop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,7 +17,7 @@ final class AuditLogTest {
   private static final Caller ADMIN = new Caller("ops", null);
 
   private final Env env = SystemEnv.create();
-  private final QueueLoop loop = new QueueLoop();
+  private final ManualLoop loop = new ManualLoop();
   @TempDir private Path dir;
   private AuditLog audit;
 
@@ -30,7 +28,7 @@ final class AuditLogTest {
   }
 
   private List<String> linesAfterPeriod() throws IOException {
-    loop.close();
+    loop.runReady();
     audit.endPeriod();
     return Files.readAllLines(dir.resolve("audit"));
   }
@@ -88,32 +86,5 @@ final class AuditLogTest {
     assertThat(dir.resolve("audit")).hasContent("11");
     assertThat(dir.resolve("audit.9")).hasContent("2");
     assertThat(dir.resolve("audit.10")).doesNotExist();
-  }
-
-  /// Runs its tasks when it is closed.
-  private static final class QueueLoop implements Loop {
-    private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-
-    @Override
-    public void execute(Runnable task) {
-      tasks.add(task);
-    }
-
-    @Override
-    public Timer schedule(Duration delay, Runnable task) {
-      throw new UnsupportedOperationException("the audit log sets no timers");
-    }
-
-    @Override
-    public boolean inLoop() {
-      return false;
-    }
-
-    @Override
-    public void close() {
-      while (!tasks.isEmpty()) {
-        tasks.remove().run();
-      }
-    }
   }
 }

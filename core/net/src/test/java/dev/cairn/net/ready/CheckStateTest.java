@@ -2,35 +2,21 @@ package dev.cairn.net.ready;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.base.env.Clock;
-import java.util.concurrent.TimeUnit;
+import dev.cairn.base.testing.ManualClock;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class CheckStateTest {
   private static final Finding LEADERLESS = Finding.notReady("1 Region has no leader");
 
-  private final ManualClock clock = new ManualClock();
+  private final ManualClock clock = new ManualClock(0, 0);
   private final CheckState state =
       new CheckState(
           new NamedCheck("leaders", Subsystem.RAFT, Grade.FULL, () -> Finding.READY), clock);
 
-  private static final class ManualClock implements Clock {
-    private long seconds;
-
-    @Override
-    public long monotonicNanos() {
-      return TimeUnit.SECONDS.toNanos(seconds);
-    }
-
-    @Override
-    public long wallMillis() {
-      return TimeUnit.SECONDS.toMillis(seconds);
-    }
-  }
-
   private void observe(int seconds, Finding finding) {
     for (int i = 0; i < seconds; i++) {
-      clock.seconds++;
+      clock.advance(Duration.ofSeconds(1));
       state.onResult(finding);
     }
   }

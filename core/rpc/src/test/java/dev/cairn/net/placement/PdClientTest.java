@@ -8,10 +8,11 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
+import dev.cairn.net.testing.FakePd;
 import io.grpc.Status;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,8 +48,9 @@ final class PdClientTest {
     eventLoops.close();
   }
 
-  private FakePd pd() throws IOException {
-    var pd = new FakePd(eventLoops);
+  private FakePd pd() {
+    var pd = new FakePd();
+    pd.clock = new ManualClock(0, 100);
     opened.add(pd);
     return pd;
   }
@@ -78,7 +80,7 @@ final class PdClientTest {
   }
 
   @Test
-  void callsCarryTheClustersId() throws IOException {
+  void callsCarryTheClustersId() {
     var client = client(pd());
     assertThat(PdClient.await(client.clusterId())).isEqualTo(FakePd.CLUSTER);
     assertThat(PdClient.await(client.allocateId())).isEqualTo(1000);
@@ -86,7 +88,7 @@ final class PdClientTest {
   }
 
   @Test
-  void aFollowerRedirectsToTheLeader() throws IOException {
+  void aFollowerRedirectsToTheLeader() {
     var follower = pd();
     var leader = pd();
     follower.leaderAddress = leader.address();
@@ -97,7 +99,7 @@ final class PdClientTest {
   }
 
   @Test
-  void aNewLeaderIsFoundAfterANotLeaderError() throws IOException {
+  void aNewLeaderIsFoundAfterANotLeaderError() {
     var first = pd();
     var second = pd();
     var client = client(WAIT_TIMEOUT, first.address(), second.address());
@@ -111,7 +113,7 @@ final class PdClientTest {
   }
 
   @Test
-  void timestampsComeFromANewLeaderWithoutWaitingForAFrozenOne() throws IOException {
+  void timestampsComeFromANewLeaderWithoutWaitingForAFrozenOne() {
     var first = pd();
     var second = pd();
     second.leaderAddress = first.address();
@@ -135,7 +137,7 @@ final class PdClientTest {
   }
 
   @Test
-  void newMembersAreUsedAfterAllInitialMembersLeave() throws IOException {
+  void newMembersAreUsedAfterAllInitialMembersLeave() {
     var first = pd();
     var second = pd();
     var client = client(PdClientConfig.of(List.of(first.address())).withLearnEvery(Duration.ZERO));
@@ -148,7 +150,7 @@ final class PdClientTest {
   }
 
   @Test
-  void aPendingCallSucceedsWhenPdRestarts() throws IOException {
+  void aPendingCallSucceedsWhenPdRestarts() {
     var pd = pd();
     var client = client(pd);
     pd.failWith = Status.UNAVAILABLE.withDescription("server not started");
@@ -163,7 +165,7 @@ final class PdClientTest {
   }
 
   @Test
-  void aRateLimitedCallIsRetried() throws IOException {
+  void aRateLimitedCallIsRetried() {
     var pd = pd();
     var client = client(pd);
     assertThat(PdClient.await(client.allocateId())).isEqualTo(1000);
@@ -176,7 +178,7 @@ final class PdClientTest {
   }
 
   @Test
-  void aDeadMemberDoesNotBlockDiscovery() throws IOException {
+  void aDeadMemberDoesNotBlockDiscovery() {
     var dead = pd();
     var living = pd();
     // Closed only now, so that the other cannot get its port.
@@ -186,7 +188,7 @@ final class PdClientTest {
   }
 
   @Test
-  void anUnreachablePdIsNamed() throws IOException {
+  void anUnreachablePdIsNamed() {
     var dead = pd();
     dead.close();
     assertFails(
@@ -201,7 +203,7 @@ final class PdClientTest {
   }
 
   @Test
-  void thePdOfAnotherClusterIsRefused() throws IOException {
+  void thePdOfAnotherClusterIsRefused() {
     var pd = pd();
     var config = PdClientConfig.of(List.of(pd.address())).withClusterId(9);
     assertFails(
@@ -213,7 +215,7 @@ final class PdClientTest {
   }
 
   @Test
-  void headerErrorsKeepTheirType() throws IOException {
+  void headerErrorsKeepTheirType() {
     var client = client(pd());
     assertThatThrownBy(() -> PdClient.await(client.region(ByteString.EMPTY)))
         .isInstanceOfSatisfying(
@@ -222,7 +224,7 @@ final class PdClientTest {
   }
 
   @Test
-  void aClusterIsBootstrappedOnce() throws IOException {
+  void aClusterIsBootstrappedOnce() {
     var client = client(pd());
     var store = Store.newBuilder().setId(1).build();
     var region = Region.newBuilder().setId(2).build();
@@ -232,8 +234,14 @@ final class PdClientTest {
   }
 
   @Test
-  void aStoreLookupIsFoundTombstoneOrNotFound() throws IOException {
-    var client = client(pd());
+  void aStoreLookupIsFoundTombstoneOrNotFound() {
+    var pd = pd();
+    pd.setStore(1, "store1:20160");
+    pd.setStore(3, "store3:20160");
+    pd.remove(3);
+    pd.storeErrors.put(4L, "invalid store ID 4, not found");
+    pd.storeErrors.put(5L, "invalid store ID 5, not found: removed (tombstone)");
+    var client = client(pd);
     assertThat(PdClient.await(client.store(1)))
         .isInstanceOfSatisfying(
             StoreLookup.Found.class,
@@ -244,14 +252,14 @@ final class PdClientTest {
   }
 
   @Test
-  void otherFailuresOfTheStoresLookupAreFailures() throws IOException {
+  void otherFailuresOfTheStoresLookupAreFailures() {
     var pd = pd();
     pd.failWith = Status.INTERNAL.withDescription("broken");
     assertFails(client(pd).store(1), ErrorCode.REQUEST_FAILED, "GetStore", "broken");
   }
 
   @Test
-  void timestampsIncreaseAndAreBatched() throws IOException {
+  void timestampsIncreaseAndAreBatched() {
     var pd = pd();
     var client = client(pd);
     var calls = new ArrayList<CompletableFuture<Long>>();
@@ -269,7 +277,7 @@ final class PdClientTest {
   }
 
   @Test
-  void timestampRequestsSurviveALeaderChange() throws IOException {
+  void timestampRequestsSurviveALeaderChange() {
     var pd = pd();
     var client = client(pd);
     long first = PdClient.await(client.timestamp());
@@ -310,7 +318,7 @@ final class PdClientTest {
   }
 
   @Test
-  void theHeartbeatStreamDeliversResponsesAndReconnects() throws IOException, InterruptedException {
+  void theHeartbeatStreamDeliversResponsesAndReconnects() throws InterruptedException {
     var pd = pd();
     var orders = new RecordingListener();
     var heartbeats = client(pd).regionHeartbeats(orders);
@@ -336,8 +344,7 @@ final class PdClientTest {
   }
 
   @Test
-  void onlyTheNewestHeartbeatPerRegionIsKeptWhilePdIsDown()
-      throws IOException, InterruptedException {
+  void onlyTheNewestHeartbeatPerRegionIsKeptWhilePdIsDown() throws InterruptedException {
     var dead = pd();
     var living = pd();
     // Closed only now, so that the other cannot get its port.
@@ -355,7 +362,7 @@ final class PdClientTest {
   }
 
   @Test
-  void closingTheClientFailsPendingCalls() throws IOException {
+  void closingTheClientFailsPendingCalls() {
     var dead = pd();
     dead.close();
     var client = client(dead);

@@ -3,61 +3,25 @@ package dev.cairn.backup.full;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.cairn.base.env.Clock;
-import dev.cairn.base.env.Loop;
+import dev.cairn.base.testing.ManualLoop;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
 
 final class ThrottleTest {
-  private final List<Duration> delays = new ArrayList<>();
-  private final FakeTime time = new FakeTime();
-  private final Throttle throttle = new Throttle(1000, time, time, _ -> {});
-
-  /// Records timers and never fires them.
-  private final class FakeTime implements Clock, Loop {
-    private long nanos;
-
-    @Override
-    public long monotonicNanos() {
-      return nanos;
-    }
-
-    @Override
-    public long wallMillis() {
-      return 0;
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      task.run();
-    }
-
-    @Override
-    public Timer schedule(Duration delay, Runnable task) {
-      delays.add(delay);
-      return () -> {};
-    }
-
-    @Override
-    public boolean inLoop() {
-      return true;
-    }
-
-    @Override
-    public void close() {}
-  }
+  private final ManualLoop loop = new ManualLoop();
+  private final Throttle throttle = new Throttle(1000, loop.clock(), loop, _ -> {});
 
   @Test
   void scansShareTheRateAndIdleTimeGivesOnlyASmallBurst() {
     assertThat(throttle.reserve(1000)).isNotDone();
     assertThat(throttle.reserve(500)).isNotDone();
-    time.nanos = Duration.ofHours(1).toNanos();
+    loop.clock().advanceMonotonic(Duration.ofHours(1));
     assertThat(throttle.reserve(500)).isCompletedWithValue(true);
     assertThat(throttle.reserve(100)).isNotDone();
-    assertThat(delays).extracting(Duration::toMillis).containsExactly(1000L, 1500L, 100L);
+    assertThat(loop.timerDelays())
+        .extracting(Duration::toMillis)
+        .containsExactly(1000L, 1500L, 100L);
   }
 
   @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.replicated.Region;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -156,7 +157,7 @@ final class HeatMapTest {
   void recordingContinuesAfterTheClockGoesBack() {
     cluster.write(right, 0);
     cluster.run(10);
-    cluster.clock.jump(-3_601_000);
+    cluster.clock.shiftWallClock(Duration.ofSeconds(-3_601));
     cluster.run(61);
     cluster.write(right, 60_000);
     cluster.run(4);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
@@ -16,7 +17,6 @@ import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.health.HealthConfig;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import dev.cairn.pd.metadata.kv.TestClock;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.driver.RegionHeartbeatResult;
 import java.time.Duration;
@@ -32,7 +32,7 @@ import java.util.TreeSet;
 public final class RecordedCluster {
   private static final Set<Long> STORES = Set.of(1L, 2L, 3L);
 
-  public final TestClock clock = new TestClock();
+  public final ManualClock clock = new ManualClock();
   public final Set<Long> alive = new TreeSet<>(STORES);
   public History history = new History();
   public PlacementDriver driver;

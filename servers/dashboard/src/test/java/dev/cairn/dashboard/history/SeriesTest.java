@@ -64,7 +64,7 @@ final class SeriesTest {
     for (long second = 1; second <= 90; second++) {
       cluster.recorder.onStoreHeartbeat(1, totals(second * 1000, second * 1000, 4), Map.of());
       if (second == 30) {
-        cluster.clock.jump(stepMillis);
+        cluster.clock.shiftWallClock(Duration.ofMillis(stepMillis));
       }
       cluster.run(1);
     }

@@ -3,7 +3,7 @@ package dev.cairn.mvcc.concurrency;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.env.Clock;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.mvcc.concurrency.WaiterManager.Edge;
 import java.time.Duration;
 import java.util.stream.Collectors;
@@ -12,20 +12,6 @@ import org.junit.jupiter.api.Test;
 final class WaitForGraphTest {
   private final ManualClock clock = new ManualClock();
   private final WaitForGraph graph = new WaitForGraph(clock, Duration.ofSeconds(1));
-
-  private static final class ManualClock implements Clock {
-    private long millis;
-
-    @Override
-    public long monotonicNanos() {
-      return millis * 1_000_000;
-    }
-
-    @Override
-    public long wallMillis() {
-      return millis;
-    }
-  }
 
   private static Edge edge(long waiter, long holder) {
     return new Edge(waiter, holder, Key.of(new byte[] {(byte) holder}));
@@ -61,9 +47,9 @@ final class WaitForGraphTest {
   void expiredEdgeIsInNoCycle() {
     waits(1, 2);
     waits(3, 4);
-    clock.millis = 500;
+    clock.advance(Duration.ofMillis(500));
     waits(1, 2);
-    clock.millis = 1_000;
+    clock.advance(Duration.ofMillis(500));
     assertThat(waits(4, 3)).isEmpty();
     assertThat(waits(2, 1)).isEqualTo("2→1 1→2");
   }

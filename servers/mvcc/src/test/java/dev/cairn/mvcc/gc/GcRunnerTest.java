@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.RegionError;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class GcRunnerTest {
   private static final Duration INTERVAL = Duration.ofSeconds(30);
 
-  private final SteppedLoop loop = new SteppedLoop();
+  private final ManualLoop loop = new ManualLoop();
   private final GcTestRegion region = new GcTestRegion();
   private long safePoint = 100;
   private Map<Integer, Long> keyspaces = Map.of();
@@ -44,10 +45,10 @@ final class GcRunnerTest {
 
   /// Runs one round to its end and returns the number of pauses.
   private int round() {
-    assertThat(loop.runDelayed()).isEqualTo(INTERVAL);
+    assertThat(loop.runTimer()).isEqualTo(INTERVAL);
     int pauses = 0;
-    while (!loop.delay().equals(INTERVAL)) {
-      loop.runDelayed();
+    while (!loop.timerDelay().equals(INTERVAL)) {
+      loop.runTimer();
       pauses++;
     }
     return pauses;

@@ -3,6 +3,7 @@ package dev.cairn.mvcc.gc;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.replicated.GcSafePoints;
@@ -29,7 +30,7 @@ final class GcTestStore implements ReplicatedKv {
   private static final Duration INTERVAL = Duration.ofSeconds(30);
 
   private final GcTestRegion data;
-  private final SteppedLoop loop = new SteppedLoop();
+  private final ManualLoop loop = new ManualLoop();
   private final ArrayDeque<Runnable> inFlight = new ArrayDeque<>();
   private final List<RegionView> leaders = new ArrayList<>();
   private final GcRunner runner;
@@ -83,13 +84,13 @@ final class GcTestStore implements ReplicatedKv {
     safePoints = points;
     long before = runner.scanned();
     do {
-      if (loop.isWaiting()) {
-        loop.runDelayed();
+      if (loop.hasTimer()) {
+        loop.runTimer();
       } else {
         inFlight.remove().run();
         loop.runReady();
       }
-    } while (!loop.isWaiting() || !loop.delay().equals(INTERVAL));
+    } while (!loop.hasTimer() || !loop.timerDelay().equals(INTERVAL));
     return runner.scanned() - before;
   }
 

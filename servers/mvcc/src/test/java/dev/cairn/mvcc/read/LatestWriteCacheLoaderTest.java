@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
-import dev.cairn.mvcc.gc.SteppedLoop;
 import dev.cairn.mvcc.record.StoredKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ final class LatestWriteCacheLoaderTest {
   private static final int KEYS = 5_000;
 
   private final Engine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
-  private final SteppedLoop loop = new SteppedLoop();
+  private final ManualLoop loop = new ManualLoop();
 
   @AfterEach
   void close() {
@@ -69,8 +69,8 @@ final class LatestWriteCacheLoaderTest {
     assertThat(exact(newest)).isZero();
     assertThat(newest.hasNoWriteSince(key(7), STARTED)).isFalse();
     put(8, STARTED + 5);
-    while (loop.isWaiting()) {
-      loop.runDelayed();
+    while (loop.hasTimer()) {
+      loop.runTimer();
     }
     assertThat(exact(newest)).isGreaterThan(KEYS * 9 / 10);
     assertThat(newest.hasNoWriteSince(key(7), STARTED)).isTrue();
@@ -97,8 +97,8 @@ final class LatestWriteCacheLoaderTest {
     loop.runReady();
     put(KEYS - 1, STARTED + Timestamps.ofMillis(5));
     assertThat(newest.latestWriteTs(key(KEYS - 1))).isZero();
-    while (loop.isWaiting()) {
-      loop.runDelayed();
+    while (loop.hasTimer()) {
+      loop.runTimer();
     }
     assertThat(newest.latestWriteTs(key(KEYS - 1))).isEqualTo(future);
     for (int number = 0; number < KEYS; number++) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.ManualClock;
+import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
@@ -16,9 +18,7 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.mvcc.ManualExecutor;
 import dev.cairn.mvcc.concurrency.PessimisticLockTable;
-import dev.cairn.mvcc.gc.SteppedLoop;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.SharedLock;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 final class ResolvedTsAdvancerTest {
   private final Engine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
   private final ConcurrencyManager memory = new ConcurrencyManager();
-  private final SteppedLoop loop = new SteppedLoop();
+  private final ManualLoop loop = new ManualLoop();
   private final List<Long> reported = new ArrayList<>();
   private final Map<Key, Long> told = new HashMap<>();
   private long now = 100;
@@ -61,7 +61,7 @@ final class ResolvedTsAdvancerTest {
               () -> CompletableFuture.completedFuture(now),
               regions -> regions.forEach((view, at) -> told.put(view.region().range().start(), at)),
               reported::add,
-              new ManualExecutor(),
+              new ManualClock(0, 0),
               loop));
 
   ResolvedTsAdvancerTest() {
@@ -123,7 +123,7 @@ final class ResolvedTsAdvancerTest {
   }
 
   private long advance() {
-    loop.runDelayed();
+    loop.runTimer();
     return watch.resolvedTs();
   }
 
@@ -158,10 +158,10 @@ final class ResolvedTsAdvancerTest {
                 .<RegionView>map(range -> new View(engine, range, 0))
                 .toList();
     assertThat(advance()).isEqualTo(100);
-    assertThat(loop.delay()).isEqualTo(Duration.ofSeconds(5));
+    assertThat(loop.timerDelay()).isEqualTo(Duration.ofSeconds(5));
     put(stored("k1000"), lock(Lock.Kind.PUT, 110).encode());
     advance();
-    assertThat(loop.delay()).isEqualTo(Duration.ofSeconds(1));
+    assertThat(loop.timerDelay()).isEqualTo(Duration.ofSeconds(1));
   }
 
   @Test

@@ -2,9 +2,9 @@ package dev.cairn.pd.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.MetaBatch;
-import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class StoresInfoTest {
   private final MapMetaStore meta = new MapMetaStore();
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private StoresInfo stores = load();
 
   private StoresInfo load() {

@@ -2,15 +2,15 @@ package dev.cairn.pd.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class TtlConfigTest {
   private final MapMetaStore meta = new MapMetaStore();
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private final TtlConfig values = open();
 
   private TtlConfig open() {

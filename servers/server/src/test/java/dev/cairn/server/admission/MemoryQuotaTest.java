@@ -2,11 +2,13 @@ package dev.cairn.server.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.replicated.RegionError;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class MemoryQuotaTest {
-  private final SteppedClock clock = new SteppedClock();
+  private final ManualClock clock = new ManualClock();
 
   private MemoryQuota admission(long bytesMax) {
     return new MemoryQuota("requests", bytesMax, clock);
@@ -58,7 +60,7 @@ final class MemoryQuotaTest {
   void theWaitEstimateFollowsTheCompletionRate() {
     var admission = admission(1_000_000);
     assertThat(admission.tryAcquire(900_000)).isTrue();
-    clock.advanceMillis(100);
+    clock.advance(Duration.ofMillis(100));
     for (int i = 0; i < 10; i++) {
       assertThat(admission.tryAcquire(10_000)).isTrue();
       admission.release(10_000);
@@ -67,7 +69,7 @@ final class MemoryQuotaTest {
     assertThat(busy(admission).estimatedWaitMillis()).isEqualTo(900);
     assertThat(busy(admission).backoffMillis()).isEqualTo(900);
     admission.release(900_000);
-    clock.advanceMillis(100);
+    clock.advance(Duration.ofMillis(100));
     assertThat(busy(admission).estimatedWaitMillis()).isZero();
   }
 

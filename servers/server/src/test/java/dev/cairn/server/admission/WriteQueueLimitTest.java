@@ -4,14 +4,16 @@ import static dev.cairn.server.admission.WriteQueueLimit.REGION_WRITES_MIN;
 import static dev.cairn.server.admission.WriteQueueLimit.WRITES_MIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.replicated.RegionError;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class WriteQueueLimitTest {
   private static final long REGION = 2;
   private static final int OFFERED = 1_000_000;
 
-  private final SteppedClock clock = new SteppedClock();
+  private final ManualClock clock = new ManualClock();
   private final WriteQueueLimit limit = new WriteQueueLimit(clock);
 
   /// Starts writes until one is rejected, and returns their number.
@@ -28,7 +30,7 @@ final class WriteQueueLimitTest {
       limit.onStarted(REGION);
       limit.onFinished(REGION);
     }
-    clock.advanceMillis(100);
+    clock.advance(Duration.ofMillis(100));
   }
 
   @Test

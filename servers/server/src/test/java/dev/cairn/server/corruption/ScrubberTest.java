@@ -3,7 +3,7 @@ package dev.cairn.server.corruption;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.env.Clock;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.rocks.DataFile;
 import java.time.Duration;
@@ -12,30 +12,22 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-final class ScrubberTest implements Clock {
+final class ScrubberTest {
   private static final List<DataFile> FILES =
       Stream.of("1.sst", "2.sst", "3.sst")
           .map(name -> new DataFile(name, ColumnFamily.DEFAULT, 0, KeyRange.ALL, 500))
           .toList();
 
   private final List<String> verified = new ArrayList<>();
+  private final ManualClock clock = new ManualClock(0, 0);
   private long seconds;
-
-  @Override
-  public long monotonicNanos() {
-    return Duration.ofSeconds(seconds).toNanos();
-  }
-
-  @Override
-  public long wallMillis() {
-    return 0;
-  }
 
   private void run(Scrubber.Limits limits) {
     var scrubber =
-        new Scrubber(() -> FILES, name -> verified.add(seconds + ":" + name), () -> limits, this);
+        new Scrubber(() -> FILES, name -> verified.add(seconds + ":" + name), () -> limits, clock);
     for (; seconds < 100; seconds++) {
       scrubber.step();
+      clock.advanceMonotonic(Duration.ofSeconds(1));
     }
   }
 

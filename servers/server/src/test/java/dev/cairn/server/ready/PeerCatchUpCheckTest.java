@@ -2,7 +2,7 @@ package dev.cairn.server.ready;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.base.env.Clock;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.store.pd.StoreReadinessState;
 import java.time.Duration;
@@ -11,20 +11,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class PeerCatchUpCheckTest {
-  private Duration now = Duration.ZERO;
-  private final PeerCatchUpCheck catchingUp =
-      new PeerCatchUpCheck(
-          new Clock() {
-            @Override
-            public long monotonicNanos() {
-              return now.toNanos();
-            }
-
-            @Override
-            public long wallMillis() {
-              return now.toMillis();
-            }
-          });
+  private final ManualClock clock = new ManualClock();
+  private final PeerCatchUpCheck catchingUp = new PeerCatchUpCheck(clock);
 
   private boolean isReady(int regions, int leaderless, int behind) {
     var store =
@@ -53,9 +41,9 @@ final class PeerCatchUpCheckTest {
 
   @Test
   void theCheckPassesOnceAfterItsTimeout() {
-    now = Duration.ofMinutes(5);
+    clock.advance(Duration.ofMinutes(5));
     assertThat(isReady(4, 0, 4)).isFalse();
-    now = now.plusMillis(1);
+    clock.advance(Duration.ofMillis(1));
     assertThat(isReady(4, 0, 4)).isTrue();
     assertThat(isReady(4, 0, 4)).as("the real state after the one pass").isFalse();
   }

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.env.Clock;
+import dev.cairn.base.testing.ManualClock;
+import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RawFormat;
@@ -21,23 +22,11 @@ final class TtlCheckerTest {
   private static final Duration INTERVAL = Duration.ofMinutes(10);
   private static final ColumnFamily DEFAULT = ColumnFamily.DEFAULT;
 
-  private final SteppedLoop loop = new SteppedLoop();
-  private long nowSeconds = 100;
+  private final ManualLoop loop = new ManualLoop();
+  private final ManualClock clock = new ManualClock(0, 100_999);
   private CompletableFuture<Long> pdTime = pdAt(1_000_000);
 
   private TtlChecker startChecker(FakeTtlRegion region, RawFormat format) {
-    var clock =
-        new Clock() {
-          @Override
-          public long monotonicNanos() {
-            throw new UnsupportedOperationException("expiry must use wall time");
-          }
-
-          @Override
-          public long wallMillis() {
-            return nowSeconds * 1_000 + 999;
-          }
-        };
     var parts =
         new TtlChecker.Dependencies(() -> List.of(region), region, clock, () -> pdTime, loop);
     var sweep = new TtlChecker(parts, format, INTERVAL);
@@ -55,17 +44,17 @@ final class TtlCheckerTest {
 
   /// Runs one whole round and returns how often it paused.
   private int runRound() {
-    assertThat(loop.runScheduledTask()).isEqualTo(INTERVAL);
+    assertThat(loop.runTimer()).isEqualTo(INTERVAL);
     int pauses = 0;
-    while (loop.hasScheduledTask() && !nextIsARound()) {
-      loop.runScheduledTask();
+    while (loop.hasTimer() && !nextIsARound()) {
+      loop.runTimer();
       pauses++;
     }
     return pauses;
   }
 
   private boolean nextIsARound() {
-    return loop.delay().equals(INTERVAL);
+    return loop.timerDelay().equals(INTERVAL);
   }
 
   @ParameterizedTest
@@ -80,7 +69,7 @@ final class TtlCheckerTest {
       runRound();
       assertThat(region.keys(DEFAULT)).containsExactly("r000b", "r000c");
       assertThat(sweep.reclaimed()).isEqualTo(2);
-      nowSeconds = 101;
+      clock.shiftWallClock(Duration.ofSeconds(1));
       runRound();
       assertThat(region.keys(DEFAULT)).containsExactly("r000c");
       assertThat(sweep.reclaimed()).isEqualTo(3);
@@ -195,7 +184,7 @@ final class TtlCheckerTest {
   void nothingIsScheduledWithoutTtl() {
     try (var region = all(RawFormat.V1)) {
       startChecker(region, RawFormat.V1);
-      assertThat(loop.hasScheduledTask()).isFalse();
+      assertThat(loop.hasTimer()).isFalse();
     }
   }
 

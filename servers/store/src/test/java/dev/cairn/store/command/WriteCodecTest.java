@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
@@ -42,8 +43,9 @@ final class WriteCodecTest {
 
   private final MemoryEngine engine =
       new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
+  private final ManualLoop loop = new ManualLoop();
   private final ApplyWorker worker =
-      new ApplyWorker(new DirectLoop(), engine, new RaftstoreMetrics(SystemEnv.create().clock()));
+      new ApplyWorker(loop, engine, new RaftstoreMetrics(SystemEnv.create().clock()));
 
   @AfterEach
   void close() {
@@ -64,6 +66,7 @@ final class WriteCodecTest {
     byte[] encoded = WriteCodec.encode(command, region);
     var outcome = new AtomicReference<@Nullable WriteOutcome>();
     worker.submit(context -> outcome.set(ApplyWrites.apply(ByteBuffer.wrap(encoded), context)));
+    loop.runReady();
     var result = outcome.get();
     assertThat(result).isNotNull();
     return result;

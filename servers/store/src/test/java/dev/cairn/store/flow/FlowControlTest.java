@@ -3,7 +3,9 @@ package dev.cairn.store.flow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.engine.replicated.RegionError;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +19,12 @@ final class FlowControlTest {
   /// A MiB every 5 ms, for the half second between two updates.
   private static final int OFFERED = 100;
 
-  private final ManualTime time = new ManualTime();
+  private final ManualLoop loop = new ManualLoop();
   private final FlowControl flow =
       new FlowControl(
           () -> new FlowLimits(10, 20, 1_000, 2_000),
           SystemEnv.create().dice(),
-          new WritePacer(time, () -> time));
+          new WritePacer(loop.clock(), () -> loop));
 
   private long refused() {
     long refused = 0;
@@ -39,7 +41,7 @@ final class FlowControlTest {
       flow.update(statistics);
       int count = 0;
       for (int write = 0; write < OFFERED; write++) {
-        time.advanceMillis(5);
+        loop.advance(Duration.ofMillis(5));
         count += flow.pacer().tryPass(MEBIBYTE) ? 1 : 0;
       }
       counts.add(count);

@@ -3,6 +3,8 @@ package dev.cairn.store.flow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.cairn.base.testing.ManualLoop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -10,8 +12,8 @@ import org.junit.jupiter.api.Test;
 final class WritePacerTest {
   private static final int BYTES = 1_000;
 
-  private final ManualTime time = new ManualTime();
-  private final WritePacer pacer = new WritePacer(time, () -> time);
+  private final ManualLoop loop = new ManualLoop();
+  private final WritePacer pacer = new WritePacer(loop.clock(), () -> loop);
   private final List<Integer> written = new ArrayList<>();
   private int offered;
 
@@ -46,7 +48,7 @@ final class WritePacerTest {
         };
     assertThat(pacer.delay(BYTES, failing)).isTrue();
     offer(1);
-    assertThatIllegalStateException().isThrownBy(() -> time.advanceMillis(100));
+    assertThatIllegalStateException().isThrownBy(() -> loop.advance(Duration.ofMillis(100)));
     pacer.close();
     assertThat(written).containsExactly(-1, 0);
   }
@@ -55,10 +57,10 @@ final class WritePacerTest {
   void writesPassAtTheRateAndInOrder() {
     pacer.setRate(100 * BYTES);
     assertThat(offer(80)).isEqualTo(80);
-    time.advanceMillis(500);
+    loop.advance(Duration.ofMillis(500));
     assertThat(written).hasSizeBetween(50, 51);
     offer(20);
-    time.advanceMillis(500);
+    loop.advance(Duration.ofMillis(500));
     assertThat(written).hasSize(100).isSorted();
   }
 
@@ -67,7 +69,7 @@ final class WritePacerTest {
     pacer.setRate(100 * BYTES);
     int accepted = offer(1_000);
     assertThat(accepted).isBetween(100, 102);
-    time.advanceMillis(5_000);
+    loop.advance(Duration.ofSeconds(5));
     assertThat(written).hasSize(accepted);
   }
 
@@ -77,7 +79,7 @@ final class WritePacerTest {
     offer(50);
     pacer.setRate(WritePacer.UNLIMITED);
     offer(50);
-    time.advanceMillis(2);
+    loop.advance(Duration.ofMillis(2));
     offer(50);
     assertThat(written).hasSize(150).isSorted();
   }

@@ -2,7 +2,7 @@ package dev.cairn.store.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.base.env.Clock;
+import dev.cairn.base.testing.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,9 +13,8 @@ final class PendingPeerCreationsTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private long nanos;
-  private final PendingPeerCreations creations =
-      new PendingPeerCreations(new ManualClock(), TIMEOUT);
+  private final ManualClock clock = new ManualClock();
+  private final PendingPeerCreations creations = new PendingPeerCreations(clock, TIMEOUT);
   private final List<String> events = new ArrayList<>();
 
   @Test
@@ -51,9 +50,9 @@ final class PendingPeerCreationsTest {
   @Test
   void waitingForAnUnknownSplitTimesOut() {
     assertThat(creations.runAfterCreate(REGION, () -> true, () -> events.add("first"))).isTrue();
-    nanos += TIMEOUT.toNanos();
+    clock.advanceMonotonic(TIMEOUT);
     assertThat(creations.runAfterCreate(REGION, () -> true, () -> events.add("last"))).isTrue();
-    nanos++;
+    clock.advanceMonotonic(Duration.ofNanos(1));
     assertThat(creations.runAfterCreate(REGION, () -> true, () -> events.add("late"))).isFalse();
   }
 
@@ -93,17 +92,5 @@ final class PendingPeerCreationsTest {
   void aSplitPeerThatTheStoreRejectsIsNotPending() {
     assertThat(creations.reserveForSplit(REGION, () -> false)).isFalse();
     assertThat(creations.runIfNotPending(REGION, () -> events.add("created"))).isTrue();
-  }
-
-  private final class ManualClock implements Clock {
-    @Override
-    public long monotonicNanos() {
-      return nanos;
-    }
-
-    @Override
-    public long wallMillis() {
-      return 0;
-    }
   }
 }

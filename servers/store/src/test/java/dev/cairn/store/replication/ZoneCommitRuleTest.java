@@ -3,7 +3,7 @@ package dev.cairn.store.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.env.Clock;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Stores 1 and 2 are in zone a, store 3 in zone b. A tick is a second, the timeout four.
-final class ZoneCommitRuleTest implements Clock {
+final class ZoneCommitRuleTest {
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final Region REGION =
       new Region(
@@ -25,24 +25,14 @@ final class ZoneCommitRuleTest implements Clock {
           Stream.of(1, 2, 3).map(id -> new Peer(id, id, Peer.Role.VOTER)).toList());
 
   private SemiSyncConfig config = new SemiSyncConfig(true, "a", Duration.ofSeconds(4));
-  private final RemoteStoreTracker remotes = new RemoteStoreTracker(this, TICK);
+  private final ManualClock clock = new ManualClock(0, 0);
+  private final RemoteStoreTracker remotes = new RemoteStoreTracker(clock, TICK);
   private final SemiSync semiSync = new SemiSync(1, () -> config, remotes);
   private final ZoneCommitRule rule = new ZoneCommitRule(7, semiSync);
-  private long nanos;
 
   ZoneCommitRuleTest() {
     remotes.update(2, new StoreStatus(0, false, "a"));
     remotes.update(3, new StoreStatus(0, false, "b"));
-  }
-
-  @Override
-  public long monotonicNanos() {
-    return nanos;
-  }
-
-  @Override
-  public long wallMillis() {
-    return 0;
   }
 
   private long limitAfter(int ticks, long localMatch, long remoteMatch) {
@@ -72,7 +62,7 @@ final class ZoneCommitRuleTest implements Clock {
 
   @Test
   void aZoneThatHasLongBeenSilentIsNotWaitedFor() {
-    nanos = Duration.ofSeconds(5).toNanos();
+    clock.advanceMonotonic(Duration.ofSeconds(5));
     assertThat(limitAfter(2, 20, 10)).isEqualTo(20);
   }
 

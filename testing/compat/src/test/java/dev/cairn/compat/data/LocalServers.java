@@ -2,9 +2,9 @@ package dev.cairn.compat.data;
 
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
-import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.OffsetClock;
 import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.engine.replicated.RawFormat;
@@ -52,21 +52,9 @@ final class LocalServers {
   /// The system's environment with a wall clock that starts at `start`.
   static Env envAt(Instant start) {
     var system = SystemEnv.create();
-    var clock =
-        new ShiftedClock(system.clock(), start.toEpochMilli() - system.clock().wallMillis());
+    var clock = new OffsetClock(system.clock());
+    clock.shiftWallClock(Duration.ofMillis(start.toEpochMilli() - clock.wallMillis()));
     return new Env(clock, system.dice(), system.disk(), system.loops());
-  }
-
-  private record ShiftedClock(Clock system, long shiftMillis) implements Clock {
-    @Override
-    public long monotonicNanos() {
-      return system.monotonicNanos();
-    }
-
-    @Override
-    public long wallMillis() {
-      return system.wallMillis() + shiftMillis;
-    }
   }
 
   /// The output of `cairn ctl`; see [#cairn].

@@ -66,7 +66,7 @@ public final class StoreCluster implements AutoCloseable {
   private final SplitLimits limits;
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final DirectNetwork network;
-  private final FakePd pd = new FakePd();
+  private final InMemoryPdGateway pd = new InMemoryPdGateway();
   private final Map<Integer, Node> nodes = new TreeMap<>();
 
   private record Node(

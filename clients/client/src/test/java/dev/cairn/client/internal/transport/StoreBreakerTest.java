@@ -2,7 +2,7 @@ package dev.cairn.client.internal.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.base.env.Clock;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.client.policy.BreakerState;
 import dev.cairn.client.policy.CircuitBreakerPolicy;
 import java.time.Duration;
@@ -12,19 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class StoreBreakerTest {
-  private long nanos = -7;
-  private final Clock clock =
-      new Clock() {
-        @Override
-        public long monotonicNanos() {
-          return nanos;
-        }
-
-        @Override
-        public long wallMillis() {
-          return 0;
-        }
-      };
+  private final ManualClock clock = new ManualClock(-7, 0);
   private final List<BreakerState> transitions = new ArrayList<>();
   private final StoreBreaker breaker =
       new StoreBreaker(CircuitBreakerPolicy.DEFAULT, clock, transitions::add);
@@ -36,7 +24,7 @@ final class StoreBreakerTest {
   }
 
   private void advance(long millis) {
-    nanos += Duration.ofMillis(millis).toNanos();
+    clock.advanceMonotonic(Duration.ofMillis(millis));
   }
 
   private long probe() {

@@ -1,6 +1,6 @@
 package dev.cairn.coprocessor.function.time;
 
-import dev.cairn.base.env.Clock;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.coprocessor.context.EvalContext;
 import dev.cairn.coprocessor.context.Resources;
 import dev.cairn.coprocessor.context.TestContexts;
@@ -43,13 +43,11 @@ final class TimeCalls {
   /// Evaluates as a SELECT in a named time zone does, at 2024-02-29 23:30:00.125 UTC.
   static Calls inZone(String zone) {
     var settings = new EvalContext.Settings(ZoneId.of(zone), 0, 4, 1 << 20);
-    var clock = new StoppedClock(Instant.parse("2024-02-29T23:30:00.125Z").toEpochMilli(), 0);
+    var clock = new ManualClock(0, Instant.parse("2024-02-29T23:30:00.125Z").toEpochMilli());
     var real = TestContexts.resources();
     var resources = new Resources(clock, real.dice(), real.memory(), real.stop());
     return new Calls(new EvalContext(TestContexts.SELECT, settings, resources));
   }
-
-  private record StoppedClock(long wallMillis, long monotonicNanos) implements Clock {}
 
   private static int fsp(String text) {
     return text.contains(".") ? text.length() - text.indexOf('.') - 1 : 0;

@@ -2,12 +2,12 @@ package dev.cairn.pd.api.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.pd.metadata.kv.TestClock;
+import dev.cairn.base.testing.ManualClock;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class CpuThrottleTest {
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private final CpuThrottle share = new CpuThrottle(clock, 0.5);
 
   private Duration pauseAfterWork(Duration work) {

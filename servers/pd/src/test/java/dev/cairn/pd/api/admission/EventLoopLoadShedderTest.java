@@ -2,7 +2,7 @@ package dev.cairn.pd.api.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.pd.metadata.kv.TestClock;
+import dev.cairn.base.testing.ManualClock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class EventLoopLoadShedderTest {
   private static final Duration QUESTION = Duration.ofNanos(25_000);
 
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private final Deque<Runnable> behind = new ArrayDeque<>();
   private final EventLoopLoadShedder turn = new EventLoopLoadShedder(clock, behind::add);
 

@@ -3,8 +3,8 @@ package dev.cairn.pd.api.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
@@ -14,7 +14,7 @@ final class MethodLimitRegistryTest {
   private static final String METHOD = "GetRegion";
 
   private final MapMetaStore meta = new MapMetaStore();
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
 
   private MethodLimitRegistry limits() {
     return new MethodLimitRegistry(meta, clock, Set.of(METHOD, "GetStore"));

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.OffsetClock;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
 import io.grpc.ManagedChannel;
@@ -44,7 +45,7 @@ import kvproto.pdpb.StoreStats;
 final class PdFixture implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  final MovableClock clock;
+  final OffsetClock clock;
   final PDGrpc.PDBlockingStub calls;
   final RequestHeader header;
   private final PdServer pd;
@@ -55,7 +56,7 @@ final class PdFixture implements AutoCloseable {
 
   PdFixture(Path dir) {
     var env = SystemEnv.create();
-    clock = new MovableClock(env.clock());
+    clock = new OffsetClock(env.clock());
     pd =
         PdServer.start(
             new Env(clock, env.dice(), env.disk(), env.loops()),

@@ -9,6 +9,7 @@ import dev.cairn.base.format.ClusterFormat;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.base.format.MarkedDirectory;
 import dev.cairn.base.format.MemberFormat;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.StoreMeta;
@@ -16,7 +17,6 @@ import dev.cairn.pd.cluster.StoresInfo;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
-import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,7 +167,7 @@ final class FormatCoordinatorTest {
               .put(
                   MetaKeys.store(STORE),
                   MetapbCodec.toProto(described.withState(state, false)).toByteArray()));
-      var stores = new StoresInfo(meta, new TestClock(), Duration.ZERO).all();
+      var stores = new StoresInfo(meta, new ManualClock(), Duration.ZERO).all();
       assertThat(ClusterNode.of(List.of(), stores))
           .hasSize(state == StoreMeta.State.TOMBSTONE ? 0 : 1);
     }

@@ -4,6 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.net.recovery.RecoveryApi.Poll;
 import dev.cairn.net.recovery.RecoveryRequest;
 import dev.cairn.net.recovery.RecoveryStatus;
@@ -15,7 +16,6 @@ import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaStore;
-import dev.cairn.pd.metadata.kv.TestClock;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.safepoint.GcBarrier;
@@ -35,7 +35,7 @@ final class RecoveringPd implements ClusterRecovery.Services {
   static final byte[] NO_FILE = {};
 
   final MapMetaStore meta = new MapMetaStore();
-  final TestClock clock = new TestClock();
+  final ManualClock clock = new ManualClock();
   ClusterRecovery recovery;
 
   /// How many more writes of the recovery succeed.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
@@ -13,7 +14,6 @@ import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import dev.cairn.pd.metadata.kv.TestClock;
 import dev.cairn.pd.schedule.checker.CheckerType;
 import dev.cairn.pd.schedule.checker.MergeLimits;
 import dev.cairn.pd.schedule.label.LabelRule;
@@ -32,7 +32,7 @@ final class MergeSchedulingTest {
   private static final Duration INTERVAL = Duration.ofMinutes(1);
   private static final MergeLimits LIMITS = new MergeLimits(100, 1000, INTERVAL, 2);
 
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private PlacementDriver driver;
 
   @BeforeEach

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
@@ -14,7 +15,6 @@ import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import dev.cairn.pd.metadata.kv.TestClock;
 import dev.cairn.pd.schedule.checker.MergeLimits;
 import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import java.time.Duration;
@@ -41,7 +41,7 @@ final class MultiRegionCluster {
   /// How many times per second the schedulers are run again between ticks.
   private static final int HURRIES = 9;
 
-  final TestClock clock = new TestClock();
+  final ManualClock clock = new ManualClock();
   final MapMetaStore meta = new MapMetaStore();
 
   /// The number of commands sent to each Region, by command.

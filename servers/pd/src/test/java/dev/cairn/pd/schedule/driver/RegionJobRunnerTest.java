@@ -3,11 +3,11 @@ package dev.cairn.pd.schedule.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.error.CairnException;
+import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import dev.cairn.pd.service.etcd.ManualLoop;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -49,7 +49,7 @@ final class RegionJobRunnerTest {
             throw new AssertionError(cause);
           }
         });
-    loop.run();
+    loop.runReady();
   }
 
   @Test

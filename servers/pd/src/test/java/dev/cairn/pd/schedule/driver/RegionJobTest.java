@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
@@ -12,7 +13,6 @@ import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import dev.cairn.pd.metadata.kv.TestClock;
 import dev.cairn.pd.schedule.checker.MergeLimits;
 import dev.cairn.pd.schedule.operator.OperatorStatus;
 import dev.cairn.pd.schedule.operator.ScheduleCommand;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 final class RegionJobTest {
   private static final long STORE = 1;
 
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private final MapMetaStore meta = new MapMetaStore();
   private final IdAllocator ids = new IdAllocator(meta);
   private final PlacementDriver driver =

@@ -3,6 +3,7 @@ package dev.cairn.pd.schedule.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
@@ -15,7 +16,6 @@ import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import dev.cairn.pd.metadata.kv.TestClock;
 import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// New peers stay pending while snapshots are held. Asserts a live quorum after every command.
 /// Methods return the cluster for chaining.
 final class ScriptedCluster {
-  final TestClock clock = new TestClock();
+  final ManualClock clock = new ManualClock();
   final List<String> story = new ArrayList<>();
   private final MapMetaStore meta = new MapMetaStore();
   private final TreeMap<Long, StoreMeta> stores = new TreeMap<>();

@@ -3,17 +3,17 @@ package dev.cairn.pd.schedule.hot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class HotRegionCacheTest {
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private final HotRegionCache hot = new HotRegionCache(clock);
 
   private void report(long id, long written) {

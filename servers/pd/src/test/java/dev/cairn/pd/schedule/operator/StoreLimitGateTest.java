@@ -3,6 +3,7 @@ package dev.cairn.pd.schedule.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
@@ -13,7 +14,6 @@ import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ final class StoreLimitGateTest {
   private static final long STORE = 9;
 
   private final MapMetaStore meta = new MapMetaStore();
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private final RaftCluster cluster =
       new RaftCluster(meta, clock, new IdAllocator(meta), 3, Duration.ofMinutes(30));
   private final StoreLimitGate quota = new StoreLimitGate(cluster);

@@ -3,6 +3,7 @@ package dev.cairn.pd.schedule.scatter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
@@ -12,7 +13,6 @@ import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import dev.cairn.pd.metadata.kv.TestClock;
 import dev.cairn.pd.schedule.checker.StoreSetInformer;
 import dev.cairn.pd.schedule.operator.Operator;
 import dev.cairn.pd.schedule.operator.OperatorStatus;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /// Scatters Regions with three voters, one at a time.
 final class RegionScattererTest {
   private final TreeMap<Long, StoreInfo> stores = new TreeMap<>();
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private final RegionScatterer scatterer =
       new RegionScatterer(new FakeInformer(), () -> 3, new IdAllocator(new MapMetaStore()), clock);
   private long nextRegion = 1000;

@@ -2,8 +2,8 @@ package dev.cairn.pd.schedule.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ final class SchedulerControllerTest {
   private static final Duration PAUSE = Duration.ofHours(1);
 
   private final SchedulerController schedulers =
-      new SchedulerController(new MapMetaStore(), new TestClock());
+      new SchedulerController(new MapMetaStore(), new ManualClock());
 
   @Test
   void removingASchedulerEndsItsPause() {

@@ -33,7 +33,7 @@ final class EtcdDurabilityTest {
     assertThat(read.isComplete()).isFalse();
     assertThat(client.events()).isEmpty();
     etcd.meta.release();
-    etcd.loop().run();
+    etcd.loop().runReady();
     assertThat(put.message().getHeader().getRevision()).isEqualTo(2);
     assertThat(read.message().getCount()).isEqualTo(1);
     assertThat(client.events()).containsExactly("2+a=1");
@@ -46,7 +46,7 @@ final class EtcdDurabilityTest {
     var put = etcd.put(putRequest("a", "1"));
     var read = etcd.range(rangeAll());
     etcd.meta.failAll();
-    etcd.loop().run();
+    etcd.loop().runReady();
     assertThat(put.refusal()).isEqualTo(EtcdError.LEADER_LOST);
     assertThat(read.refusal()).isEqualTo(EtcdError.LEADER_LOST);
     assertThat(etcd.range(rangeAll()).refusal()).isEqualTo(EtcdError.NO_LEADER);
@@ -60,7 +60,7 @@ final class EtcdDurabilityTest {
     var outcomes = IntStream.range(0, 5001).mapToObj(_ -> etcd.put(putRequest("a", "1"))).toList();
     assertThat(outcomes.getLast().refusal()).isEqualTo(EtcdError.TOO_MANY_REQUESTS);
     etcd.meta.release();
-    etcd.loop().run();
+    etcd.loop().runReady();
     assertThat(outcomes.get(4999).message().getHeader().getRevision()).isEqualTo(5001);
     assertThat(etcd.put("a", "1")).isEqualTo(5002);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Dice;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.base.testing.ManualLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -86,7 +87,7 @@ final class EtcdFixture {
   /// Replaces the store with a new leader's, loaded from the durable state only.
   void changeLeader() {
     revisions.close();
-    loop.run();
+    loop.runReady();
     loop = new ManualLoop();
     revisions = openStore();
   }
@@ -113,7 +114,7 @@ final class EtcdFixture {
   <T> Outcome<T> call(Consumer<EtcdCallback<T>> request) {
     var outcome = new Outcome<T>();
     request.accept(outcome);
-    loop.run();
+    loop.runReady();
     return outcome;
   }
 

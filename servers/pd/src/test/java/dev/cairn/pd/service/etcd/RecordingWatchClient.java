@@ -23,7 +23,7 @@ final class RecordingWatchClient implements WatchSink {
 
   void request(WatchRequest.Builder request) {
     stream.request(request.build(), () -> {});
-    story.loop().run();
+    story.loop().runReady();
   }
 
   void stopReading() {
@@ -33,7 +33,7 @@ final class RecordingWatchClient implements WatchSink {
   void resumeReading() {
     busy = false;
     stream.resume();
-    story.loop().run();
+    story.loop().runReady();
   }
 
   /// The error that ended the stream, or null.

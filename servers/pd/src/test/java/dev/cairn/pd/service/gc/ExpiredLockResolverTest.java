@@ -3,14 +3,14 @@ package dev.cairn.pd.service.gc;
 import static dev.cairn.pd.service.gc.FakeLockResolverClient.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.pd.metadata.kv.TestClock;
+import dev.cairn.base.testing.ManualClock;
 import java.time.Duration;
 import java.util.Optional;
 import kvproto.cairnpb.LogTaskInfo;
 import org.junit.jupiter.api.Test;
 
 final class ExpiredLockResolverTest {
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private final FakeLockResolverClient cluster = new FakeLockResolverClient("m");
   private final LogTaskInfo.Builder task =
       LogTaskInfo.newBuilder().setCheckpoint(now()).setFlushIntervalMs(30_000);

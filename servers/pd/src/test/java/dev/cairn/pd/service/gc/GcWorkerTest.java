@@ -4,8 +4,8 @@ import static dev.cairn.pd.service.gc.FakeLockResolverClient.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import dev.cairn.pd.metadata.kv.TestClock;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.safepoint.GcOwner;
 import dev.cairn.pd.service.safepoint.GcScope;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class GcWorkerTest {
   private static final Duration LIFE = Duration.ofMinutes(10);
 
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private final MapMetaStore meta = new MapMetaStore();
   private final MapGcEtcd etcd = new MapGcEtcd();
   private final KeyspaceManager keyspaces = new KeyspaceManager(meta, clock);
@@ -165,7 +165,7 @@ final class GcWorkerTest {
   void historyStaysReadableForTheLifeTimeAfterTheClockJumpsForward() {
     advanceTime(LIFE);
     long beforeJump = now();
-    clock.jump(Duration.ofDays(1).toMillis());
+    clock.shiftWallClock(Duration.ofDays(1));
     advanceTime(LIFE.dividedBy(2));
     advanceTime(LIFE.dividedBy(2));
     assertThat(states.state(GcScope.CLUSTER).txnSafePoint()).isEqualTo(beforeJump);

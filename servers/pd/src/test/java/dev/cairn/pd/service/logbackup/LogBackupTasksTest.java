@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import dev.cairn.pd.metadata.kv.TestClock;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.safepoint.GcBarrier;
 import dev.cairn.pd.service.safepoint.GcScope;
@@ -27,7 +27,7 @@ final class LogBackupTasksTest {
   private static final long NOW = 1000;
   private static final String URL = "s3://id:secret@bucket/log?secret-access-key=secret";
 
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private final MapMetaStore meta = new MapMetaStore();
   private GcStateManager gc = openGc();
   private LogBackupTasks tasks = new LogBackupTasks(meta, clock, gc, () -> NOW);

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.MetaBatch;
-import dev.cairn.pd.metadata.kv.TestClock;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -19,7 +19,7 @@ final class GcStateManagerTest {
   private static final Map<String, String> OWN_GC = Map.of("gc_management_type", "keyspace_level");
 
   private final MapMetaStore meta = new MapMetaStore();
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private final MapGcEtcd etcd = new MapGcEtcd();
   private final KeyspaceManager keyspaces = new KeyspaceManager(meta, clock);
   private FormatLevel level = FormatLevel.LEVEL_2;

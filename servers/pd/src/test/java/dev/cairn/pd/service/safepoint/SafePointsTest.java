@@ -3,8 +3,8 @@ package dev.cairn.pd.service.safepoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class SafePointsTest {
   private final MapMetaStore meta = new MapMetaStore();
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private SafePoints points = load();
 
   private SafePoints load() {
@@ -160,7 +160,7 @@ final class SafePointsTest {
   void aClockJumpNeitherEndsNorExtendsABarrier(long jumpMillis) {
     points.updateServiceSafePoint(SafePoints.GC_WORKER, 10, Long.MAX_VALUE);
     points.updateServiceSafePoint("backup", 15, 60);
-    clock.jump(jumpMillis);
+    clock.shiftWallClock(Duration.ofMillis(jumpMillis));
     assertThat(points.updateServiceSafePoint(SafePoints.GC_WORKER, 20, Long.MAX_VALUE))
         .isEqualTo(new GcBarrier("backup", 60, 15));
     clock.advance(Duration.ofSeconds(61));

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.error.CairnException;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
-import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ final class TsoAllocatorTest {
   private static final Duration DAY = Duration.ofDays(1);
 
   private final MapMetaStore meta = new MapMetaStore();
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private boolean leads = true;
 
   @ParameterizedTest
@@ -32,7 +32,7 @@ final class TsoAllocatorTest {
     for (int i = 0; i < 100_000; i++) {
       switch (random.nextInt(200)) {
         case 0 -> oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
-        case 1 -> clock.jump(random.nextInt(7_200_000) - 3_600_000);
+        case 1 -> clock.shiftWallClock(Duration.ofMillis(random.nextInt(7_200_000) - 3_600_000));
         case 2 -> meta.breakDisk(random.nextBoolean());
         case 3 -> clock.advance(Duration.ofMillis(random.nextInt(5_000)));
         case 4 -> {
@@ -153,9 +153,9 @@ final class TsoAllocatorTest {
   void aClockBeyondThePhysicalLimitIsRejectedWithoutDamage() {
     var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
     var before = oracle.next(1);
-    clock.jump(1L << 46);
+    clock.shiftWallClock(Duration.ofMillis(1L << 46));
     assertThatThrownBy(() -> oracle.next(1)).hasMessageContaining("exhausted");
-    clock.jump(-(1L << 46));
+    clock.shiftWallClock(Duration.ofMillis(-(1L << 46)));
     assertThat(oracle.next(1)).isEqualTo(before + 1);
   }
 
@@ -179,7 +179,7 @@ final class TsoAllocatorTest {
   @Test
   void timestampsAdvanceWithElapsedTimeAfterTheClockIsSetBack() {
     var oracle = newLeader();
-    clock.jump(-DAY.toMillis());
+    clock.shiftWallClock(DAY.negated());
     assertThat(oracle.clock().skew()).isEqualTo(DAY);
     assertThat(run(oracle, Duration.ofSeconds(100))).isEqualTo(95_000);
     assertThat(oracle.clock().skew()).isEqualTo(DAY.minusSeconds(5));
@@ -188,7 +188,7 @@ final class TsoAllocatorTest {
   @Test
   void aNewLeaderWithASlowerClockContinuesTheTime() {
     long last = Timestamps.physicalMillis(newLeader().next(1));
-    clock.jump(-DAY.toMillis());
+    clock.shiftWallClock(DAY.negated());
     var oracle = newLeader();
     assertThat(run(oracle, Duration.ofSeconds(100))).isEqualTo(95_000 - WINDOW.toMillis());
     assertThat(Timestamps.physicalMillis(oracle.next(1))).isEqualTo(last + 95_000);
@@ -205,7 +205,7 @@ final class TsoAllocatorTest {
   @Test
   void theSkewShrinksUntilTimestampsFollowTheWallClockAgain() {
     var oracle = newLeader();
-    clock.jump(-60_000);
+    clock.shiftWallClock(Duration.ofMinutes(-1));
     run(oracle, Duration.ofMinutes(21));
     assertThat(oracle.clock().skew()).isZero();
     assertThat(Timestamps.physicalMillis(oracle.next(1))).isEqualTo(clock.wallMillis());
@@ -215,7 +215,7 @@ final class TsoAllocatorTest {
   @ValueSource(longs = {0, 86_400_000})
   void frequentLeaderChangesDoNotAddToTheSkew(long setBackMillis) {
     newLeader().next(1);
-    clock.jump(-setBackMillis);
+    clock.shiftWallClock(Duration.ofMillis(-setBackMillis));
     for (int i = 0; i < 1_000; i++) {
       long physical = Timestamps.physicalMillis(newLeader().next(1));
       assertThat(physical - clock.wallMillis()).isLessThan(setBackMillis + WINDOW.toMillis() + 100);
@@ -226,7 +226,7 @@ final class TsoAllocatorTest {
   @Test
   void timeAdvancesUnderFrequentLeaderChangesWhileTheClockIsBehind() {
     long first = Timestamps.physicalMillis(newLeader().next(1));
-    clock.jump(-DAY.toMillis());
+    clock.shiftWallClock(DAY.negated());
     for (int i = 0; i < 100; i++) {
       run(newLeader(), Duration.ofSeconds(1));
     }

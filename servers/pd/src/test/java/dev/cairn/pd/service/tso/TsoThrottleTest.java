@@ -2,9 +2,9 @@ package dev.cairn.pd.service.tso;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import dev.cairn.pd.metadata.kv.TestClock;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ final class TsoThrottleTest {
   private static final int COUNT_MAX = 1 << 18;
 
   private final MapMetaStore meta = new MapMetaStore();
-  private final TestClock clock = new TestClock();
+  private final ManualClock clock = new ManualClock();
   private TsoAllocator oracle = newLeader();
 
   private TsoAllocator newLeader() {
@@ -41,7 +41,7 @@ final class TsoThrottleTest {
   @CsvSource({"262144, 0", "4096, 0", "262144, 86400000"})
   void aHeavyCallerIsPacedAndDelaysNoOther(int count, long setBackMillis) {
     oracle.next(1);
-    clock.jump(-setBackMillis);
+    clock.shiftWallClock(Duration.ofMillis(-setBackMillis));
     var heavy = new TsoThrottle(oracle);
     var ordinary = new TsoThrottle(oracle);
     long taken = 0;

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /// A fake PD that keeps each Region's latest heartbeat and sends the commands that a test gives it.
 /// For tests only.
-final class FakePd implements PdGateway {
+final class InMemoryPdGateway implements PdGateway {
   static final long CLUSTER = 7;
 
   private final AtomicLong ids = new AtomicLong(100);

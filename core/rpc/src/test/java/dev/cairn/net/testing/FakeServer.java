@@ -1,4 +1,4 @@
-package dev.cairn.client;
+package dev.cairn.net.testing;
 
 import io.grpc.Attributes;
 import io.grpc.Server;
@@ -11,16 +11,18 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A gRPC server on a loopback port that counts its connections.
-final class FakeServer implements AutoCloseable {
+public final class FakeServer implements AutoCloseable {
   private final AtomicInteger connections = new AtomicInteger();
   private final Server server;
+  private final String address;
 
-  FakeServer(ServerServiceDefinition... services) {
+  public FakeServer(ServerServiceDefinition... services) {
     var counter =
         new ServerTransportFilter() {
           @Override
@@ -40,6 +42,8 @@ final class FakeServer implements AutoCloseable {
       server =
           NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
               .directExecutor()
+              .permitKeepAliveWithoutCalls(true)
+              .permitKeepAliveTime(1, TimeUnit.SECONDS)
               .addTransportFilter(counter)
               .addServices(List.of(services))
               .build()
@@ -47,10 +51,11 @@ final class FakeServer implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    address = "127.0.0.1:" + server.getPort();
   }
 
   /// An observer that passes each message to `handler`.
-  static <Q> StreamObserver<Q> onEach(Consumer<Q> handler) {
+  public static <Q> StreamObserver<Q> onEach(Consumer<Q> handler) {
     return new StreamObserver<>() {
       @Override
       public void onNext(Q message) {
@@ -65,21 +70,25 @@ final class FakeServer implements AutoCloseable {
     };
   }
 
-  static <R> void respond(StreamObserver<R> observer, R response) {
+  public static <R> void respond(StreamObserver<R> observer, R response) {
     observer.onNext(response);
     observer.onCompleted();
   }
 
-  String address() {
-    return "127.0.0.1:" + server.getPort();
+  public String address() {
+    return address;
   }
 
-  int connections() {
+  public int connections() {
     return connections.get();
   }
 
   @Override
   public void close() {
-    server.shutdownNow();
+    try {
+      server.shutdownNow().awaitTermination(1, TimeUnit.MINUTES);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 }
