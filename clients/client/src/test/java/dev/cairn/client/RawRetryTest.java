@@ -53,7 +53,7 @@ final class RawRetryTest {
     var client =
         cluster.connect(builder ->
             builder
-                .requestTimeout(Duration.ofMillis(300))
+                .requestTimeout(FakeCluster.EXPIRING_TIMEOUT)
                 .circuitBreaker(CircuitBreakerPolicy.DISABLED));
     client.raw().get("a");
     store.script = request -> request.hasRawPut() ? null : FakeStore.success(request);
@@ -134,7 +134,7 @@ final class RawRetryTest {
     var client =
         cluster.connect(builder ->
             builder
-                .timeout(Duration.ofSeconds(3))
+                .timeout(FakeCluster.EXPIRING_TIMEOUT)
                 .backoff(new BackoffPolicy(Duration.ofHours(1), Duration.ofHours(1))));
     assertThatThrownBy(() -> client.raw().put("a", "1"))
         .isInstanceOf(UnavailableException.class)

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -130,17 +131,40 @@ final class PdReadinessTest {
     return release;
   }
 
+  /// Stalls the second member's apply thread and commits changes through the first. A pause can
+  /// cause an election, which the stalled member may win; then this releases the thread and returns
+  /// nothing.
+  private Optional<CountDownLatch> tryToMakeSecondLag() {
+    var held = stall("pd-apply-0");
+    for (int i = 0; i < CHANGES; i++) {
+      if (!post("/pd/api/v1/config", "{\"max-replicas\": %d}".formatted(1 + i % 2))) {
+        held.countDown();
+        await().atMost(TIMEOUT).until(() -> post("/pd/api/v1/leader/transfer/a", ""));
+        return Optional.empty();
+      }
+    }
+    return Optional.of(held);
+  }
+
+  /// Returns whether the request to the first member succeeded.
+  private boolean post(String path, String body) {
+    var request =
+        request(first, path).timeout(Duration.ofSeconds(10)).POST(BodyPublishers.ofString(body));
+    return web.sendAsync(request.build(), BodyHandlers.discarding())
+        .handle((response, failure) -> failure == null && response.statusCode() == 200)
+        .join();
+  }
+
   @Test
   void laggingMemberIsNotReady() {
-    var held = stall("pd-apply-0");
+    var held =
+        await()
+            .atMost(TIMEOUT.multipliedBy(3))
+            .until(this::tryToMakeSecondLag, Optional::isPresent)
+            .orElseThrow();
     try {
-      for (int i = 0; i < CHANGES; i++) {
-        var change = "{\"max-replicas\": %d}".formatted(1 + i % 2);
-        var requested = request(first, "/pd/api/v1/config").POST(BodyPublishers.ofString(change));
-        assertThat(send(requested).statusCode()).isEqualTo(200);
-      }
       awaitStatus("/ready/caught-up", 503);
-      assertThat(get("/ready").statusCode()).isEqualTo(200);
+      awaitStatus("/ready", 200);
       assertThat(get("/ready?level=full").body()).contains("still catching up");
     } finally {
       held.countDown();
@@ -153,7 +177,9 @@ final class PdReadinessTest {
     var held = stall("pd-leader");
     try {
       awaitStatus("/ready/threads", 503);
-      assertThat(get("/ready/threads").body()).contains("pd-leader for ");
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(() -> assertThat(get("/ready/threads").body()).contains("pd-leader for "));
     } finally {
       held.countDown();
     }
