@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
@@ -38,7 +39,9 @@ public final class PartitionProxy implements AutoCloseable {
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
+  private final AtomicInteger accepted = new AtomicInteger();
   private Predicate<String> blocked = _ -> false;
+  private volatile boolean cut;
 
   /// Starts an HTTP CONNECT proxy on a free port.
   public PartitionProxy() {
@@ -70,6 +73,11 @@ public final class PartitionProxy implements AutoCloseable {
     return new InetSocketAddress(LOOPBACK, listener.getLocalPort());
   }
 
+  /// The number of connections accepted so far.
+  public int acceptedConnections() {
+    return accepted.get();
+  }
+
   /// The JVM options that route gRPC through this proxy, even to local addresses.
   public List<String> jvmOptions() {
     return List.of(
@@ -89,8 +97,15 @@ public final class PartitionProxy implements AutoCloseable {
     }
   }
 
+  /// Resets the current connections, and new ones until [#unblock].
+  public void cut() {
+    cut = true;
+    sockets.forEach(PartitionProxy::reset);
+  }
+
   /// Unblocks all traffic.
   public void unblock() {
+    cut = false;
     block(_ -> false);
   }
 
@@ -116,6 +131,7 @@ public final class PartitionProxy implements AutoCloseable {
     while (!listener.isClosed()) {
       try {
         var caller = listener.accept();
+        accepted.incrementAndGet();
         sockets.add(caller);
         Thread.ofVirtual().start(() -> serve(caller));
       } catch (IOException _) {
@@ -128,6 +144,9 @@ public final class PartitionProxy implements AutoCloseable {
     var called = new Socket(Proxy.NO_PROXY);
     sockets.add(called);
     try {
+      if (cut) {
+        throw new IOException("the link is cut");
+      }
       caller.setTcpNoDelay(true);
       called.setTcpNoDelay(true);
       var target =
@@ -192,10 +211,22 @@ public final class PartitionProxy implements AutoCloseable {
   }
 
   private void closeBoth(Socket one, Socket other) {
+    if (cut) {
+      reset(one);
+      reset(other);
+    }
     closeQuietly(one);
     closeQuietly(other);
     sockets.remove(one);
     sockets.remove(other);
+  }
+
+  private static void reset(Socket socket) {
+    try (socket) {
+      socket.setSoLinger(true, 0);
+    } catch (IOException _) {
+      // It is closed already.
+    }
   }
 
   private static void closeQuietly(AutoCloseable socket) {

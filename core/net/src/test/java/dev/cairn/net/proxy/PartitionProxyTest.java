@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class PartitionProxyTest {
@@ -35,6 +37,33 @@ final class PartitionProxyTest {
         caller.setSoTimeout(0);
         assertThat(receive(caller, 4)).isEqualTo("late");
       }
+    }
+  }
+
+  @Test
+  void aCutResetsCurrentAndNewConnectionsUntilItEnds() throws IOException {
+    try (var server = new ServerSocket(0, 1, HERE);
+        var proxy =
+            PartitionProxy.inFrontOf(0, () -> Optional.of("127.0.0.1:" + server.getLocalPort()));
+        var current = new Socket(HERE, port(proxy));
+        var _ = server.accept()) {
+      proxy.cut();
+      assertThatThrownBy(() -> receive(current, 1)).isInstanceOf(SocketException.class);
+      assertThatThrownBy(
+              () -> {
+                try (var refused = new Socket(HERE, port(proxy))) {
+                  receive(refused, 1);
+                }
+              })
+          .isInstanceOf(SocketException.class);
+
+      proxy.unblock();
+      try (var caller = new Socket(HERE, port(proxy));
+          var called = server.accept()) {
+        send(caller, "ping");
+        assertThat(receive(called, 4)).isEqualTo("ping");
+      }
+      assertThat(proxy.acceptedConnections()).isEqualTo(3);
     }
   }
 

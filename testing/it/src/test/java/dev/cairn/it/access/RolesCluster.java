@@ -8,11 +8,11 @@ import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.cli.Main;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.it.cluster.CairnClients;
+import dev.cairn.it.cluster.Command;
+import dev.cairn.it.cluster.Http;
 import dev.cairn.it.cluster.Openssl;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.mvcc.record.StoredKeys;
@@ -31,12 +31,6 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,9 +76,9 @@ final class RolesCluster implements AutoCloseable {
   private final EventLoops eventLoops = EventLoops.open("test-client", 1);
   private final List<PdServer> pds = new ArrayList<>();
   private final Map<String, ChannelPool> channels = new HashMap<>();
-  private final Map<String, HttpClient> httpClients = new HashMap<>();
+  private final Map<String, Http> httpClients = new HashMap<>();
 
-  RolesCluster(Path home) throws IOException, InterruptedException {
+  RolesCluster(Path home) throws IOException {
     this.home = home;
     var openssl = new Openssl(home);
     for (var name : List.of("member", "admin", "reader", "monitor", "one", "two", "stranger")) {
@@ -101,7 +95,7 @@ final class RolesCluster implements AutoCloseable {
     for (var name : List.of("one", "two")) {
       var body = "{\"name\": \"" + name + "\"}";
       var created = http("admin", leader().clientAddress(), "POST /pd/api/v2/keyspaces", body);
-      assertThat(created.statusCode()).as(created.body()).isEqualTo(200);
+      assertThat(created.status()).as(created.body()).isEqualTo(200);
       try (var client = client(name, name)) {
         client.raw().put("raw", name);
         client.transact(txn -> {
@@ -241,23 +235,14 @@ final class RolesCluster implements AutoCloseable {
   }
 
   /// Sends a request for a route such as `GET /ready`.
-  HttpResponse<String> http(String name, String address, String route, String body)
-      throws IOException, InterruptedException {
+  Http.Response http(String name, String address, String route, String body) {
     var parts = route.split(" ", 2);
-    var request =
-        HttpRequest.newBuilder(URI.create("https://" + address + parts[1]))
-            .method(parts[0], HttpRequest.BodyPublishers.ofString(body))
-            .header("Content-Type", "application/json")
-            .timeout(TIMEOUT);
-    return httpClients
-        .computeIfAbsent(
-            name,
-            _ ->
-                HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .sslContext(Tls.once(tls(name)).forHttp())
-                    .build())
-        .send(request.build(), HttpResponse.BodyHandlers.ofString());
+    var response =
+        httpClients
+            .computeIfAbsent(name, _ -> new Http(Tls.once(tls(name)).forHttp(), TIMEOUT, TIMEOUT))
+            .send(parts[0], "https://" + address + parts[1], body);
+    assertThat(response.status()).as(response.body()).isNotZero();
+    return response;
   }
 
   CairnClient client(String name, String keyspace) {
@@ -297,9 +282,8 @@ final class RolesCluster implements AutoCloseable {
     var line = new ArrayList<>(List.of(arguments));
     line.addAll(List.of("--pd", leader().clientAddress(), "--ca-path", file("ca.pem")));
     line.addAll(List.of("--cert-path", file(name + ".pem"), "--key-path", file(name + ".key")));
-    var output = new StringWriter();
-    var writer = new PrintWriter(output, true);
-    return Main.run(new Console(writer, writer), line.toArray(String[]::new)) + " " + output;
+    var command = Command.cairn(line);
+    return command.code() + " " + command.output();
   }
 
   RequestHeader pdHeader() {
@@ -338,7 +322,7 @@ final class RolesCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    httpClients.values().forEach(HttpClient::shutdownNow);
+    httpClients.values().forEach(Http::close);
     channels.values().forEach(ChannelPool::close);
     eventLoops.close();
     store.close();

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.cairn.client.CairnClient;
@@ -51,7 +50,7 @@ final class RolesIT extends RefusalCases {
   private static RolesCluster cluster;
 
   @BeforeAll
-  static void start() throws IOException, InterruptedException {
+  static void start() throws IOException {
     cluster = new RolesCluster(home);
   }
 
@@ -66,8 +65,8 @@ final class RolesIT extends RefusalCases {
   }
 
   /// The routes that do not deny `name`. Paths of single readiness checks are left out.
-  private static Set<String> permitted(String name, List<String> routes, Channel grpc, String http)
-      throws IOException, InterruptedException {
+  private static Set<String> permitted(
+      String name, List<String> routes, Channel grpc, String http) {
     var permitted = new TreeSet<String>();
     for (var route : routes) {
       var outcome =
@@ -93,8 +92,7 @@ final class RolesIT extends RefusalCases {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aReadOnlyCertificateIsDeniedEveryStoreRouteButTheReviewedReads(boolean forwarded)
-      throws IOException, InterruptedException {
+  void aReadOnlyCertificateIsDeniedEveryStoreRouteButTheReviewedReads(boolean forwarded) {
     var routes = cluster.store.routes();
     assertThat(routes).contains("tikvpb.Tikv/Raft", "backup.Backup/backup", "POST /config");
     var status = cluster.store.statusAddress().toString();
@@ -104,8 +102,7 @@ final class RolesIT extends RefusalCases {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aReadOnlyCertificateIsDeniedEveryPdRouteButTheReviewedReads(boolean forwarded)
-      throws IOException, InterruptedException {
+  void aReadOnlyCertificateIsDeniedEveryPdRouteButTheReviewedReads(boolean forwarded) {
     var routes = pdRoutes();
     assertThat(routes)
         .contains("pdpb.PD/PutStore", "etcdserverpb.KV/Put", "DELETE /pd/api/v1/store/1");
@@ -136,7 +133,7 @@ final class RolesIT extends RefusalCases {
   }
 
   @Test
-  void aNameWithoutARoleMayOnlyProbe() throws IOException, InterruptedException {
+  void aNameWithoutARoleMayOnlyProbe() {
     var status = cluster.store.statusAddress().toString();
     assertThat(
             permitted(
@@ -151,14 +148,14 @@ final class RolesIT extends RefusalCases {
   }
 
   @Test
-  void onlyProbesWorkWithoutACertificate() throws IOException, InterruptedException {
+  void onlyProbesWorkWithoutACertificate() {
     var status = cluster.store.statusAddress().toString();
     for (var address :
         List.of(cluster.leader().clientAddress(), cluster.follower().clientAddress(), status)) {
-      assertThat(cluster.http(ANONYMOUS, address, "GET /livez", "").statusCode()).isEqualTo(200);
-      assertThat(cluster.http(ANONYMOUS, address, "GET /ready", "").statusCode()).isIn(200, 503);
+      assertThat(cluster.http(ANONYMOUS, address, "GET /livez", "").status()).isEqualTo(200);
+      assertThat(cluster.http(ANONYMOUS, address, "GET /ready", "").status()).isIn(200, 503);
       for (var route : List.of("GET /metrics", "POST /livez", "GET /pd/api/v1/members")) {
-        assertThat(cluster.http(ANONYMOUS, address, route, "").statusCode()).isEqualTo(403);
+        assertThat(cluster.http(ANONYMOUS, address, route, "").status()).isEqualTo(403);
       }
     }
     assertThat(Calls.sendEmpty(cluster.pdChannel(ANONYMOUS, true), "pdpb.PD/GetMembers"))
@@ -168,17 +165,16 @@ final class RolesIT extends RefusalCases {
   }
 
   @Test
-  void withoutRolesPdNeedsACertificateForEverythingButProbes()
-      throws IOException, InterruptedException {
+  void withoutRolesPdNeedsACertificateForEverythingButProbes() {
     try (var pd = cluster.startPdWithoutRoles()) {
       var address = pd.clientAddress();
-      assertThat(cluster.http(ANONYMOUS, address, "GET /livez", "").statusCode()).isEqualTo(200);
+      assertThat(cluster.http(ANONYMOUS, address, "GET /livez", "").status()).isEqualTo(200);
       assertThat(Calls.sendEmpty(cluster.channel(ANONYMOUS, address), "etcdserverpb.KV/Put"))
           .startsWith("UNAUTHENTICATED");
       var create = "POST /pd/api/v2/keyspaces";
-      assertThat(cluster.http(ANONYMOUS, address, create, "{\"name\": \"a\"}").statusCode())
+      assertThat(cluster.http(ANONYMOUS, address, create, "{\"name\": \"a\"}").status())
           .isEqualTo(403);
-      assertThat(cluster.http("stranger", address, create, "{\"name\": \"a\"}").statusCode())
+      assertThat(cluster.http("stranger", address, create, "{\"name\": \"a\"}").status())
           .isEqualTo(200);
     }
   }
@@ -202,25 +198,24 @@ final class RolesIT extends RefusalCases {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void onlyAnAdminSeesTheDashboard(boolean forwarded) throws IOException, InterruptedException {
+  void onlyAnAdminSeesTheDashboard(boolean forwarded) {
     var pd = (forwarded ? cluster.follower() : cluster.leader()).clientAddress();
     for (var path : List.of("/", "/assets/uplot/uPlot.esm.js", "/api/overview")) {
       var route = "GET /dashboard" + path;
-      assertThat(cluster.http("admin", pd, route, "").statusCode()).isEqualTo(200);
+      assertThat(cluster.http("admin", pd, route, "").status()).isEqualTo(200);
       for (var name : List.of("reader", "one", "stranger", ANONYMOUS)) {
-        assertThat(cluster.http(name, pd, route, "").statusCode()).isEqualTo(403);
+        assertThat(cluster.http(name, pd, route, "").status()).isEqualTo(403);
       }
     }
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void onlyAnAdminLooksUpRegionsByBinaryKey(boolean forwarded)
-      throws IOException, InterruptedException {
+  void onlyAnAdminLooksUpRegionsByBinaryKey(boolean forwarded) {
     var pd = (forwarded ? cluster.follower() : cluster.leader()).clientAddress();
     var route = "GET /pd/api/v1/regions/key?key=t%80%00";
     assertThat(cluster.http("admin", pd, route, "").body()).contains("start_key");
-    assertThat(cluster.http("reader", pd, route, "").statusCode()).isEqualTo(403);
+    assertThat(cluster.http("reader", pd, route, "").status()).isEqualTo(403);
   }
 
   @Test
@@ -240,7 +235,7 @@ final class RolesIT extends RefusalCases {
   }
 
   @Test
-  void aFollowerCopiesTheHistoryWhichOnlyAMemberMayRead() throws IOException, InterruptedException {
+  void aFollowerCopiesTheHistoryWhichOnlyAMemberMayRead() {
     var peer = cluster.followerPeerAddress();
     var route = "GET /pd/history?source=0&version=0&cluster=" + cluster.leader().clusterId();
     var leader = dashboardView(cluster.leader().clientAddress(), "overview").at("/meta/leader");
@@ -250,14 +245,12 @@ final class RolesIT extends RefusalCases {
             assertThat(cluster.http("member", peer, route, "").body())
                 .contains("PD member " + leader.asText() + " became the leader"));
     for (var name : List.of("admin", "reader", "stranger")) {
-      assertThat(cluster.http(name, peer, route, "").statusCode()).isEqualTo(403);
+      assertThat(cluster.http(name, peer, route, "").status()).isEqualTo(403);
     }
   }
 
-  private static JsonNode dashboardView(String pd, String view)
-      throws IOException, InterruptedException {
-    return new ObjectMapper()
-        .readTree(cluster.http("admin", pd, "GET /dashboard/api/" + view, "").body());
+  private static JsonNode dashboardView(String pd, String view) {
+    return cluster.http("admin", pd, "GET /dashboard/api/" + view, "").json();
   }
 
   @Test
@@ -273,8 +266,7 @@ final class RolesIT extends RefusalCases {
   }
 
   @Test
-  void onlyAnAdminSavesMetadataOrRecoversPdAndOnlyAMemberReportsForAStore()
-      throws IOException, InterruptedException {
+  void onlyAnAdminSavesMetadataOrRecoversPdAndOnlyAMemberReportsForAStore() {
     var file = cluster.file("pd.meta");
     assertThat(cluster.cairn("one", "ctl", "metadata", "save", file)).contains(DENIED, "admin");
     assertThat(cluster.cairn("admin", "ctl", "metadata", "save", file)).startsWith("0 ");
@@ -432,7 +424,7 @@ final class RolesIT extends RefusalCases {
   }
 
   @Test
-  void anAdminRunsCtlAndBackupAndIsAudited() throws IOException, InterruptedException {
+  void anAdminRunsCtlAndBackupAndIsAudited() {
     assertThat(cluster.cairn("admin", "ctl", "store")).startsWith("0 ");
     assertThat(cluster.cairn("one", "ctl", "store")).doesNotStartWith("0 ").contains(DENIED);
     assertThat(
@@ -455,8 +447,7 @@ final class RolesIT extends RefusalCases {
   }
 
   @Test
-  void aPdFollowerAuditsForwardedActionsUnderTheCallersName()
-      throws IOException, InterruptedException {
+  void aPdFollowerAuditsForwardedActionsUnderTheCallersName() {
     PdServer follower = cluster.follower();
     var created =
         cluster.http(
@@ -464,7 +455,7 @@ final class RolesIT extends RefusalCases {
             follower.clientAddress(),
             "POST /pd/api/v2/keyspaces",
             "{\"name\": \"three\"}");
-    assertThat(created.statusCode()).isEqualTo(200);
+    assertThat(created.status()).isEqualTo(200);
     Calls.sendEmpty(cluster.pdChannel("admin", true), "etcdserverpb.KV/Put");
     await()
         .atMost(RolesCluster.TIMEOUT)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.Openssl;
 import dev.cairn.it.cluster.RealCluster;
@@ -143,35 +144,28 @@ final class TlsIT {
     }
   }
 
-  private static CairnProcess cairn(String name, String... arguments) {
+  private static Command cairn(String... arguments) {
     var line = new ArrayList<>(List.of(arguments));
     line.addAll(List.of("--pd", PD, "--timeout", "60"));
     line.addAll(List.of("--ca-path", openssl.file("ca.pem")));
     line.addAll(List.of("--cert-path", openssl.file("client.pem")));
     line.addAll(List.of("--key-path", openssl.file("client.key")));
-    return new CairnProcess(name, home.resolve(name + ".log"), line);
-  }
-
-  private static int run(CairnProcess tool) {
-    try (tool) {
-      tool.start();
-      return tool.awaitExit(RealCluster.DEADLINE);
-    }
+    return Command.cairn(line);
   }
 
   /// The output of `cairn ctl store`, or empty if it fails.
   private static String listing() {
-    var stores = cairn("stores", "ctl", "store");
-    return run(stores) == 0 ? stores.output() : "";
+    var stores = cairn("ctl", "store");
+    return stores.code() == 0 ? stores.output() : "";
   }
 
   @Test
   void cliCommandsPresentTheirCertificates() {
-    var put = cairn("put", "raw", "put", "tool", "hammer");
-    assertThat(run(put)).as(put.output()).isZero();
+    var put = cairn("raw", "put", "tool", "hammer");
+    assertThat(put.code()).as(put.output()).isZero();
     assertThat(listing()).contains(STORES);
-    var set = cairn("set", "ctl", "config", "set", "--store", "all", "log.level", "warn");
-    assertThat(run(set)).as(set.output()).isZero();
+    var set = cairn("ctl", "config", "set", "--store", "all", "log.level", "warn");
+    assertThat(set.code()).as(set.output()).isZero();
   }
 
   @Test

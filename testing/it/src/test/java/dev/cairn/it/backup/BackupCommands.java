@@ -1,8 +1,6 @@
 package dev.cairn.it.backup;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.RealCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +9,6 @@ import java.util.List;
 final class BackupCommands {
   private final RealCluster cluster;
   private final Destination destination;
-  private int runs;
 
   BackupCommands(RealCluster cluster, Destination destination) {
     this.cluster = cluster;
@@ -51,13 +48,6 @@ final class BackupCommands {
   private String run(List<String> arguments) {
     var line = new ArrayList<>(arguments);
     line.addAll(List.of("--pd", cluster.pdAddresses()));
-    runs++;
-    var name = "%s-%s-%d".formatted(line.get(0), line.get(1), runs);
-    try (var command = new CairnProcess(name, cluster.home().resolve(name + ".log"), line)) {
-      command.start();
-      int code = command.awaitExit(RealCluster.DEADLINE);
-      assertThat(code).as("%s:%n%s", name, command.output()).isZero();
-      return command.output();
-    }
+    return Command.cairnProcess(cluster.home(), line).checkedOutput();
   }
 }

@@ -1,9 +1,9 @@
 package dev.cairn.it.backup;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.backup.format.LogHeader;
+import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import java.io.IOException;
@@ -52,8 +52,7 @@ final class DirectoryDestination implements Destination {
   @Override
   public void holdFlushes() throws IOException {
     Files.move(header, savedHeader);
-    var mkfifo = new ProcessBuilder("mkfifo", header.toString()).inheritIO().start();
-    assertThat(mkfifo.onExit().join().exitValue()).isZero();
+    Command.run(List.of("mkfifo", header.toString()), "").assertSuccess();
   }
 
   /// After SIGSTOP and SIGCONT the kernel repeats the blocked `open`, which now finds the real

@@ -3,24 +3,25 @@ package dev.cairn.it.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.backup.storage.S3Server;
-import dev.cairn.it.cluster.LinkState;
 import dev.cairn.it.cluster.Member;
-import dev.cairn.it.cluster.TcpProxy;
+import dev.cairn.net.proxy.PartitionProxy;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Future;
 
 /// Backups in a real S3 server. The log is written through a proxy that can stall.
 final class S3Destination implements Destination, AutoCloseable {
   private final S3Server server;
-  private final TcpProxy proxy;
+  private final String target;
+  private final PartitionProxy proxy;
 
   S3Destination(Path directory) throws IOException {
     server = S3Server.start(directory);
-    var port = server.url("").replaceFirst(".*endpoint=http://[\\d.]+:(\\d+).*", "$1");
-    proxy = new TcpProxy(Integer.parseInt(port));
+    target = server.url("").replaceFirst(".*endpoint=http://([\\d.]+:\\d+).*", "$1");
+    proxy = PartitionProxy.inFrontOf(0, () -> Optional.of(target));
   }
 
   @Override
@@ -30,7 +31,7 @@ final class S3Destination implements Destination, AutoCloseable {
 
   @Override
   public String logUrl() {
-    return server.url("log").replace(proxy.target(), proxy.address());
+    return server.url("log").replace(target, "127.0.0.1:" + proxy.address().getPort());
   }
 
   @Override
@@ -46,12 +47,12 @@ final class S3Destination implements Destination, AutoCloseable {
 
   @Override
   public void holdFlushes() {
-    proxy.setState(LinkState.STALLED);
+    proxy.block(_ -> true);
   }
 
   @Override
   public void releaseFlushes(Member store, Future<?> flush) {
-    proxy.setState(LinkState.OPEN);
+    proxy.unblock();
   }
 
   @Override

@@ -15,11 +15,6 @@ import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +42,7 @@ final class ClientV2IT extends ClientContract {
   private static CairnClient shop;
 
   @BeforeAll
-  static void connect() throws IOException, InterruptedException {
+  static void connect() {
     int id = createKeyspace("shop", "{}");
     shop = builder().keyspace("shop").connect();
 
@@ -72,20 +67,10 @@ final class ClientV2IT extends ClientContract {
     return CairnClients.patient(CLUSTER.cluster().pdAddresses());
   }
 
-  private static int createKeyspace(String name, String config)
-      throws IOException, InterruptedException {
+  private static int createKeyspace(String name, String config) {
     var cluster = CLUSTER.cluster();
-    var request =
-        HttpRequest.newBuilder(
-                URI.create("http://" + cluster.pd().address() + "/pd/api/v2/keyspaces"))
-            .version(HttpClient.Version.HTTP_1_1)
-            .POST(
-                HttpRequest.BodyPublishers.ofString(
-                    "{\"name\": \"" + name + "\", \"config\": " + config + "}"));
-    try (var http = HttpClient.newHttpClient()) {
-      var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-      assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-    }
+    var body = "{\"name\": \"" + name + "\", \"config\": " + config + "}";
+    cluster.pd().post("/pd/api/v2/keyspaces", body).assertOk();
     return KeyspaceGrpc.newBlockingStub(cluster.channels().to(cluster.pd().address()))
         .loadKeyspace(
             LoadKeyspaceRequest.newBuilder()
@@ -102,8 +87,7 @@ final class ClientV2IT extends ClientContract {
   }
 
   @Test
-  void keyspacesAndTheirRawAndTransactionalKeysAreSeparate()
-      throws IOException, InterruptedException {
+  void keyspacesAndTheirRawAndTransactionalKeysAreSeparate() {
     createKeyspace("one", "{}");
     createKeyspace("two", "{}");
     try (var one = builder().keyspace("one").connect();
@@ -144,7 +128,7 @@ final class ClientV2IT extends ClientContract {
   }
 
   @Test
-  void snapshotsCheckTheSafePointOfTheirOwnKeyspace() throws IOException, InterruptedException {
+  void snapshotsCheckTheSafePointOfTheirOwnKeyspace() {
     var scope =
         KeyspaceScope.newBuilder()
             .setKeyspaceId(

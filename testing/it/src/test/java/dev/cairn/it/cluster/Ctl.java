@@ -1,28 +1,37 @@
 package dev.cairn.it.cluster;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
-/// The result of running `cairn ctl` as a child process.
-///
-/// @param code the exit code
-/// @param output standard output and standard error
-public record Ctl(int code, String output) {
-  private static final AtomicInteger RUNS = new AtomicInteger();
+/// Runs `cairn ctl` on a cluster, in this JVM.
+public final class Ctl {
+  /// PD's default `merge-schedule-limit`.
+  private static final int MERGES_MAX = 8;
 
-  /// Runs `cairn ctl` with these arguments on the cluster.
-  public static Ctl run(RealCluster cluster, String... arguments) {
+  private Ctl() {}
+
+  /// Runs `cairn ctl` with these arguments.
+  public static Command run(RealCluster cluster, String... arguments) {
     var line = new ArrayList<>(List.of("ctl"));
     line.addAll(List.of(arguments));
-    line.addAll(List.of("--pd", cluster.pdAddresses()));
-    var name = "ctl-" + RUNS.incrementAndGet();
-    Path log = cluster.home().resolve(name + ".log");
-    try (var tool = new CairnProcess(name, log, line)) {
-      tool.start();
-      int code = tool.awaitExit(RealCluster.DEADLINE);
-      return new Ctl(code, tool.output());
-    }
+    line.addAll(List.of("--pd", cluster.pdAddresses(), "--timeout", "60"));
+    return Command.cairn(line);
+  }
+
+  /// Runs `cairn ctl region --check`, with extra arguments.
+  public static Command checkRegions(RealCluster cluster, String... extraArguments) {
+    var arguments = Stream.concat(Stream.of("region", "--check"), Stream.of(extraArguments));
+    return run(cluster, arguments.toArray(String[]::new));
+  }
+
+  /// Checks with merges disabled, because keys of Regions that merge during the check are not
+  /// counted.
+  public static Command checkRegionsWithoutMerges(RealCluster cluster) {
+    run(cluster, "config", "set", "merge-schedule-limit", "0").assertSuccess();
+    cluster.awaitSettled();
+    var found = checkRegions(cluster);
+    run(cluster, "config", "set", "merge-schedule-limit", "" + MERGES_MAX).assertSuccess();
+    return found;
   }
 }

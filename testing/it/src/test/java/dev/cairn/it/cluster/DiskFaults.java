@@ -1,10 +1,6 @@
 package dev.cairn.it.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.cairn.store.health.DiskThresholds;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,14 +25,9 @@ public final class DiskFaults {
   /// Compiles the library into `home`, and preloads it into the stores from their next start on.
   public static void install(Path home, List<Member> stores) {
     String library = home.resolve("stall.so").toString();
-    try {
-      var compiler =
-          new ProcessBuilder(
-              "cc", "-shared", "-fPIC", "-O2", "-o", library, "../../deploy/drill/stall.c", "-ldl");
-      assertThat(compiler.start().onExit().join().exitValue()).as("cc").isZero();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    var source = "../../deploy/drill/stall.c";
+    Command.run(List.of("cc", "-shared", "-fPIC", "-O2", "-o", library, source, "-ldl"), "")
+        .assertSuccess();
     // The prefix also matches the store's log file.
     for (var store : stores) {
       store

@@ -1,27 +1,30 @@
 package dev.cairn.it.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.tools.process.ChildProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.ProcessBuilder.Redirect;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /// Runs a third-party program in a temporary directory that is deleted on close.
-public final class ExternalProgram implements AutoCloseable {
-  private final String name;
+public final class ExternalProgram extends ChildProcess {
   private final Path home;
-  private final Process process;
+  private final ProcessBuilder builder;
 
-  private ExternalProgram(String name, Path home, Process process) {
-    this.name = name;
+  private ExternalProgram(Path home, ProcessBuilder builder) {
+    super(builder.command().getFirst(), home.resolve("log"));
     this.home = home;
-    this.process = process;
+    this.builder = builder;
+    // For a program that runs until this JVM exits.
+    home.toFile().deleteOnExit();
+    log().toFile().deleteOnExit();
   }
 
   /// Whether the program is on the `PATH`.
@@ -48,17 +51,18 @@ public final class ExternalProgram implements AutoCloseable {
 
   /// Starts a command line. Its output goes to the file `log` in `home`.
   static ExternalProgram start(Path home, String... line) {
-    try {
-      var process =
-          new ProcessBuilder(line)
-              .redirectErrorStream(true)
-              .redirectOutput(Redirect.to(home.resolve("log").toFile()))
-              .start();
-      ProcessReaper.watch(process);
-      return new ExternalProgram(line[0], home, process);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return start(home, new ProcessBuilder(line));
+  }
+
+  /// Starts a command line with its own working directory or environment.
+  public static ExternalProgram start(ProcessBuilder builder) {
+    return start(home("program"), builder);
+  }
+
+  private static ExternalProgram start(Path home, ProcessBuilder builder) {
+    var program = new ExternalProgram(home, builder);
+    program.start();
+    return program;
   }
 
   /// Starts a command line with a temporary directory for its output.
@@ -66,45 +70,51 @@ public final class ExternalProgram implements AutoCloseable {
     return start(home("program"), line);
   }
 
-  /// Whether the program has ended.
-  public boolean hasExited() {
-    return !process.isAlive();
+  @Override
+  protected Process launch() throws IOException {
+    var process = builder.redirectErrorStream(true).redirectOutput(log().toFile()).start();
+    ProcessReaper.watch(process);
+    return process;
   }
 
-  /// Sends SIGTERM.
-  public void terminate() {
-    process.destroy();
-  }
-
-  /// Its standard output and error so far.
-  public String output() {
+  /// Writes to standard input and leaves it open.
+  public void send(String text) {
     try {
-      return new String(Files.readAllBytes(home.resolve("log")), StandardCharsets.UTF_8);
+      running().getOutputStream().write(text.getBytes(UTF_8));
+      running().getOutputStream().flush();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
+  void closeInput() {
+    try {
+      running().getOutputStream().close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Sends SIGTERM.
+  public void terminate() {
+    running().destroy();
+  }
+
+  /// Waits until the output contains `text`. Fails if the program exits without printing it.
+  public void awaitOutput(String text) {
+    RealCluster.awaiting("'" + text + "' from " + name())
+        .until(() -> hasExited() || output().contains(text));
+    assertThat(output()).contains(text);
+  }
+
   /// Waits for the exit code 0, and returns the output.
   public String awaitSuccess(Duration timeout) {
-    RealCluster.awaiting(name + " exits").atMost(timeout).until(this::hasExited);
-    if (process.exitValue() != 0) {
-      throw new AssertionError(name + " exited with " + process.exitValue() + ":\n" + output());
-    }
-    return output();
+    return new Command(builder.command(), awaitExit(timeout), output()).checkedOutput();
   }
 
   @Override
   public void close() {
-    process.destroyForcibly();
-    try {
-      if (!process.waitFor(30, TimeUnit.SECONDS)) {
-        throw new IllegalStateException(name + " did not exit");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while " + name + " ends", e);
-    }
+    super.close();
     Member.deleteTree(home);
   }
 }

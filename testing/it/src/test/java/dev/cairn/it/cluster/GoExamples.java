@@ -3,6 +3,7 @@ package dev.cairn.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.cairn.client.CairnClientBuilder;
 import dev.cairn.client.Range;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,10 +49,15 @@ public final class GoExamples {
 
   /// Stops the bank, and asserts that the cluster has each of its transfers and the same total.
   public static void stopAndAudit(ExternalProgram bank, String pdAddresses) {
+    stopAndAudit(bank, CairnClients.patient(pdAddresses));
+  }
+
+  /// The same through a client with its own settings, such as TLS.
+  public static void stopAndAudit(ExternalProgram bank, CairnClientBuilder auditor) {
     bank.terminate();
     var done = DONE.matcher(bank.awaitSuccess(RealCluster.DEADLINE));
     assertThat(done.find()).isTrue();
-    try (var client = CairnClients.patient(pdAddresses).connect()) {
+    try (var client = auditor.connect()) {
       var snapshot = client.txn().snapshot();
       assertThat(snapshot.scan(Range.prefix("transfer/"))).hasSize(Integer.parseInt(done.group(1)));
       assertThat(

@@ -1,12 +1,9 @@
 package dev.cairn.it.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.cairn.net.port.FreePorts;
+import dev.cairn.net.proxy.PartitionProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +19,6 @@ import java.util.stream.Stream;
 public record Member(
     CairnProcess process, String address, String statusAddress, String peerAddress, Path dataDir) {
   private static final String HOST = "127.0.0.1:";
-  private static final int STATUS_TIMEOUT_MILLIS = 60_000;
 
   /// A PD on a free port, not started yet.
   public static Member pd(Path home, String name, List<String> extraArguments) {
@@ -75,10 +71,12 @@ public record Member(
     return store(home, name, pdAddress, address, home.resolve(name), extraArguments);
   }
 
-  /// A store that is reachable only through the proxy, not started yet.
-  public static Member storeBehind(TcpProxy proxy, Path home, String name, String pdAddress) {
-    var addresses = List.of("--addr", proxy.target(), "--advertise-addr", proxy.address());
-    return store(home, name, pdAddress, proxy.address(), addresses, home.resolve(name));
+  /// A store that listens on `target` and advertises the proxy in front of it, not started yet.
+  static Member storeBehind(
+      PartitionProxy proxy, String target, Path home, String name, String pdAddress) {
+    var advertised = HOST + proxy.address().getPort();
+    var addresses = List.of("--addr", target, "--advertise-addr", advertised);
+    return store(home, name, pdAddress, advertised, addresses, home.resolve(name));
   }
 
   /// A store with a given address and data directory, not started yet.
@@ -125,33 +123,31 @@ public record Member(
 
   /// The HTTP status of a GET on the status port, or 0 if there is no response.
   public int status(String path) {
-    try {
-      var url = URI.create("http://" + statusAddress + path).toURL();
-      var connection = (HttpURLConnection) url.openConnection();
-      // A wait checks its deadline only between polls.
-      connection.setReadTimeout(STATUS_TIMEOUT_MILLIS);
-      try {
-        return connection.getResponseCode();
-      } finally {
-        connection.disconnect();
-      }
-    } catch (IOException _) {
-      return 0;
-    }
+    return get(path).status();
+  }
+
+  /// Sends a GET to the status port.
+  public Http.Response get(String path) {
+    return Http.get("http://" + statusAddress + path);
+  }
+
+  /// Sends a POST to the status port.
+  public Http.Response post(String path, String json) {
+    return Http.post("http://" + statusAddress + path, json);
   }
 
   /// The value of a metric sample, given with its labels.
   public double metric(String sample) {
-    try (var page = URI.create("http://" + statusAddress + "/metrics").toURL().openStream()) {
-      return new String(page.readAllBytes(), UTF_8)
-          .lines()
-          .filter(line -> line.startsWith(sample + " "))
-          .mapToDouble(line -> Double.parseDouble(line.substring(sample.length())))
-          .findFirst()
-          .orElseThrow();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    var page = get("/metrics");
+    if (page.status() != 200) {
+      throw new IllegalStateException(name() + " shows no metrics: " + page);
     }
+    return page.body()
+        .lines()
+        .filter(line -> line.startsWith(sample + " "))
+        .mapToDouble(line -> Double.parseDouble(line.substring(sample.length())))
+        .findFirst()
+        .orElseThrow();
   }
 
   /// The number of Regions that this store leads, from its metrics.

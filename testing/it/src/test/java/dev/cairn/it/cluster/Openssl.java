@@ -1,7 +1,5 @@
 package dev.cairn.it.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.cairn.net.tls.Tls;
 import dev.cairn.net.tls.TlsConfig;
 import java.io.IOException;
@@ -11,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.SSLContext;
 
 /// Uses the installed openssl as a CA for localhost certificates and as a TLS client.
 ///
@@ -46,10 +44,10 @@ public record Openssl(Path dir) {
     write(dir.resolve("extensions"), "subjectAltName=" + String.join(",", names) + "\n");
   }
 
-  /// Sockets that trust the CA and present the certificate `name`.
-  public SSLSocketFactory socketFactory(String name) {
+  /// Trusts the CA and presents the certificate `name`.
+  public SSLContext sslContext(String name) {
     var files = new TlsConfig(file("ca.pem"), file(name + ".pem"), file(name + ".key"), List.of());
-    return Tls.once(files).forHttp().getSocketFactory();
+    return Tls.once(files).forHttp();
   }
 
   /// Issues the certificate `name` with this common name, replacing any existing files.
@@ -89,18 +87,6 @@ public record Openssl(Path dir) {
   private static String run(Path dir, String arguments) {
     var line = new ArrayList<>(List.of("openssl"));
     line.addAll(List.of(arguments.split(" ")));
-    try {
-      var process =
-          new ProcessBuilder(line).directory(dir.toFile()).redirectErrorStream(true).start();
-      process.getOutputStream().close();
-      var output = new String(process.getInputStream().readAllBytes(), UTF_8);
-      process.waitFor();
-      return output;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while openssl runs", e);
-    }
+    return Command.run(new ProcessBuilder(line).directory(dir.toFile()), "").output();
   }
 }

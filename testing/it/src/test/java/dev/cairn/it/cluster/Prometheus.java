@@ -1,26 +1,18 @@
 package dev.cairn.it.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 
 /// Runs the installed Prometheus with the project's alert rules, scraping a cluster every second.
 public final class Prometheus implements AutoCloseable {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
-  private final HttpClient http = HttpClient.newHttpClient();
   private final String address = "127.0.0.1:" + FreePorts.next();
   private final ExternalProgram program;
 
@@ -73,27 +65,16 @@ public final class Prometheus implements AutoCloseable {
 
   /// Throws [IllegalStateException] if the API returns an error.
   private JsonNode callApi(String path) {
-    var request =
-        HttpRequest.newBuilder(URI.create("http://" + address + "/api/v1/" + path))
-            .timeout(Duration.ofSeconds(10))
-            .build();
-    try {
-      var response = JSON.readTree(http.send(request, HttpResponse.BodyHandlers.ofString()).body());
-      if (!response.path("status").asText().equals("success")) {
-        throw new IllegalStateException(path + ": " + response);
-      }
-      return response.path("data");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while querying Prometheus", e);
+    var response = Http.get("http://" + address + "/api/v1/" + path).json();
+    if (!response.path("status").asText().equals("success")) {
+      throw new IllegalStateException(path + ": " + response);
     }
+    return response.path("data");
   }
 
   @Override
   public void close() {
-    http.close();
+
     program.close();
   }
 }

@@ -3,6 +3,8 @@ package dev.cairn.it.cluster;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.net.port.FreePorts;
+import dev.cairn.net.proxy.PartitionProxy;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -18,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -46,8 +49,8 @@ public final class RealCluster implements AutoCloseable {
 
   private final ChannelCache channels = new ChannelCache();
   private final List<Member> stores = new ArrayList<>();
-  private final Map<Member, TcpProxy> proxies = new HashMap<>();
-  private final Map<Member, EgressProxy> egressProxies = new HashMap<>();
+  private final Map<Member, PartitionProxy> proxies = new HashMap<>();
+  private final Map<Member, PartitionProxy> egressProxies = new HashMap<>();
   private final Path home;
   private final List<Member> pds;
   private final PdView pdView;
@@ -74,9 +77,10 @@ public final class RealCluster implements AutoCloseable {
   public static RealCluster behindProxies(int storeCount) {
     var cluster = new RealCluster(List.of());
     for (int i = 1; i <= storeCount; i++) {
-      var proxy = new TcpProxy();
+      var target = "127.0.0.1:" + FreePorts.next();
+      var proxy = PartitionProxy.inFrontOf(FreePorts.next(), () -> Optional.of(target));
       var name = "store-" + i;
-      var store = Member.storeBehind(proxy, cluster.home, name, cluster.pd().address());
+      var store = Member.storeBehind(proxy, target, cluster.home, name, cluster.pd().address());
       cluster.stores.add(store);
       cluster.proxies.put(store, proxy);
     }
@@ -125,7 +129,7 @@ public final class RealCluster implements AutoCloseable {
   }
 
   private Member withEgressProxy(Member member) {
-    var egressProxy = new EgressProxy();
+    var egressProxy = new PartitionProxy();
     var options = new ArrayList<>(egressProxy.jvmOptions());
     options.add("-Xmx256m");
     var proxied = member.withJvm(options);
@@ -237,30 +241,20 @@ public final class RealCluster implements AutoCloseable {
   /// Stalls all traffic between this process and the others until [#rejoin]. Requires a
   /// [#partitionable] cluster.
   public void isolate(Member member) {
-    setLinks(member, LinkState.STALLED);
-  }
-
-  /// Ends the partition.
-  public void rejoin(Member member) {
-    setLinks(member, LinkState.OPEN);
-  }
-
-  private void setLinks(Member member, LinkState state) {
-    for (var other : members()) {
-      if (!other.equals(member)) {
-        for (var pair : List.of(List.of(member, other), List.of(other, member))) {
-          var egress =
-              Objects.requireNonNull(
-                  egressProxies.get(pair.getFirst()), "requires a partitionable cluster");
-          egress.setState(pair.getLast().address(), state);
-          egress.setState(pair.getLast().peerAddress(), state);
-        }
-      }
+    var own = Objects.requireNonNull(egressProxies.get(member), "requires a partitionable cluster");
+    var addresses = List.of(member.address(), member.peerAddress());
+    for (var proxy : egressProxies.values()) {
+      proxy.block(target -> proxy.equals(own) != addresses.contains(target));
     }
   }
 
+  /// Ends the partition.
+  public void rejoin() {
+    egressProxies.values().forEach(PartitionProxy::unblock);
+  }
+
   /// The proxy in front of a store.
-  public TcpProxy proxy(Member store) {
+  public PartitionProxy proxy(Member store) {
     return Objects.requireNonNull(proxies.get(store), "requires a cluster from behindProxies");
   }
 
@@ -432,8 +426,8 @@ public final class RealCluster implements AutoCloseable {
     channels.close();
     members().stream().filter(this::isAlive).forEach(member -> member.process().sendKill());
     members().forEach(member -> member.process().close());
-    proxies.values().forEach(TcpProxy::close);
-    egressProxies.values().forEach(EgressProxy::close);
+    proxies.values().forEach(PartitionProxy::close);
+    egressProxies.values().forEach(PartitionProxy::close);
     Member.deleteTree(home);
   }
 }

@@ -1,17 +1,13 @@
 package dev.cairn.it.combined;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.protobuf.ByteString;
 import dev.cairn.backup.cluster.LogTaskAdmin;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.cli.Main;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.CairnClientBuilder;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.routing.KeyCodec;
-import dev.cairn.it.cluster.Ctl;
+import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.DiskFaults;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.Openssl;
@@ -22,8 +18,6 @@ import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.net.tls.TlsConfig;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,10 +87,7 @@ final class SecuredCluster implements AutoCloseable {
 
   /// Runs a `cairn` command as the administrator, in this JVM. It must succeed.
   void cairn(String... arguments) {
-    var result = run(arguments);
-    assertThat(result.code())
-        .as("cairn %s:%n%s", String.join(" ", arguments), result.output())
-        .isZero();
+    run(arguments).assertSuccess();
   }
 
   /// Repeats a command that a PD election can interrupt. An earlier attempt may have done its work.
@@ -107,16 +98,13 @@ final class SecuredCluster implements AutoCloseable {
             result -> result.code() == 0 || result.output().contains("already exists"));
   }
 
-  private Ctl run(String... arguments) {
+  private Command run(String... arguments) {
     var line = new ArrayList<>(List.of(arguments));
     boolean takesDuration = line.contains("flush");
     line.add("--timeout=" + RealCluster.DEADLINE.toSeconds() + (takesDuration ? "s" : ""));
     line.addAll(List.of("--pd", servers.pdAddresses(), "--ca-path", authorityFile()));
     line.addAll(List.of("--cert-path", certificate(Role.ADMIN), "--key-path", key(Role.ADMIN)));
-    var output = new StringWriter();
-    var writer = new PrintWriter(output, true);
-    int code = Main.run(new Console(writer, writer), line.toArray(String[]::new));
-    return new Ctl(code, output.toString());
+    return Command.cairn(line);
   }
 
   /// Tries to split the Regions at the registers and accounts, and returns whether all are split.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.port.FreePorts;
@@ -189,17 +190,13 @@ final class BadStartIT {
 
   /// Runs the process until it exits and returns its last line.
   private String runExpectingFailure(int exitCode, List<String> arguments) {
-    try (var process = new CairnProcess("refused", home.resolve("refused.log"), arguments)) {
-      int before = process.output().length();
-      process.start();
-      int code = process.awaitExit(RealCluster.DEADLINE);
-      var output = process.output().substring(before).strip();
-      assertThat(code).as(output).isEqualTo(exitCode);
-      assertThat(output.lines().filter(line -> line.startsWith("\tat "))).isEmpty();
-      var last = output.lines().reduce("", (_, line) -> line);
-      assertThat(last).startsWith("cairn: ");
-      return last;
-    }
+    var command = Command.cairnProcess(home, arguments);
+    var output = command.output().strip();
+    assertThat(command.code()).as(output).isEqualTo(exitCode);
+    assertThat(output.lines().filter(line -> line.startsWith("\tat "))).isEmpty();
+    var last = output.lines().reduce("", (_, line) -> line);
+    assertThat(last).startsWith("cairn: ");
+    return last;
   }
 
   private static List<String> store(Path dataDir, String address, List<String> more) {

@@ -1,14 +1,13 @@
 package dev.cairn.it.command;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.Http;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -63,7 +62,7 @@ final class PlaygroundIT {
   }
 
   @Test
-  void separateProcessesServeTheDashboardToo() throws IOException {
+  void separateProcessesServeTheDashboardToo() {
     int pdPort = FreePorts.next();
     try (var playground = playground(home, pdPort, List.of("--separate-processes"))) {
       playground.start();
@@ -96,13 +95,12 @@ final class PlaygroundIT {
     }
   }
 
-  private static void assertServesThePrintedDashboard(CairnProcess playground, int pdPort)
-      throws IOException {
+  private static void assertServesThePrintedDashboard(CairnProcess playground, int pdPort) {
     var url = "http://127.0.0.1:" + pdPort + "/dashboard/";
     assertThat(playground.output()).contains("dashboard " + url);
-    try (var page = URI.create(url).toURL().openStream()) {
-      assertThat(page).asString(UTF_8).containsIgnoringCase("<!doctype html>");
-    }
+    var page = Http.get(url);
+    page.assertOk();
+    assertThat(page.body()).containsIgnoringCase("<!doctype html>");
   }
 
   private CairnProcess playground(Path temporary, int pdPort, List<String> more) {

@@ -11,10 +11,6 @@ import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.SstFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -127,7 +123,7 @@ final class CorruptSstIT {
   }
 
   @Test
-  void theScrubFindsIt() throws IOException, InterruptedException {
+  void theScrubFindsIt() throws IOException {
     var file = writeFile("e");
     startVictim();
     SstFiles.flipByte(file);
@@ -137,18 +133,8 @@ final class CorruptSstIT {
     setScrubRate("0B");
   }
 
-  private static void setScrubRate(String rate) throws IOException, InterruptedException {
-    try (var http = HttpClient.newHttpClient()) {
-      var request =
-          HttpRequest.newBuilder(URI.create("http://" + victim.statusAddress() + "/config"))
-              .header("Content-Type", "application/json")
-              .POST(
-                  HttpRequest.BodyPublishers.ofString(
-                      "{\"disk.scrub-bytes-per-sec\":\"" + rate + "\"}"))
-              .build();
-      var response = http.send(request, HttpResponse.BodyHandlers.ofString());
-      assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-    }
+  private static void setScrubRate(String rate) {
+    victim.post("/config", "{\"disk.scrub-bytes-per-sec\":\"" + rate + "\"}").assertOk();
   }
 
   private void assertRepaired(String region, Path file) throws IOException {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.it.cluster.CairnClients;
+import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.Replica;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import kvproto.kvrpcpb.Mutation;
 import kvproto.kvrpcpb.Op;
@@ -46,8 +46,7 @@ final class FullDiskIT {
     void run(RealCluster cluster, Path disk) throws IOException;
   }
 
-  private static void onSmallDisk(int reserveMib, Scenario scenario)
-      throws IOException, InterruptedException {
+  private static void onSmallDisk(int reserveMib, Scenario scenario) throws IOException {
     var options =
         List.of(
             "--set",
@@ -81,8 +80,7 @@ final class FullDiskIT {
   }
 
   @Test
-  void writesAreRefusedUntilSpaceIsFreedButReadsAndDeletesSucceed()
-      throws IOException, InterruptedException {
+  void writesAreRefusedUntilSpaceIsFreedButReadsAndDeletesSucceed() throws IOException {
     onSmallDisk(
         RESERVE_MIB,
         (cluster, disk) -> {
@@ -190,7 +188,7 @@ final class FullDiskIT {
   }
 
   @Test
-  void deletingDataFreesSpace() throws IOException, InterruptedException {
+  void deletingDataFreesSpace() throws IOException {
     onSmallDisk(RESERVE_MIB, FullDiskIT::fillAndDelete);
   }
 
@@ -218,8 +216,7 @@ final class FullDiskIT {
   }
 
   @Test
-  void aDiskThatIsReallyFullStopsTheStoreAndNothingAcknowledgedIsLost()
-      throws IOException, InterruptedException {
+  void aDiskThatIsReallyFullStopsTheStoreAndNothingAcknowledgedIsLost() throws IOException {
     onSmallDisk(0, FullDiskIT::fillCompletely);
   }
 
@@ -293,12 +290,7 @@ final class FullDiskIT {
     return response.getError().isEmpty() && !response.hasRegionError();
   }
 
-  private static boolean run(String... command) throws IOException, InterruptedException {
-    var process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    return process.waitFor(30, TimeUnit.SECONDS) && process.exitValue() == 0;
+  private static boolean run(String... command) {
+    return Command.run(List.of(command), "").code() == 0;
   }
 }

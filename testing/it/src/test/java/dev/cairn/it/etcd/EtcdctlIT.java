@@ -130,7 +130,7 @@ final class EtcdctlIT {
         RealCluster.awaiting("two candidates")
             .until(() -> etcdctl().run("get", "election/", "--prefix").lines().count() == 4);
         assertThat(second.output()).isEmpty();
-        first.interrupt();
+        first.stop(RealCluster.DEADLINE);
         second.awaitOutput("second");
         listener.awaitOutput("second");
       }
@@ -146,7 +146,7 @@ final class EtcdctlIT {
             .until(() ->
                 etcdctl().run("get", "door/", "--prefix", "--keys-only").contains("\n\ndoor/"));
         assertThat(next.output()).isEmpty();
-        holder.interrupt();
+        holder.stop(RealCluster.DEADLINE);
         next.awaitOutput("inside");
       }
     }

@@ -50,7 +50,7 @@ final class EveryMachineFailsIT {
       var leader = RealCluster.retrying("a PD leader", cluster::pdLeader);
       cluster.isolate(leader);
       awaitProgress(leader.name() + ", the PD leader, is isolated", load, timestamps);
-      cluster.rejoin(leader);
+      cluster.rejoin();
       cluster.awaitReplicated();
 
       remove(cluster, cluster.stores().getFirst());

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.it.cluster.ClusterExtension;
-import dev.cairn.it.cluster.LinkState;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
@@ -110,8 +109,8 @@ final class LinearizabilityIT {
     switch (fault) {
       case KILL -> victim.process().kill();
       case PAUSE -> victim.process().pause();
-      case CUT -> cluster.proxy(victim).setState(LinkState.CUT);
-      case STALL -> cluster.proxy(victim).setState(LinkState.STALLED);
+      case CUT -> cluster.proxy(victim).cut();
+      case STALL -> cluster.proxy(victim).block(_ -> true);
     }
   }
 
@@ -119,7 +118,7 @@ final class LinearizabilityIT {
     switch (fault) {
       case KILL -> victim.process().start();
       case PAUSE -> victim.process().resume();
-      case CUT, STALL -> cluster.proxy(victim).setState(LinkState.OPEN);
+      case CUT, STALL -> cluster.proxy(victim).unblock();
     }
   }
 

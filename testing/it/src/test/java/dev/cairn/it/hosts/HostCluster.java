@@ -1,25 +1,18 @@
 package dev.cairn.it.hosts;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.cairn.it.cluster.Http;
+import dev.cairn.it.cluster.Http.Response;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// PD members and stores on the hosts of a [Network], which kills them when it closes.
@@ -27,37 +20,24 @@ import org.jspecify.annotations.Nullable;
 /// The addresses of its [Member]s are IP addresses that the test JVM reaches, whatever the servers
 /// advertise.
 public final class HostCluster {
-  /// An HTTP response. The status is 0 if there was none, and the body then says why.
-  public record Response(int status, String body) {
-    /// The body, which must be JSON.
-    public JsonNode json() {
-      try {
-        return JSON.readTree(body);
-      } catch (JsonProcessingException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-  }
 
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int REPLICAS = 3;
-  private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
-  private static final int READ_TIMEOUT_MILLIS = 10_000;
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private final List<Member> pds;
   private final List<Member> stores;
   private final Map<Member, Host> hosts;
-  private final @Nullable SSLSocketFactory tls;
+  private final Http http;
+  private final String scheme;
 
   HostCluster(
-      List<Member> pds,
-      List<Member> stores,
-      Map<Member, Host> hosts,
-      @Nullable SSLSocketFactory tls) {
+      List<Member> pds, List<Member> stores, Map<Member, Host> hosts, @Nullable SSLContext tls) {
     this.pds = List.copyOf(pds);
     this.stores = List.copyOf(stores);
     this.hosts = Map.copyOf(hosts);
-    this.tls = tls;
+    this.http = new Http(tls, CONNECT_TIMEOUT, REQUEST_TIMEOUT);
+    this.scheme = tls == null ? "http://" : "https://";
   }
 
   /// Describes three PD members and three stores, each on a new host.
@@ -161,22 +141,7 @@ public final class HostCluster {
   }
 
   private Response send(Member member, String method, String path) {
-    try {
-      var url = URI.create((tls == null ? "http://" : "https://") + member.statusAddress() + path);
-      var connection = (HttpURLConnection) url.toURL().openConnection(Proxy.NO_PROXY);
-      if (connection instanceof HttpsURLConnection secure) {
-        secure.setSSLSocketFactory(tls);
-      }
-      connection.setRequestMethod(method);
-      connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
-      connection.setReadTimeout(READ_TIMEOUT_MILLIS);
-      int status = connection.getResponseCode();
-      try (var body = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-        return new Response(status, body == null ? "" : new String(body.readAllBytes(), UTF_8));
-      }
-    } catch (IOException e) {
-      return new Response(0, e.toString());
-    }
+    return http.send(method, scheme + member.statusAddress() + path, "");
   }
 
   /// The tail of every log, for failure messages.

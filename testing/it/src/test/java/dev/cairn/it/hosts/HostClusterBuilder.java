@@ -99,7 +99,7 @@ public final class HostClusterBuilder {
     var tls =
         certificate == null
             ? null
-            : certificate.authority.socketFactory(certificate.nameOf.apply(pdHosts.getFirst()));
+            : certificate.authority.sslContext(certificate.nameOf.apply(pdHosts.getFirst()));
     return new HostCluster(pds, stores, hosts, tls);
   }
 

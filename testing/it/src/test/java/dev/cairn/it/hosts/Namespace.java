@@ -1,7 +1,7 @@
 package dev.cairn.it.hosts;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import dev.cairn.it.cluster.Command;
+import dev.cairn.it.cluster.ExternalProgram;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,21 +10,12 @@ import java.util.List;
 /// A child process holds them until its input ends. So however this JVM exits, the kernel removes
 /// them and their links, and there is nothing to clean up after a crash.
 final class Namespace implements AutoCloseable {
-  private final Process holder;
+  private final ExternalProgram holder;
 
   Namespace() {
-    try {
-      holder =
-          new ProcessBuilder("unshare", "--net", "--mount", "sh", "-c", "echo ready; exec cat")
-              .redirectErrorStream(true)
-              .start();
-      var firstLine = holder.inputReader().readLine();
-      if (!"ready".equals(firstLine)) {
-        throw new AssertionError("cannot create a namespace: " + firstLine);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    holder =
+        ExternalProgram.start("unshare", "--net", "--mount", "sh", "-c", "echo ready; exec cat");
+    holder.awaitOutput("ready\n");
   }
 
   /// The process id by which `ip` finds the namespace.
@@ -41,7 +32,7 @@ final class Namespace implements AutoCloseable {
 
   /// Runs a command, which must succeed, with this standard input.
   void run(List<String> line, String input) {
-    var _ = Command.run(enter(line), input).checkedOutput();
+    Command.run(enter(line), input).assertSuccess();
   }
 
   /// Runs `ip` commands, one per line.
@@ -52,6 +43,6 @@ final class Namespace implements AutoCloseable {
   /// The namespace ends when the last program in it has exited too.
   @Override
   public void close() {
-    holder.destroyForcibly().onExit().join();
+    holder.close();
   }
 }

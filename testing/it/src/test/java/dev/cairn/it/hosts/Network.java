@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.Openssl;
@@ -96,7 +97,7 @@ public final class Network implements AutoCloseable {
       if (added.code() == 0) {
         var commands =
             candidate.addressCommands("add", TEST_JVM, link) + "link set " + link + " up\n";
-        var _ = Command.run(List.of("ip", "-batch", "-"), commands).checkedOutput();
+        Command.run(List.of("ip", "-batch", "-"), commands).assertSuccess();
         return candidate;
       }
       refusal = added.output();

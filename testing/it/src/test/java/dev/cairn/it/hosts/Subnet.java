@@ -1,5 +1,6 @@
 package dev.cairn.it.hosts;
 
+import dev.cairn.it.cluster.Command;
 import java.util.stream.Stream;
 
 /// The IPv4 and IPv6 addresses of one [Network].

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.cluster.RegionCheckRun;
 import dev.cairn.it.load.OfficialBank;
 import dev.cairn.it.load.RecordedLoad;
 import dev.cairn.sim.check.LinearizabilityChecker;
@@ -66,7 +66,7 @@ final class ManyThreadsIT {
       reporter.publishEntry("load", registers + "; " + bank);
     }
     cluster.awaitReplicated();
-    var check = RegionCheckRun.checkWithoutMerges(cluster);
+    var check = Ctl.checkRegionsWithoutMerges(cluster);
     assertThat(check.code()).as(check.output()).isZero();
   }
 

@@ -3,6 +3,7 @@ package dev.cairn.it.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import java.io.IOException;
@@ -49,7 +50,7 @@ final class ReadyIT {
 
   /// Lowers the process's file descriptor limit to just above its current usage.
   @Test
-  void tooManyOpenFiles() throws IOException, InterruptedException {
+  void tooManyOpenFiles() throws IOException {
     var store = CLUSTER.cluster().stores().getFirst();
     await(store, "/ready/file-descriptors", 200);
     var limit = limit(store);
@@ -74,15 +75,8 @@ final class ReadyIT {
         .orElseThrow();
   }
 
-  private static void setLimit(Member member, long files) throws IOException, InterruptedException {
-    var prlimit =
-        new ProcessBuilder(
-                "prlimit",
-                "--pid",
-                Long.toString(member.process().pid()),
-                "--nofile=" + files + ":")
-            .inheritIO()
-            .start();
-    assertThat(prlimit.waitFor()).isZero();
+  private static void setLimit(Member member, long files) {
+    Command.run("prlimit --pid %d --nofile=%d:".formatted(member.process().pid(), files))
+        .assertSuccess();
   }
 }

@@ -19,10 +19,6 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,12 +47,6 @@ final class StatusIT {
   private static final Pattern METRIC =
       Pattern.compile("\\b(?:up\\b|(?:etcd|pd|tikv|cairn|jvm|process)_\\w+(?:\\{[^}]*})?)");
 
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder()
-          .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(Duration.ofSeconds(5))
-          .build();
-
   /// Opened first, idle except for pings, and checked by the last test.
   private static final List<ManagedChannel> PINGING = new ArrayList<>();
 
@@ -84,7 +74,7 @@ final class StatusIT {
 
   @Test
   @Order(1)
-  void pdAnswersGrpcHealthAndHttpOnOnePort() throws IOException, InterruptedException {
+  void pdAnswersGrpcHealthAndHttpOnOnePort() {
     var cluster = CLUSTER.cluster();
     var pd = cluster.pd();
     var members =
@@ -117,16 +107,16 @@ final class StatusIT {
 
   @Test
   @Order(3)
-  void eachStoreShowsStatusConfigurationAndMetrics() throws IOException, InterruptedException {
+  void eachStoreShowsStatusConfigurationAndMetrics() {
     for (Member store : CLUSTER.cluster().stores()) {
-      assertThat(get(store, "/status").statusCode()).isEqualTo(200);
+      assertThat(store.get("/status").status()).isEqualTo(200);
       var storage = json(store, "/config").get("storage");
       assertThat(storage.get("api-version").asInt()).isEqualTo(1);
       assertThat(storage.get("enable-ttl").asBoolean()).isFalse();
-      var metrics = get(store, "/metrics");
-      assertThat(metrics.statusCode()).isEqualTo(200);
+      var metrics = store.get("/metrics");
+      assertThat(metrics.status()).isEqualTo(200);
       assertThat(metrics.body()).contains("# TYPE ");
-      assertThat(get(store, "/nothing/here").statusCode()).isEqualTo(404);
+      assertThat(store.get("/nothing/here").status()).isEqualTo(404);
     }
   }
 
@@ -220,21 +210,11 @@ final class StatusIT {
         .getStatus();
   }
 
-  private static JsonNode json(Member member, String path)
-      throws IOException, InterruptedException {
-    var response = get(member, path);
-    assertThat(response.statusCode())
+  private static JsonNode json(Member member, String path) {
+    var response = member.get(path);
+    assertThat(response.status())
         .as("%s of %s: %s", path, member.name(), response.body())
         .isEqualTo(200);
-    return JSON.readTree(response.body());
-  }
-
-  private static HttpResponse<String> get(Member member, String path)
-      throws IOException, InterruptedException {
-    var request =
-        HttpRequest.newBuilder(URI.create("http://" + member.statusAddress() + path))
-            .timeout(Duration.ofSeconds(10))
-            .build();
-    return HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+    return response.json();
   }
 }

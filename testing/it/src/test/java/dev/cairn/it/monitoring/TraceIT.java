@@ -2,8 +2,8 @@ package dev.cairn.it.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.OtlpReceiver;
 import dev.cairn.it.cluster.RealCluster;
 import io.opentelemetry.proto.trace.v1.Span;
@@ -41,10 +41,7 @@ final class TraceIT {
             cluster.pdAddresses(),
             "--otlp-endpoint",
             RECEIVER.endpoint());
-    try (var put = new CairnProcess("put", cluster.home().resolve("put.log"), line)) {
-      put.start();
-      assertThat(put.awaitExit(RealCluster.DEADLINE)).as(put.output()).isZero();
-    }
+    Command.cairnProcess(cluster.home(), line).assertSuccess();
     RealCluster.awaiting("spans of the client and of the store")
         .untilAsserted(() -> {
           var whole = named("cairn txn", RECEIVER.spans());

@@ -8,11 +8,6 @@ import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.Corpus;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -127,27 +122,15 @@ final class RawTtlIT {
   private static long deleted() {
     long sum = 0;
     for (Member store : CLUSTER.cluster().stores()) {
-      for (String line : metrics(store).lines().toList()) {
+      var metrics = store.get("/metrics");
+      metrics.assertOk();
+      for (String line : metrics.body().lines().toList()) {
         if (line.startsWith("cairn_expired_pairs_deleted_total ")) {
           sum += (long) Double.parseDouble(line.substring(line.indexOf(' ') + 1));
         }
       }
     }
     return sum;
-  }
-
-  private static String metrics(Member store) {
-    try (var http = HttpClient.newHttpClient()) {
-      var request =
-          HttpRequest.newBuilder(URI.create("http://" + store.statusAddress() + "/metrics"))
-              .build();
-      return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
-    } catch (IOException e) {
-      throw new AssertionError(store.name() + " shows no metrics", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
   }
 
   private static ByteString bytes(String text) {

@@ -6,19 +6,16 @@ import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.cli.Main;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.it.cluster.CairnClients;
+import dev.cairn.it.cluster.Command;
 import dev.cairn.net.port.FreePorts;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdPeers;
 import dev.cairn.pd.PdServer;
 import dev.cairn.server.StoreServer;
 import dev.cairn.server.config.StoreServerConfig;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,13 +102,9 @@ final class LocalCluster implements AutoCloseable {
 
   /// Runs a command that must exit with `code`, and returns its output.
   String run(int code, String line) {
-    var output = new StringWriter();
-    var writer = new PrintWriter(output, true);
-    var arguments = (line + " --pd " + pdAddresses()).split(" ", -1);
-    assertThat(Main.run(new Console(writer, writer), arguments))
-        .as("%s: %s", line, output)
-        .isEqualTo(code);
-    return output.toString();
+    var command = Command.cairn(List.of((line + " --pd " + pdAddresses()).split(" ", -1)));
+    assertThat(command.code()).as("%s: %s", line, command.output()).isEqualTo(code);
+    return command.output();
   }
 
   @Override

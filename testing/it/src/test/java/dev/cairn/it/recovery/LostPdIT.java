@@ -3,8 +3,8 @@ package dev.cairn.it.recovery;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.OfficialBank;
@@ -43,6 +43,7 @@ final class LostPdIT {
       restarted.kill();
       cluster.pd().process().start();
       restarted.start();
+      RealCluster.awaiting("PD listens").until(() -> cluster.pd().status("/livez") == 200);
       assertThat(recover())
           .contains("running at", "starting at", "PD serves cluster " + header.getClusterId());
 
@@ -72,11 +73,7 @@ final class LostPdIT {
 
   private String recover() {
     var line = List.of("pd-recover", "--endpoints", "http://" + cluster.pd().address());
-    try (var tool = new CairnProcess("pd-recover", cluster.home().resolve("recover.log"), line)) {
-      tool.start();
-      assertThat(tool.awaitExit(RealCluster.DEADLINE.multipliedBy(2))).as(tool.output()).isZero();
-      return tool.output();
-    }
+    return Command.cairn(line).checkedOutput();
   }
 
   private long allocateId() {

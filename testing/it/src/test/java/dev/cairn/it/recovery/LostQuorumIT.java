@@ -4,17 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.cluster.RegionCheckRun;
 import dev.cairn.it.cluster.Replica;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import kvproto.metapb.PeerRole;
@@ -41,7 +39,7 @@ final class LostQuorumIT {
         client.raw().put(shaded(key(i)), shaded("v" + i));
       }
     }
-    assertThat(RegionCheckRun.check(cluster).output())
+    assertThat(Ctl.checkRegions(cluster).output())
         .as("all replicas are equal")
         .contains("No problems: PD and the stores agree");
 
@@ -77,8 +75,7 @@ final class LostQuorumIT {
         .until(() ->
             cluster.pdView().regions().stream()
                 .allMatch(region -> isFullyReplicated(region, lost)));
-    assertThat(RegionCheckRun.check(cluster).output())
-        .contains("No problems: PD and the stores agree");
+    assertThat(Ctl.checkRegions(cluster).output()).contains("No problems: PD and the stores agree");
     RealCluster.awaiting("all surviving stores are ready")
         .until(() -> left.stream().allMatch(store -> store.status("/ready?level=full") == 200));
   }
@@ -86,7 +83,8 @@ final class LostQuorumIT {
   private static void runUnsafeRecovery(
       RealCluster cluster, Set<Long> lost, TestReporter reporter) {
     var names = lost.stream().sorted().map(String::valueOf).collect(Collectors.joining(","));
-    assertThat(Ctl.run(cluster, "unsafe-recovery", names))
+    var line = List.of("ctl", "unsafe-recovery", names, "--pd", cluster.pdAddresses());
+    assertThat(Command.cairnProcess(cluster.home(), line))
         .as("without confirmation")
         .satisfies(unconfirmed -> assertThat(unconfirmed.code()).isEqualTo(1))
         .satisfies(unconfirmed ->
@@ -114,23 +112,18 @@ final class LostQuorumIT {
   }
 
   private static void assertErrorNamesLostStores(RealCluster cluster, String key, Set<Long> lost) {
-    var runs = new TreeSet<Integer>();
+
     RealCluster.awaiting("an error for " + key + " that names the lost stores")
         .until(() -> {
-          runs.add(runs.size());
-          var name = "put-" + runs.size();
           var line =
               List.of("raw", "put", key, "x", "--timeout", "3", "--pd", cluster.pd().address());
-          try (var put = new CairnProcess(name, cluster.home().resolve(name + ".log"), line)) {
-            put.start();
-            int code = put.awaitExit(RealCluster.DEADLINE);
-            var output = put.output();
-            return code == 1
-                && output.contains("has lost its quorum")
-                && lost.stream()
-                    .allMatch(store ->
-                        output.matches("(?s).*store " + store + " at [0-9.:]+ \\(silent since .*"));
-          }
+          var put = Command.cairn(line);
+          var output = put.output();
+          return put.code() == 1
+              && output.contains("has lost its quorum")
+              && lost.stream()
+                  .allMatch(store ->
+                      output.matches("(?s).*store " + store + " at [0-9.:]+ \\(silent since .*"));
         });
   }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.cluster.RegionCheckRun;
 import dev.cairn.it.load.BatchPutLoad;
 import java.time.Duration;
 import java.util.List;
@@ -89,7 +89,7 @@ final class ManyPairsIT {
     RealCluster.awaiting("each key in one Region")
         .untilAsserted(() -> assertCoverAllKeysOnce(CLUSTER.cluster().pdView().regions()));
     load.checkAll(THREADS);
-    var check = RegionCheckRun.checkWithoutMerges(CLUSTER.cluster());
+    var check = Ctl.checkRegionsWithoutMerges(CLUSTER.cluster());
     assertThat(check.code()).as(check.output()).isZero();
     assertThat(check.output()).contains(", %,d pairs).".formatted(load.expectedPairs()));
   }

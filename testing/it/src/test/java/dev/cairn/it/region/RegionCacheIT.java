@@ -3,8 +3,8 @@ package dev.cairn.it.region;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.cluster.RegionCheckRun;
 import dev.cairn.it.load.PrivateKeysLoad;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +61,7 @@ final class RegionCacheIT {
       reporter.publishEntry("calls", calls + ", merges seen: " + merges);
       assertThat(users).allSatisfy(user -> assertThat(user.errors()).isEmpty());
     }
-    var check = RegionCheckRun.checkWithoutMerges(cluster);
+    var check = Ctl.checkRegionsWithoutMerges(cluster);
     assertThat(check.code()).as(check.output()).isZero();
   }
 

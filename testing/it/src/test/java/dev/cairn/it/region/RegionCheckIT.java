@@ -7,9 +7,9 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.cluster.RegionCheckRun;
 import dev.cairn.it.load.BatchPutLoad;
 import dev.cairn.store.region.DataKeys;
 import java.time.Duration;
@@ -61,7 +61,7 @@ final class RegionCheckIT {
   }
 
   private static void assertCheckPasses() {
-    var check = RegionCheckRun.check(CLUSTER.cluster());
+    var check = Ctl.checkRegions(CLUSTER.cluster());
     assertThat(check.code()).as(check.output()).isEqualTo(OK);
     assertThat(check.output())
         .contains("No problems: PD and the stores agree on ")
@@ -85,7 +85,7 @@ final class RegionCheckIT {
     // Looked up late, because Regions still split for a moment after the load.
     var region = cluster.pdView().region(com.google.protobuf.ByteString.copyFrom(key)).getRegion();
 
-    var check = RegionCheckRun.check(cluster);
+    var check = Ctl.checkRegions(cluster);
     assertThat(check.code()).as(check.output()).isEqualTo(FAILED);
     assertThat(check.output())
         .contains("Region " + region.getId() + " (")
@@ -93,12 +93,12 @@ final class RegionCheckIT {
         .contains("   <- differs")
         .contains("What to do: ")
         .contains("1 problem in ");
-    var asJson = RegionCheckRun.check(cluster, "--json");
+    var asJson = Ctl.checkRegions(cluster, "--json");
     assertThat(asJson.code()).isEqualTo(FAILED);
     assertThat(asJson.output())
         .contains("\"kind\" : \"data-differs\"", "\"region\" : " + region.getId())
         .contains("\"store\" : " + id);
-    var another = RegionCheckRun.check(cluster, Long.toString(regions().getFirst().getId()));
+    var another = Ctl.checkRegions(cluster, Long.toString(regions().getFirst().getId()));
     assertThat(another.code()).as(another.output()).isEqualTo(OK);
 
     victim.process().stop(RealCluster.DEADLINE);
@@ -113,7 +113,7 @@ final class RegionCheckIT {
     long id = storeId(victim);
     victim.process().kill();
     CLUSTER.cluster().awaitLeader(com.google.protobuf.ByteString.EMPTY);
-    var check = RegionCheckRun.check(CLUSTER.cluster());
+    var check = Ctl.checkRegions(CLUSTER.cluster());
     assertThat(check.code()).as(check.output()).isEqualTo(FAILED);
     assertThat(check.output())
         .contains("store %d at %s: cannot list its peers".formatted(id, victim.address()))

@@ -1,6 +1,7 @@
 package dev.cairn.it.saga;
 
 import dev.cairn.client.CairnClient;
+import dev.cairn.it.cluster.ExternalProgram;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,24 +14,21 @@ public final class CoordinatorProcess {
   private CoordinatorProcess() {}
 
   /// Starts the process. At each kill point it stores its fencing token under [#arrivalKey].
-  static Process start(String pdAddresses, String name, Path log) throws IOException {
+  static ExternalProgram start(String pdAddresses, String name) {
     var classPath =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
             .filter(entry -> !entry.contains("tikv-client-java"))
             .collect(Collectors.joining(File.pathSeparator));
-    return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx128m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            classPath,
-            CoordinatorProcess.class.getName(),
-            pdAddresses,
-            name)
-        .redirectErrorStream(true)
-        .redirectOutput(log.toFile())
-        .start();
+    return ExternalProgram.start(
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-Xmx128m",
+        "-XX:+UseSerialGC",
+        "-XX:TieredStopAtLevel=1",
+        "-cp",
+        classPath,
+        CoordinatorProcess.class.getName(),
+        pdAddresses,
+        name);
   }
 
   static String arrivalKey(String name, String runId) {

@@ -9,8 +9,6 @@ import dev.cairn.client.saga.StepAction;
 import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +23,7 @@ final class SagaTakeoverIT {
   private static final List<KillPoint> POINTS = KillPoint.all();
 
   @Test
-  void runsKilledAtEveryStepEndAllDoneOrAllCompensated() throws IOException, InterruptedException {
+  void runsKilledAtEveryStepEndAllDoneOrAllCompensated() {
     try (var client = CairnClients.patient(CLUSTER.cluster().pdAddresses()).connect()) {
       killAtEveryPoint(client, "first");
       killAtEveryPoint(client, "second");
@@ -52,21 +50,19 @@ final class SagaTakeoverIT {
     }
   }
 
-  private static void killAtEveryPoint(CairnClient client, String name)
-      throws IOException, InterruptedException {
-    var log = CLUSTER.cluster().home().resolve("coordinator-" + name + ".log");
-    var process = CoordinatorProcess.start(CLUSTER.cluster().pdAddresses(), name, log);
-    try {
+  private static void killAtEveryPoint(CairnClient client, String name) {
+    try (var process = CoordinatorProcess.start(CLUSTER.cluster().pdAddresses(), name)) {
       RealCluster.awaiting("the " + name + " coordinator at every kill point")
           .untilAsserted(() ->
               assertThat(arrivals(client, name))
-                  .as("its log: %s", Files.readString(log))
+                  .as("its log: %s", process.output())
                   .hasSameSizeAs(POINTS));
-    } finally {
-      // Unlike Process.destroyForcibly, this leaves the input open, so only the signal ends it.
-      process.toHandle().destroyForcibly();
+      // Unlike `kill`, this leaves the input open, so only the signal ends the process.
+      ProcessHandle.of(process.pid()).orElseThrow().destroyForcibly();
+      assertThat(process.awaitExit(RealCluster.DEADLINE))
+          .as("the exit code of SIGKILL")
+          .isEqualTo(128 + 9);
     }
-    assertThat(process.waitFor()).as("the exit code of SIGKILL").isEqualTo(128 + 9);
   }
 
   private static Map<String, String> arrivals(CairnClient client, String name) {

@@ -1,16 +1,19 @@
 package dev.cairn.it.upgrade;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.it.cluster.ExternalProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /// The jars of a release.
 final class ReleasedBuild {
+  private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(30);
+
   private final String commit;
   private final FormatLevel level;
   private final String property;
@@ -37,20 +40,17 @@ final class ReleasedBuild {
       return classPath;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while building " + commit, e);
     }
   }
 
-  private String locate() throws IOException, InterruptedException {
+  private String locate() throws IOException {
     var named = System.getProperty(property, "");
     var lib = (named.isEmpty() ? build() : Path.of(named)).resolve("cli/target/cairn/lib");
     assertThat(lib).as("the jars of %s; run ./cairn build in its checkout", commit).isDirectory();
     return lib.toAbsolutePath().resolve("*").toString();
   }
 
-  private Path build() throws IOException, InterruptedException {
+  private Path build() throws IOException {
     var checkout = Files.createDirectories(Path.of("target", "release-" + commit)).toAbsolutePath();
     var archive = checkout + ".tar";
     run(Path.of("../.."), "git", "archive", "--output", archive, commit);
@@ -60,16 +60,15 @@ final class ReleasedBuild {
     return checkout;
   }
 
-  private void run(Path directory, String... command) throws IOException, InterruptedException {
-    var builder =
-        new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
+  private void run(Path directory, String... command) {
+    var builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    var process = builder.start();
-    var output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor())
-        .as(
-            "%s (needs the full git history and mvn; or name a built checkout with -D%s=DIR):%n%s",
-            String.join(" ", command), property, output)
-        .isZero();
+    try (var program = ExternalProgram.start(builder)) {
+      assertThat(program.awaitExit(BUILD_TIMEOUT))
+          .as(
+              "%s (needs the full git history and mvn; or name a built checkout with -D%s=DIR):%n%s",
+              String.join(" ", command), property, program.output())
+          .isZero();
+    }
   }
 }

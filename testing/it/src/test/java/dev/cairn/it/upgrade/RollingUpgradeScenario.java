@@ -3,13 +3,10 @@ package dev.cairn.it.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.cli.Main;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.port.FreePorts;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.HashSet;
 import java.util.List;
 import kvproto.pdpb.GetGCSafePointRequest;
@@ -188,16 +185,8 @@ abstract class RollingUpgradeScenario {
 
   /// The output of `cairn ctl`, retried while PD has no leader.
   private String ctl(String arguments) {
-    var output = new StringWriter();
-    var writer = new PrintWriter(output, true);
-    var line = "ctl " + arguments + " --pd " + cluster.pdAddresses();
-    RealCluster.awaiting(line)
-        .untilAsserted(() -> {
-          output.getBuffer().setLength(0);
-          assertThat(Main.run(new Console(writer, writer), line.split(" ", -1)))
-              .as("%s", output)
-              .isZero();
-        });
-    return output.toString();
+    return RealCluster.awaiting("ctl " + arguments)
+        .until(() -> Ctl.run(cluster, arguments.split(" ", -1)), command -> command.code() == 0)
+        .output();
   }
 }
