@@ -6,6 +6,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.net.access.KeyspaceSet;
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.Role;
+import dev.cairn.server.handler.KeyScope;
 import dev.cairn.server.txn.StatusQueries;
 import java.util.Optional;
 import java.util.function.LongFunction;

@@ -1,11 +1,10 @@
-package dev.cairn.server.grpc.access;
+package dev.cairn.server.handler;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.net.access.KeyspaceSet;
-import dev.cairn.server.handler.KeyPrefix;
 import java.util.List;
 import kvproto.kvrpcpb.BatchGetRequest;
 import kvproto.kvrpcpb.BatchRollbackRequest;
@@ -43,9 +42,9 @@ import kvproto.kvrpcpb.TxnHeartBeatRequest;
 
 /// Decides whether all keys that a request names lie in the given keyspaces of an API V2 store. The
 /// keyspace in a request's context is only the client's claim and is ignored.
-record KeyScope(KeyspaceSet keyspaces) {
+public record KeyScope(KeyspaceSet keyspaces) {
   /// False for a request without keys, and for a type that is not listed here.
-  boolean covers(Message request) {
+  public boolean covers(Message request) {
     return coversRaw(request) || coversTransactional(request);
   }
 
@@ -106,7 +105,7 @@ record KeyScope(KeyspaceSet keyspaces) {
   }
 
   /// Whether a Region, given by its stored keys, lies within one of the keyspaces.
-  boolean coversRegion(KeyRange region) {
+  public boolean coversRegion(KeyRange region) {
     // The encoding leaves the first eight bytes unchanged.
     var start = ByteString.copyFrom(region.start().bytes());
     if (!key(start)) {
