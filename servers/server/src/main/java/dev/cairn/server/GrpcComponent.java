@@ -33,18 +33,18 @@ import dev.cairn.server.grpc.access.RequestPolicy;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.importer.Importer;
 import dev.cairn.server.pd.RequestCounts;
-import dev.cairn.server.raw.RawHandlers;
 import dev.cairn.server.raw.RawImportFormat;
+import dev.cairn.server.raw.RawRpcs;
 import dev.cairn.server.region.HealthFeedbackSource;
-import dev.cairn.server.region.RegionHandlers;
+import dev.cairn.server.region.RegionRpcs;
+import dev.cairn.server.rpc.RpcTable;
 import dev.cairn.server.trace.CompletedRequest;
 import dev.cairn.server.trace.OtlpTraceExporter;
 import dev.cairn.server.trace.RequestTracer;
 import dev.cairn.server.trace.SlowLog;
-import dev.cairn.server.txn.CoprocessorHandler;
 import dev.cairn.server.txn.DuplicateScan;
-import dev.cairn.server.txn.TxnHandlers;
 import dev.cairn.server.txn.TxnImportFormat;
+import dev.cairn.server.txn.TxnRpcs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -186,15 +186,13 @@ final class GrpcComponent implements AutoCloseable {
     var txnRules = ComponentConfigs.txnRules(config, memory);
     return new TikvService(
         dependencies.clusterId(),
-        new TikvService.Handlers(
-            RawHandlers.create(
+        RpcTable.bind(
+            new RawRpcs(
                 reads,
                 ComponentConfigs.rawRules(config, memory, clock),
                 dependencies.txn().maxTsLimit()::estimate),
-            TxnHandlers.create(reads, txn, txnRules),
-            CoprocessorHandler.create(
-                reads, txn, txnRules, context.env().dice(), memory.coprocessorRequest()),
-            RegionHandlers.create(
+            new TxnRpcs(reads, txn, txnRules, context.env().dice(), memory.coprocessorRequest()),
+            new RegionRpcs(
                 gate, gate, config.storage().rawFormat(), dependencies.safeTimestamp(), feedback)),
         gate,
         metrics,

@@ -21,7 +21,7 @@ import dev.cairn.server.grpc.DeadlockDetectorClient;
 import dev.cairn.server.grpc.StartupGate;
 import dev.cairn.server.pd.DetectorLeaderResolver;
 import dev.cairn.server.pd.PdAddressBook;
-import dev.cairn.server.txn.TxnHandlers;
+import dev.cairn.server.txn.TxnRpcs;
 import dev.cairn.store.region.DataKeys;
 
 /// Owns a store's transaction scheduler with its threads, key indexes and deadlock detection.
@@ -32,7 +32,7 @@ final class TransactionComponent implements AutoCloseable {
   private final LatestWriteCache newest;
   private final GarbageIndex garbage = new GarbageIndex();
   private final DeadlockDetector detector;
-  private final TxnHandlers.Dependencies dependencies;
+  private final TxnRpcs.Dependencies dependencies;
   private final Teardown teardown;
 
   /// Attaches the key indexes to `engine` and starts the scheduler.
@@ -88,8 +88,7 @@ final class TransactionComponent implements AutoCloseable {
                   pd::timestamp));
       detectorClient.attach(transactions);
       var maxTsLimit = new MaxTsLimit(env.clock(), pd::timestamp);
-      dependencies =
-          new TxnHandlers.Dependencies(transactions, locks, pool, maxTsLimit, formatGate);
+      dependencies = new TxnRpcs.Dependencies(transactions, locks, pool, maxTsLimit, formatGate);
       teardown = opened.transfer();
     }
   }
@@ -129,7 +128,7 @@ final class TransactionComponent implements AutoCloseable {
   }
 
   /// What the transactional request handlers need.
-  TxnHandlers.Dependencies handlerDependencies() {
+  TxnRpcs.Dependencies handlerDependencies() {
     return dependencies;
   }
 

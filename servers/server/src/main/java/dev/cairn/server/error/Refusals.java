@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// | SplitRegion | Go, Java | done | a Region error |
 ///
 /// That Region error is RaftEntryTooLarge, the only one that all clients report with its message
-/// and do not retry.
+/// and do not retry. An RPC's row selects `repeatInPair` or `repeatInRegionError` as its refusal
+/// form. Both leave a response unchanged if it is no refusal.
 public final class Refusals {
   private static final List<String> ERROR_FIELDS = List.of("error", "errors", "other_error");
   private static final List<String> PAIR_FIELDS = List.of("pairs", "kvs");
@@ -49,14 +50,14 @@ public final class Refusals {
   }
 
   /// A response of the prototype's type that refuses its request for good. It is empty if the type
-  /// has no field for any error.
+  /// has no field for any error. The RPC's refusal form has yet to be applied.
   public static Message of(Message prototype, String text) {
     var error = KeyError.newBuilder().setAbort(text).build();
     var builder = prototype.newBuilderForType();
     var field = errorField(prototype);
     if (field != null) {
       Object value = field.getType() == FieldDescriptor.Type.STRING ? text : error;
-      return visible(builder.setField(field, field.isRepeated() ? List.of(value) : value).build());
+      return builder.setField(field, field.isRepeated() ? List.of(value) : value).build();
     }
     for (var name : PAIR_FIELDS) {
       var pairs = prototype.getDescriptorForType().findFieldByName(name);
@@ -67,39 +68,64 @@ public final class Refusals {
     return withFinalError(builder.build(), text);
   }
 
-  /// `response`, with its refusal, if it is one, repeated where the table says.
-  @SuppressWarnings("unchecked") // each case keeps the type
-  public static <R> R visible(R response) {
-    return (R)
-        switch (response) {
-          case BatchGetResponse get when get.hasError() && get.getPairsCount() == 0 ->
-              get.toBuilder().addPairs(failedPair(get.getError())).build();
-          case ScanResponse scan when scan.hasError() && scan.getPairsCount() == 0 ->
-              scan.toBuilder().addPairs(failedPair(scan.getError())).build();
-          case CheckSecondaryLocksResponse check when check.hasError() ->
-              withFinalError(check, describe(check.getError()));
-          case ResolveLockResponse resolve when isRefusal(resolve.getError()) ->
-              withFinalError(resolve, describe(resolve.getError()));
-          case PessimisticRollbackResponse rollback
-              when rollback.getErrorsCount() > 0 && isRefusal(rollback.getErrors(0)) ->
-              withFinalError(rollback, describe(rollback.getErrors(0)));
-          case SplitRegionResponse split when split.getErrorsCount() > 0 ->
-              withFinalError(split, describe(split.getErrors(0)));
-          case RawBatchGetResponse get -> withErrorOfPairs(get, get.getPairsList());
-          case RawScanResponse scan -> withErrorOfPairs(scan, scan.getKvsList());
-          case RawBatchScanResponse scan -> withErrorOfPairs(scan, scan.getKvsList());
-          case RawChecksumResponse checksum when !checksum.getError().isEmpty() ->
-              withFinalError(checksum, checksum.getError());
-          default -> response;
-        };
+  public static BatchGetResponse repeatInPair(BatchGetResponse get) {
+    return get.hasError() && get.getPairsCount() == 0
+        ? get.toBuilder().addPairs(failedPair(get.getError())).build()
+        : get;
+  }
+
+  public static ScanResponse repeatInPair(ScanResponse scan) {
+    return scan.hasError() && scan.getPairsCount() == 0
+        ? scan.toBuilder().addPairs(failedPair(scan.getError())).build()
+        : scan;
+  }
+
+  public static CheckSecondaryLocksResponse repeatInRegionError(CheckSecondaryLocksResponse check) {
+    return check.hasError() ? withFinalError(check, describe(check.getError())) : check;
+  }
+
+  public static ResolveLockResponse repeatInRegionError(ResolveLockResponse resolve) {
+    return isRefusal(resolve.getError())
+        ? withFinalError(resolve, describe(resolve.getError()))
+        : resolve;
+  }
+
+  public static PessimisticRollbackResponse repeatInRegionError(
+      PessimisticRollbackResponse rollback) {
+    return rollback.getErrorsCount() > 0 && isRefusal(rollback.getErrors(0))
+        ? withFinalError(rollback, describe(rollback.getErrors(0)))
+        : rollback;
+  }
+
+  public static SplitRegionResponse repeatInRegionError(SplitRegionResponse split) {
+    return split.getErrorsCount() > 0 ? withFinalError(split, describe(split.getErrors(0))) : split;
+  }
+
+  public static RawBatchGetResponse repeatInRegionError(RawBatchGetResponse get) {
+    return withErrorOfPairs(get, get.getPairsList());
+  }
+
+  public static RawScanResponse repeatInRegionError(RawScanResponse scan) {
+    return withErrorOfPairs(scan, scan.getKvsList());
+  }
+
+  public static RawBatchScanResponse repeatInRegionError(RawBatchScanResponse scan) {
+    return withErrorOfPairs(scan, scan.getKvsList());
+  }
+
+  public static RawChecksumResponse repeatInRegionError(RawChecksumResponse checksum) {
+    return !checksum.getError().isEmpty()
+        ? withFinalError(checksum, checksum.getError())
+        : checksum;
   }
 
   /// `response` with a Region error, unless it has one already or no field for it.
-  public static Message withRegionError(Message response, Error error) {
+  @SuppressWarnings("unchecked") // a message's builder builds the same type
+  public static <R extends Message> R withRegionError(R response, Error error) {
     var field = response.getDescriptorForType().findFieldByName("region_error");
     return field == null || response.hasField(field)
         ? response
-        : response.toBuilder().setField(field, error).build();
+        : (R) response.toBuilder().setField(field, error).build();
   }
 
   private static @Nullable FieldDescriptor errorField(Message prototype) {
@@ -128,13 +154,13 @@ public final class Refusals {
   }
 
   /// A refused raw read has a single pair.
-  private static Message withErrorOfPairs(Message response, List<KvPair> pairs) {
+  private static <R extends Message> R withErrorOfPairs(R response, List<KvPair> pairs) {
     return pairs.isEmpty() || !pairs.getFirst().hasError()
         ? response
         : withFinalError(response, describe(pairs.getFirst().getError()));
   }
 
-  private static Message withFinalError(Message response, String text) {
+  private static <R extends Message> R withFinalError(R response, String text) {
     var error =
         Error.newBuilder()
             .setMessage(text)

@@ -2,16 +2,13 @@ package dev.cairn.server.grpc;
 
 import com.google.protobuf.Message;
 import dev.cairn.base.error.Invariant;
-import dev.cairn.server.error.Refusals;
-import dev.cairn.server.handler.ResponseCallback;
+import dev.cairn.server.handler.Rpc;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.netty.util.internal.ThreadExecutorMap;
-import java.util.EnumSet;
+import java.util.Collection;
+import java.util.EnumMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Consumer;
-import kvproto.kvrpcpb.Context;
 import kvproto.tikvpb.BatchCommandsEmptyResponse;
 import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.BatchCommandsRequest.Request.CmdCase;
@@ -25,27 +22,34 @@ import org.jspecify.annotations.Nullable;
 /// A write whose handler throws may have been applied, and clients take any error in a response to
 /// mean that it was not. An unknown command has no response type. Both fail the stream with
 /// INTERNAL, which leaves the result of every open command undetermined.
-///
-/// @param commands the supported commands
-/// @param cluster rejects a command for another cluster, which ends its stream
-/// @param onUnexpected receives exceptions that a command threw
-record BatchCommandsDispatcher(
-    Map<CmdCase, BatchCommandBinding<?, ?>> commands,
-    ClusterIdCheck cluster,
-    TikvService.LoadTracking load,
-    Consumer<RuntimeException> onUnexpected) {
-  private static final Set<CmdCase> READS =
-      EnumSet.of(
-          CmdCase.GET,
-          CmdCase.BATCHGET,
-          CmdCase.BUFFERBATCHGET,
-          CmdCase.SCAN,
-          CmdCase.SCANLOCK,
-          CmdCase.COPROCESSOR,
-          CmdCase.RAWGET,
-          CmdCase.RAWBATCHGET,
-          CmdCase.RAWSCAN,
-          CmdCase.RAWBATCHSCAN);
+final class BatchCommandsDispatcher {
+  private final Map<CmdCase, Command<?, ?>> commands = new EnumMap<>(CmdCase.class);
+  private final TikvService.LoadTracking load;
+
+  BatchCommandsDispatcher(Collection<RpcEndpoint<?, ?>> endpoints, TikvService.LoadTracking load) {
+    this.load = load;
+    endpoints.forEach(this::register);
+  }
+
+  /// Finds the RPC's command, if it has one, by the type of its request.
+  private <Q extends Message, R extends Message> void register(RpcEndpoint<Q, R> endpoint) {
+    var method = endpoint.rpc().method();
+    for (var field : BatchCommandsRequest.Request.getDescriptor().getFields()) {
+      if (field.getMessageType().equals(method.getInputType())) {
+        var fields = endpoint.rpc().batch();
+        if (fields == null) {
+          throw new IllegalArgumentException(
+              method.getName() + " is a command of BatchCommands; add batched(...) to its row");
+        }
+        int number = field.getNumber();
+        commands.put(CmdCase.forNumber(number), new Command<>(endpoint, fields, number));
+      }
+    }
+  }
+
+  TikvService.LoadTracking load() {
+    return load;
+  }
 
   BatchCommandsStream open(ServerCallStreamObserver<BatchCommandsResponse> out) {
     var eventLoop = ThreadExecutorMap.currentExecutor();
@@ -60,7 +64,7 @@ record BatchCommandsDispatcher(
   @Nullable Status run(BatchCommandsRequest.Request request, long id, BatchCommandsStream stream) {
     var command = commands.get(request.getCmdCase());
     if (command != null) {
-      return serve(command, request, id, stream);
+      return command.run(request, id, stream);
     }
     if (request.hasEmpty()) {
       var empty = BatchCommandsEmptyResponse.newBuilder().setTestId(request.getEmpty().getTestId());
@@ -80,57 +84,64 @@ record BatchCommandsDispatcher(
     return null;
   }
 
-  private static Response refusal(CmdCase command, String text) {
-    var field = Response.getDescriptor().findFieldByNumber(command.getNumber());
-    var refusal = Refusals.of((Message) Response.getDefaultInstance().getField(field), text);
-    return Response.newBuilder().setField(field, refusal).build();
+  /// @param number the command's field number in the request and in the response
+  private record Command<Q extends Message, R extends Message>(
+      RpcEndpoint<Q, R> endpoint, Rpc.BatchFields<Q, R> fields, int number) {
+    @Nullable Status run(
+        BatchCommandsRequest.Request envelope, long id, BatchCommandsStream stream) {
+      Q request = fields.getter().apply(envelope);
+      return endpoint.serve(request, new CommandResponder<>(this, request, id, stream));
+    }
+
+    Response envelope(R response) {
+      var envelope = Response.newBuilder();
+      fields.setter().accept(envelope, response);
+      return envelope.build();
+    }
+
+    Response refusal(String text) {
+      var field = Response.getDescriptor().findFieldByNumber(number);
+      var prototype = (Message) Response.getDefaultInstance().getField(field);
+      return envelope(endpoint.rpc().refusal(prototype, text));
+    }
   }
 
-  private <Q, R> @Nullable Status serve(
-      BatchCommandBinding<Q, R> command,
-      BatchCommandsRequest.Request envelope,
-      long id,
-      BatchCommandsStream stream) {
-    var handler = command.handler();
-    Q request = command.request().apply(envelope);
-    Context context = handler.operation().context(request);
-    Status refused = cluster.validate(context);
-    if (refused != null) {
-      return refused;
+  private record CommandResponder<Q extends Message, R extends Message>(
+      Command<Q, R> command, Q request, long id, BatchCommandsStream stream)
+      implements Responder<R> {
+    @Override
+    public boolean isCancelled() {
+      return stream.hasEnded();
     }
-    var stages = handler.timer().start();
-    var inFlight = load.inFlight().begin(context.getRegionId(), stream::fail);
-    ResponseCallback<R> out =
-        result -> {
-          if (!inFlight.finish()) {
-            return;
-          }
-          var failure = UndeterminedCommits.failure(request, result);
-          if (failure == null) {
-            var reserved = load.responseQuota().reserve(Refusals.visible(result));
-            var response = Response.newBuilder();
-            command.responseSetter().accept(response, reserved.response());
-            stream.respond(id, response.build(), reserved.held());
-          } else {
-            stream.fail(failure);
-          }
-          handler.timer().onResponse(context, stages, result);
-        };
-    var callback =
-        ResponseCallback.cancellable(() -> stream.hasEnded() || inFlight.isFinished(), out);
-    try {
-      stages.during(() -> handler.operation().handle(request, callback));
-      inFlight.track();
-    } catch (RuntimeException bug) {
-      boolean isUnanswered = inFlight.finish();
+
+    @Override
+    public boolean failIfUndetermined(R response) {
+      var failure = UndeterminedCommits.failure(request, response);
+      if (failure != null) {
+        stream.fail(failure);
+      }
+      return failure != null;
+    }
+
+    @Override
+    public boolean send(R response, long held) {
+      stream.respond(id, command.envelope(response), held);
+      return true;
+    }
+
+    @Override
+    public void abort(Status status) {
+      stream.fail(status);
+    }
+
+    @Override
+    public void onException(RuntimeException bug, boolean isUnanswered) {
       var text = "internal error: " + bug;
-      if (isUnanswered && READS.contains(envelope.getCmdCase())) {
-        stream.respond(id, refusal(envelope.getCmdCase(), text));
+      if (isUnanswered && command.endpoint().rpc().kind().isReadOnly()) {
+        stream.respond(id, command.refusal(text));
       } else {
         stream.fail(Status.INTERNAL.withDescription(text));
       }
-      onUnexpected.accept(bug);
     }
-    return null;
   }
 }

@@ -3,6 +3,7 @@ package dev.cairn.server.grpc;
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.Stages;
 import dev.cairn.net.placement.RequestTotals;
+import dev.cairn.server.handler.Rpc;
 import dev.cairn.server.pd.RequestCounts;
 import dev.cairn.server.trace.CompletedRequest;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
@@ -11,8 +12,10 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.KeyError;
 
 /// Measures request durations from arrival to response, under TiKV's metric name.
 public final class GrpcMetrics {
@@ -23,48 +26,12 @@ public final class GrpcMetrics {
   /// The low bits of the nanosecond clock are random enough to sample by.
   private static final long SAMPLE_MASK = 15;
 
-  /// The request types that count as client reads and writes. Diagnostic and administrative
-  /// requests are neither.
-  private static final Set<String> READS =
-      Set.of(
-          "raw_get",
-          "raw_batch_get",
-          "raw_scan",
-          "raw_batch_scan",
-          "raw_get_key_ttl",
-          "raw_checksum",
-          "kv_get",
-          "kv_batch_get",
-          "kv_buffer_batch_get",
-          "kv_scan",
-          "coprocessor");
-
-  private static final Set<String> WRITES =
-      Set.of(
-          "raw_put",
-          "raw_batch_put",
-          "raw_delete",
-          "raw_batch_delete",
-          "raw_delete_range",
-          "raw_compare_and_swap",
-          "kv_prewrite",
-          "kv_commit",
-          "kv_flush",
-          "kv_pessimistic_lock",
-          "kv_pessimistic_rollback",
-          "kv_batch_rollback",
-          "kv_cleanup",
-          "kv_resolve_lock",
-          "kv_check_txn_status",
-          "kv_check_secondary_locks",
-          "kv_txn_heart_beat",
-          "kv_delete_range");
-
   private final Clock clock;
   private final CompletedRequest.Listener listener;
   private final Histogram durations;
   private final Histogram stages;
   private final KeyErrorMetrics errors;
+  private final Map<String, Rpc.Kind> kindsByType = new ConcurrentHashMap<>();
 
   /// Registers the metrics. `listener` is notified of every finished request.
   public GrpcMetrics(PrometheusRegistry registry, Clock clock, CompletedRequest.Listener listener) {
@@ -93,13 +60,13 @@ public final class GrpcMetrics {
   /// The reads and writes answered so far, from the duration histogram.
   public RequestCounts requestCounts() {
     var byType = durations.collect().getDataPoints();
-    return new RequestCounts(sumBuckets(byType, READS), sumBuckets(byType, WRITES));
+    return new RequestCounts(sumBuckets(byType, Rpc.Kind.READ), sumBuckets(byType, Rpc.Kind.WRITE));
   }
 
-  private static List<Long> sumBuckets(List<HistogramDataPointSnapshot> byType, Set<String> types) {
+  private List<Long> sumBuckets(List<HistogramDataPointSnapshot> byType, Rpc.Kind kind) {
     var sums = new long[RequestTotals.BUCKETS];
     for (var point : byType) {
-      if (types.contains(point.getLabels().get("type"))) {
+      if (kindsByType.get(point.getLabels().get("type")) == kind) {
         for (int i = 0; i < sums.length; i++) {
           sums[i] += point.getClassicBuckets().getCount(i);
         }
@@ -108,7 +75,8 @@ public final class GrpcMetrics {
     return Arrays.stream(sums).boxed().toList();
   }
 
-  Timer timer(String type) {
+  Timer timer(String type, Rpc.Kind kind) {
+    kindsByType.put(type, kind);
     return new Timer(type, durations.labelValues(type), this);
   }
 
@@ -118,10 +86,10 @@ public final class GrpcMetrics {
       return new Stages(metrics.clock);
     }
 
-    void onResponse(Context context, Stages stages, Object response) {
+    void onResponse(Context context, Stages stages, List<KeyError> keyErrors) {
       long now = metrics.clock.monotonicNanos();
       seconds.observe((now - stages.arrived()) / NANOS_PER_SECOND);
-      metrics.errors.onResponse(response);
+      metrics.errors.count(keyErrors);
       if ((now & SAMPLE_MASK) == 0) {
         metrics.observeStages(stages, now);
       }

@@ -3,10 +3,7 @@ package dev.cairn.server.grpc;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
-import kvproto.kvrpcpb.CommitResponse;
 import kvproto.kvrpcpb.KeyError;
-import kvproto.kvrpcpb.PessimisticLockResponse;
-import kvproto.kvrpcpb.PrewriteResponse;
 
 /// Counts the key errors of transactional writes, which are why transactions retry. Thread-safe.
 final class KeyErrorMetrics {
@@ -27,17 +24,10 @@ final class KeyErrorMetrics {
     TYPES.forEach(errors::initLabelValues);
   }
 
-  void onResponse(Object response) {
-    switch (response) {
-      case PrewriteResponse prewrite -> prewrite.getErrorsList().forEach(this::count);
-      case PessimisticLockResponse lock -> lock.getErrorsList().forEach(this::count);
-      case CommitResponse commit when commit.hasError() -> count(commit.getError());
-      default -> {}
+  void count(List<KeyError> keyErrors) {
+    for (int i = 0; i < keyErrors.size(); i++) {
+      errors.labelValues(type(keyErrors.get(i))).inc();
     }
-  }
-
-  private void count(KeyError error) {
-    errors.labelValues(type(error)).inc();
   }
 
   private static String type(KeyError error) {

@@ -1,53 +1,34 @@
 package dev.cairn.server.grpc;
 
-import dev.cairn.engine.replicated.Stages;
-import dev.cairn.server.handler.ResponseCallback;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.atomic.AtomicLong;
-import kvproto.kvrpcpb.Context;
 
-/// Sends the response of a unary call, within the response quota, and records its duration.
-final class UnaryResponder<R> implements ResponseCallback<R> {
+/// Responds to a unary call.
+final class UnaryResponder<Q, R> implements Responder<R> {
+  private final Q request;
   private final ServerCallStreamObserver<R> observer;
-  private final ResponseMemoryQuota responseQuota;
-  private final GrpcMetrics.Timer timer;
-  private final Context context;
-  private final Stages stages;
-  private final AtomicLong held = new AtomicLong();
+  private final UndeterminedCommits undetermined;
+  private final AtomicLong heldBytes;
+  private final Runnable releaseQuota;
 
   /// Must be called on the thread on which the call arrived.
   UnaryResponder(
+      Q request,
       StreamObserver<R> observer,
       ResponseMemoryQuota responseQuota,
-      GrpcMetrics.Timer timer,
-      Context context) {
+      UndeterminedCommits undetermined) {
+    this.request = request;
     this.observer = (ServerCallStreamObserver<R>) observer;
-    this.responseQuota = responseQuota;
-    this.timer = timer;
-    this.context = context;
-    this.stages = timer.start();
-    this.observer.setOnCloseHandler(this::releaseQuota);
-    this.observer.setOnCancelHandler(this::releaseQuota);
-  }
-
-  @Override
-  public void send(R response) {
-    var reserved = responseQuota.reserve(response);
-    held.set(reserved.held());
-    if (NetworkMemory.trySend(
-        () -> {
-          observer.onNext(reserved.response());
-          observer.onCompleted();
-        })) {
-      timer.onResponse(context, stages, response);
-    } else {
-      releaseQuota();
-    }
-    if (observer.isCancelled()) {
-      releaseQuota();
-    }
+    this.undetermined = undetermined;
+    var held = new AtomicLong();
+    this.heldBytes = held;
+    // Must not capture `this`: the call would keep the request, outside of any quota, for as long
+    // as the client leaves the response unread.
+    this.releaseQuota = () -> responseQuota.release(held.getAndSet(0));
+    this.observer.setOnCloseHandler(releaseQuota);
+    this.observer.setOnCancelHandler(releaseQuota);
   }
 
   @Override
@@ -55,18 +36,39 @@ final class UnaryResponder<R> implements ResponseCallback<R> {
     return observer.isCancelled();
   }
 
-  /// The stage timings of the request.
-  Stages stages() {
-    return stages;
+  @Override
+  public boolean failIfUndetermined(R response) {
+    var failure = undetermined.unaryFailure(request, response);
+    if (failure != null) {
+      observer.onError(failure.asRuntimeException());
+    }
+    return failure != null;
   }
 
-  private void releaseQuota() {
-    responseQuota.release(held.getAndSet(0));
+  @Override
+  public boolean send(R response, long held) {
+    heldBytes.set(held);
+    boolean isSent =
+        NetworkMemory.trySend(() -> {
+          observer.onNext(response);
+          observer.onCompleted();
+        });
+    if (!isSent || observer.isCancelled()) {
+      releaseQuota.run();
+    }
+    return isSent;
   }
 
-  /// Fails the call instead of sending `response`.
-  void fail(Status status, R response) {
+  @Override
+  public void abort(Status status) {
+    undetermined.onAbort(request, status);
     observer.onError(status.asRuntimeException());
-    timer.onResponse(context, stages, response);
+  }
+
+  @Override
+  public void onException(RuntimeException bug, boolean isUnanswered) {
+    if (isUnanswered) {
+      abort(Status.INTERNAL.withDescription(bug.toString()));
+    }
   }
 }

@@ -2,9 +2,9 @@
 /// it.
 ///
 /// Start with [dev.cairn.server.grpc.GrpcServer] (the server) and
-/// [dev.cairn.server.grpc.TikvService] (the methods). A service decodes a request, checks the
-/// cluster id, calls a handler and encodes the response. The request's semantics are in the
-/// handler.
+/// [dev.cairn.server.grpc.TikvService] (the methods). [dev.cairn.server.grpc.RpcEndpoint] checks
+/// the cluster id of a request, calls its handler and measures it. The request's semantics are in
+/// the handler.
 @NullMarked
 package dev.cairn.server.grpc;
 

@@ -1,5 +1,6 @@
 /// What all request handlers share: their interface ([dev.cairn.server.handler.RequestHandler]),
-/// Region addressing ([dev.cairn.server.handler.RegionRequests]) and read scheduling
+/// their row in the RPC table ([dev.cairn.server.handler.Rpc]), Region addressing
+/// ([dev.cairn.server.handler.RegionRequests]) and read scheduling
 /// ([dev.cairn.server.handler.ReadExecutor]).
 @NullMarked
 package dev.cairn.server.handler;

@@ -1,4 +1,4 @@
-/// Handlers of requests about Regions or the whole store: [dev.cairn.server.region.RegionHandlers].
+/// Handlers of requests about Regions or the whole store: [dev.cairn.server.region.RegionRpcs].
 @NullMarked
 package dev.cairn.server.region;
 

@@ -14,7 +14,7 @@ import kvproto.kvrpcpb.Context;
 
 /// Handles Coprocessor requests, with the checks of any other transactional read. The tasks for
 /// other Regions that a request may carry get no response, so TiDB sends each on its own.
-public final class CoprocessorHandler implements RequestHandler<Request, Response> {
+final class CoprocessorHandler implements RequestHandler<Request, Response> {
   private static final String NAME = "coprocessor";
 
   private final CoprocessorRun.Services services;
@@ -24,13 +24,8 @@ public final class CoprocessorHandler implements RequestHandler<Request, Respons
   }
 
   /// @param requestBytesMax the memory that one request may hold
-  public static RequestHandler<Request, Response> create(
-      ReadExecutor readExecutor,
-      TxnHandlers.Dependencies dependencies,
-      TxnRules rules,
-      Dice dice,
-      long requestBytesMax) {
-    var reads = TxnHandlers.readContext(readExecutor, dependencies, rules);
+  static RequestHandler<Request, Response> create(
+      TxnReadContext reads, Dice dice, long requestBytesMax) {
     return new StaleReadFallback<>(
         new CoprocessorHandler(new CoprocessorRun.Services(reads, dice, requestBytesMax)),
         (request, context) -> request.toBuilder().setContext(context).build(),

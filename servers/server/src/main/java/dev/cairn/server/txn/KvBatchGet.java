@@ -28,8 +28,15 @@ import kvproto.kvrpcpb.KeyError;
 final class KvBatchGet implements RequestHandler<BatchGetRequest, BatchGetResponse> {
   private final TxnReadContext readContext;
 
-  KvBatchGet(TxnReadContext readContext) {
+  private KvBatchGet(TxnReadContext readContext) {
     this.readContext = readContext;
+  }
+
+  static RequestHandler<BatchGetRequest, BatchGetResponse> create(TxnReadContext readContext) {
+    return new StaleReadFallback<>(
+        new KvBatchGet(readContext),
+        (request, context) -> request.toBuilder().setContext(context).build(),
+        BatchGetResponse::getRegionError);
   }
 
   @Override

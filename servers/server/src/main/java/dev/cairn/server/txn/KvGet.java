@@ -29,8 +29,15 @@ final class KvGet implements RequestHandler<GetRequest, GetResponse> {
 
   private final TxnReadContext readContext;
 
-  KvGet(TxnReadContext readContext) {
+  private KvGet(TxnReadContext readContext) {
     this.readContext = readContext;
+  }
+
+  static RequestHandler<GetRequest, GetResponse> create(TxnReadContext readContext) {
+    return new StaleReadFallback<>(
+        new KvGet(readContext),
+        (request, context) -> request.toBuilder().setContext(context).build(),
+        GetResponse::getRegionError);
   }
 
   @Override

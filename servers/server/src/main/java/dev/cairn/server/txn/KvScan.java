@@ -30,8 +30,15 @@ import org.jspecify.annotations.Nullable;
 final class KvScan implements RequestHandler<ScanRequest, ScanResponse> {
   private final TxnReadContext readContext;
 
-  KvScan(TxnReadContext readContext) {
+  private KvScan(TxnReadContext readContext) {
     this.readContext = readContext;
+  }
+
+  static RequestHandler<ScanRequest, ScanResponse> create(TxnReadContext readContext) {
+    return new StaleReadFallback<>(
+        new KvScan(readContext),
+        (request, context) -> request.toBuilder().setContext(context).build(),
+        ScanResponse::getRegionError);
   }
 
   @Override

@@ -23,16 +23,16 @@ import dev.cairn.net.tls.Tls;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.importer.Importer;
-import dev.cairn.server.raw.RawHandlers;
 import dev.cairn.server.raw.RawImportFormat;
+import dev.cairn.server.raw.RawRpcs;
 import dev.cairn.server.raw.RawRules;
 import dev.cairn.server.region.HealthFeedbackSource;
-import dev.cairn.server.region.RegionHandlers;
+import dev.cairn.server.region.RegionRpcs;
+import dev.cairn.server.rpc.RpcTable;
 import dev.cairn.server.trace.CompletedRequest;
-import dev.cairn.server.txn.CoprocessorHandler;
 import dev.cairn.server.txn.DuplicateScan;
-import dev.cairn.server.txn.TxnHandlers;
 import dev.cairn.server.txn.TxnImportFormat;
+import dev.cairn.server.txn.TxnRpcs;
 import dev.cairn.server.txn.TxnRules;
 import dev.cairn.store.region.RegionCodec;
 import io.grpc.ManagedChannel;
@@ -79,6 +79,8 @@ final class GrpcTestServer implements AutoCloseable {
   final GrpcServer.Limits limits = new GrpcServer.Limits(MESSAGE_BYTES_MAX, 1024, arriving);
   final ConcurrentLinkedQueue<RuntimeException> unexpected = new ConcurrentLinkedQueue<>();
   final PrometheusRegistry metrics = new PrometheusRegistry();
+  final GrpcMetrics grpcMetrics =
+      new GrpcMetrics(metrics, env.clock(), CompletedRequest.Listener.NONE);
   final EventLoops eventLoops = EventLoops.open("test-grpc", 2);
   final GrpcServer front;
   final ManagedChannel channel;
@@ -139,21 +141,20 @@ final class GrpcTestServer implements AutoCloseable {
     var feedback = new HealthFeedbackSource(() -> 1, () -> slowScore);
     var limit = new MaxTsLimit(env.clock(), this::askPd);
     var txn =
-        new TxnHandlers.Dependencies(transactions, memoryLocks, readPool, limit, () -> formatLevel);
+        new TxnRpcs.Dependencies(transactions, memoryLocks, readPool, limit, () -> formatLevel);
     var rules = new TxnRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX);
     var service =
         new TikvService(
             CLUSTER,
-            new TikvService.Handlers(
-                RawHandlers.create(
+            RpcTable.bind(
+                new RawRpcs(
                     reading,
                     new RawRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX, clock),
                     () -> Timestamps.ofMillis(clock.wallMillis() - clockAheadMillis)),
-                TxnHandlers.create(reading, txn, rules),
-                CoprocessorHandler.create(reading, txn, rules, env.dice(), QUERY_BYTES_MAX),
-                RegionHandlers.create(splitting, destroyer, format, () -> safeTimestamp, feedback)),
+                new TxnRpcs(reading, txn, rules, env.dice(), QUERY_BYTES_MAX),
+                new RegionRpcs(splitting, destroyer, format, () -> safeTimestamp, feedback)),
             new NoRaft(),
-            new GrpcMetrics(metrics, env.clock(), CompletedRequest.Listener.NONE),
+            grpcMetrics,
             new TikvService.LoadTracking(
                 admission::loadPercent,
                 new ResponseMemoryQuota(responses),

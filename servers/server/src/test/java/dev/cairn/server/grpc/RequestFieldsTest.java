@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.cairn.server.rpc.RpcTable;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
@@ -54,6 +55,7 @@ final class RequestFieldsTest {
   void everyFieldAndEnumValueIsClassified() throws IOException, ReflectiveOperationException {
     var table = table();
     var found = new TreeSet<String>();
+    RpcTable.rows().forEach(rpc -> collect(rpc.method().getInputType(), table, found));
     for (var service : SERVICES) {
       for (var method : service.getDeclaredMethods()) {
         boolean isRpc =

@@ -1,5 +1,7 @@
 package dev.cairn.sim.node;
 
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Message;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.QueueLoad;
@@ -18,29 +20,19 @@ import dev.cairn.mvcc.resolved.ResolvedTsAdvancer;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RequestHandler;
-import dev.cairn.server.txn.TxnHandlers;
+import dev.cairn.server.txn.TxnRpcs;
 import dev.cairn.server.txn.TxnRules;
 import dev.cairn.store.Store;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import kvproto.kvrpcpb.BatchGetRequest;
-import kvproto.kvrpcpb.BatchRollbackRequest;
-import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
-import kvproto.kvrpcpb.CheckTxnStatusRequest;
-import kvproto.kvrpcpb.CommitRequest;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetRequest;
 import kvproto.kvrpcpb.IsolationLevel;
-import kvproto.kvrpcpb.PessimisticLockRequest;
-import kvproto.kvrpcpb.PessimisticRollbackRequest;
-import kvproto.kvrpcpb.PrewriteRequest;
-import kvproto.kvrpcpb.ResolveLockRequest;
-import kvproto.kvrpcpb.ScanLockRequest;
 import kvproto.kvrpcpb.ScanRequest;
-import kvproto.kvrpcpb.TxnHeartBeatRequest;
 
 /// A store's transaction service: the production request handlers without gRPC. Each request gets
 /// one response.
@@ -65,7 +57,7 @@ public final class SimTxnService {
   private final ConcurrencyManager memory;
   private final MaxTsLimit maxTsLimit;
   private final TxnScheduler transactions;
-  private final TxnHandlers operations;
+  private final Map<Descriptor, RequestHandler<?, ?>> handlers = new HashMap<>();
 
   /// @param kv serves reads and writes; the store, possibly wrapped by a mutant
   /// @param timers runs delayed tasks
@@ -105,12 +97,16 @@ public final class SimTxnService {
                 timestamps));
     this.maxTsLimit = new MaxTsLimit(clock, pd::timestamp);
     var admission = new MemoryQuota("requests under way", IN_FLIGHT_BYTES_MAX, clock);
-    this.operations =
-        TxnHandlers.create(
+    var rpcs =
+        new TxnRpcs(
             new ReadExecutor(regions, pool, pool, new QueueLoad(clock, THREADS), admission, clock),
-            new TxnHandlers.Dependencies(
+            new TxnRpcs.Dependencies(
                 transactions, readerLocks, pool, maxTsLimit, () -> FormatLevel.SUPPORTED),
-            new TxnRules(RawFormat.V1, KEY_BYTES_MAX, RESPONSE_BYTES_MAX));
+            new TxnRules(RawFormat.V1, KEY_BYTES_MAX, RESPONSE_BYTES_MAX),
+            env.dice(),
+            RESPONSE_BYTES_MAX);
+    TxnRpcs.ROWS.forEach(
+        rpc -> handlers.put(rpc.method().getInputType(), rpc.bind(rpcs).handler()));
     if (mutant != Mutant.GUARD_NOT_ASKED) {
       store.setReadGuard(new ReplicaReadLockChecker(readerLocks));
     }
@@ -155,38 +151,19 @@ public final class SimTxnService {
 
   /// Serves one kvproto request and passes the response to `callback`.
   public void serve(Object request, Consumer<Object> callback) {
-    switch (request) {
-      case GetRequest typed ->
-          run(
-              operations.get(),
-              typed.toBuilder().setContext(withMutant(typed.getContext())).build(),
-              callback);
-      case ScanRequest typed ->
-          run(
-              operations.scan(),
-              typed.toBuilder().setContext(withMutant(typed.getContext())).build(),
-              callback);
-      case BatchGetRequest typed -> run(operations.batchGet(), typed, callback);
-      case ScanLockRequest typed -> run(operations.scanLock(), typed, callback);
-      case PrewriteRequest typed -> run(operations.prewrite(), typed, callback);
-      case CommitRequest typed -> run(operations.commit(), typed, callback);
-      case BatchRollbackRequest typed -> run(operations.batchRollback(), typed, callback);
-      case ResolveLockRequest typed -> run(operations.resolveLock(), typed, callback);
-      case CheckTxnStatusRequest typed -> run(operations.checkTxnStatus(), typed, callback);
-      case CheckSecondaryLocksRequest typed ->
-          run(operations.checkSecondaryLocks(), typed, callback);
-      case PessimisticLockRequest typed -> run(operations.pessimisticLock(), typed, callback);
-      case PessimisticRollbackRequest typed ->
-          run(operations.pessimisticRollback(), typed, callback);
-      case TxnHeartBeatRequest typed -> run(operations.heartBeat(), typed, callback);
-      default ->
-          throw new IllegalArgumentException("unsupported request type: " + request.getClass());
+    Message message =
+        switch (request) {
+          case GetRequest get -> get.toBuilder().setContext(withMutant(get.getContext())).build();
+          case ScanRequest scan ->
+              scan.toBuilder().setContext(withMutant(scan.getContext())).build();
+          default -> (Message) request;
+        };
+    @SuppressWarnings("unchecked") // the handler is found by the type of its request
+    var handler = (RequestHandler<Message, ?>) handlers.get(message.getDescriptorForType());
+    if (handler == null) {
+      throw new IllegalArgumentException("unsupported request type: " + request.getClass());
     }
-  }
-
-  private static <Q, R> void run(
-      RequestHandler<Q, R> operation, Q request, Consumer<Object> callback) {
-    operation.handle(request, callback::accept);
+    handler.handle(message, callback::accept);
   }
 
   /// Implements [Mutant#LOCK_SKIPPED] by downgrading the read to read committed.

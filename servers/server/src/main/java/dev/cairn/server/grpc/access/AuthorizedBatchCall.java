@@ -119,7 +119,7 @@ final class AuthorizedBatchCall
       }
       case Verdict.Deny() -> {
         var text = access.deny(caller, route, required);
-        substitute(id, field, Refusals.of(emptyResponse(field), text));
+        substitute(id, field, ErrorResponses.refusal(command, emptyResponse(field), text));
         yield PLACEHOLDER;
       }
     };

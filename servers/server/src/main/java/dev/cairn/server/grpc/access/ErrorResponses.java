@@ -3,6 +3,7 @@ package dev.cairn.server.grpc.access;
 import com.google.protobuf.Message;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.server.error.Refusals;
+import dev.cairn.server.rpc.RpcTable;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -25,6 +26,12 @@ final class ErrorResponses {
     throw new IllegalArgumentException("not a protobuf marshaller: " + marshaller);
   }
 
+  /// The response of `prototype`'s type that refuses `request`, whether or not it has a handler.
+  static Message refusal(Message request, Message prototype, String text) {
+    var rpc = RpcTable.forRequest(request.getDescriptorForType());
+    return rpc == null ? Refusals.of(prototype, text) : rpc.refusal(prototype, text);
+  }
+
   /// Ends a call with a denial.
   static void deny(ServerCall<?, ?> call, String text) {
     var method = call.getMethodDescriptor();
@@ -35,7 +42,8 @@ final class ErrorResponses {
     if (prototype == null || !Refusals.hasErrorField(prototype)) {
       call.close(Status.PERMISSION_DENIED.withDescription(text), new Metadata());
     } else {
-      respond(call, Refusals.of(prototype, text));
+      var request = prototype(method.getRequestMarshaller());
+      respond(call, refusal(request, prototype, text));
     }
   }
 

@@ -7,6 +7,7 @@ import dev.cairn.net.access.KeyspaceSet;
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.Role;
 import dev.cairn.server.handler.KeyScope;
+import dev.cairn.server.rpc.RpcTable;
 import dev.cairn.server.txn.StatusQueries;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -68,7 +69,11 @@ public record RequestPolicy(RawFormat format, LongFunction<Optional<Region>> led
   }
 
   private boolean covers(KeyspaceSet keyspaces, Message request) {
-    return keyspaces.isAll() || (format == RawFormat.V2 && new KeyScope(keyspaces).covers(request));
+    if (keyspaces.isAll()) {
+      return true;
+    }
+    var rpc = RpcTable.forRequest(request.getDescriptorForType());
+    return format == RawFormat.V2 && rpc != null && rpc.isWithin(new KeyScope(keyspaces), request);
   }
 
   /// A request without keys applies to its whole Region. The handler refuses it if the Region's

@@ -2,67 +2,22 @@ package dev.cairn.server.grpc.access;
 
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.PermissionTable;
+import dev.cairn.server.rpc.RpcTable;
 
-/// What each route of a store requires. Unlisted routes require ADMIN.
+/// What each route of a store requires: the rows of [RpcTable], and the routes listed here. All
+/// others require ADMIN.
 public final class StorePermissions {
   static final String TIKV = "tikvpb.Tikv/";
 
   /// The routes of the gRPC port and of the status port.
   public static final PermissionTable TABLE =
-      PermissionTable.EMPTY
+      ofRpcTable()
           .with(Permission.PUBLIC, "GET /", "status", "livez", "ready", "ready/*")
           .with(Permission.CLIENT, "GET /", "metrics")
           .with(Permission.CLIENT, "grpc.health.v1.Health/", "Check", "Watch")
           // Each command of a batch is checked as the method that has the same request.
-          .with(Permission.CLIENT, TIKV, "BatchCommands", "GetHealthFeedback", "GetStoreSafeTS")
-          .with(
-              Permission.READ,
-              TIKV,
-              "KvGet",
-              "KvBatchGet",
-              "KvBufferBatchGet",
-              "KvScan",
-              "KvScanLock",
-              "MvccGetByKey",
-              "Coprocessor")
-          .with(
-              Permission.READ,
-              TIKV,
-              "RawGet",
-              "RawBatchGet",
-              "RawGetKeyTTL",
-              "RawScan",
-              "RawBatchScan",
-              "RawChecksum")
-          // Readers send these when they meet a lock. RequestPolicy removes their effects.
-          .with(Permission.READ, TIKV, "KvCheckTxnStatus", "KvCheckSecondaryLocks", "KvResolveLock")
-          .with(
-              Permission.WRITE,
-              TIKV,
-              "KvPrewrite",
-              "KvCommit",
-              "KvBatchRollback",
-              "KvCleanup",
-              "KvFlush",
-              "KvDeleteRange")
-          .with(
-              Permission.WRITE,
-              TIKV,
-              "KvPessimisticLock",
-              "KVPessimisticRollback",
-              "KvTxnHeartBeat",
-              "BroadcastTxnStatus")
-          .with(
-              Permission.WRITE,
-              TIKV,
-              "RawPut",
-              "RawBatchPut",
-              "RawDelete",
-              "RawBatchDelete",
-              "RawDeleteRange",
-              "RawCompareAndSwap")
+          .with(Permission.CLIENT, TIKV, "BatchCommands")
           .with(Permission.INSPECT, "GET /", "config", "config/changed")
-          .with(Permission.INSPECT, TIKV, "GetLockWaitInfo")
           .with(Permission.INSPECT, "debugpb.Debug/", "RegionInfo")
           .with(Permission.INSPECT, "deadlock.Deadlock/", "GetWaitForEntries")
           .with(
@@ -81,4 +36,12 @@ public final class StorePermissions {
           .with(Permission.MEMBER, "deadlock.Deadlock/", "Detect");
 
   private StorePermissions() {}
+
+  private static PermissionTable ofRpcTable() {
+    var table = PermissionTable.EMPTY;
+    for (var rpc : RpcTable.rows()) {
+      table = table.with(rpc.access().permission(), TIKV, rpc.method().getName());
+    }
+    return table;
+  }
 }

@@ -71,6 +71,7 @@ final class RequestPolicyTest {
           KvScan                | start_key:"x?"
           KvScan                | start_key:"x001" end_key:"x?z"
           KvScan                | start_key:"x001z" end_key:"x?" reverse:true
+          Coprocessor           | ranges{start:"x001"} ranges{start:"x001" end:"x?z"}
           KvDeleteRange         | start_key:"x001" end_key:"x?z"
           KvScanLock            | start_key:"x001" end_key:"x?z"
           KvPrewrite            | mutations{key:"x001k"} mutations{key:"x?k"} primary_lock:"x001k"

@@ -1,0 +1,79 @@
+package dev.cairn.server.raw;
+
+import com.google.protobuf.Message;
+import dev.cairn.server.admission.WriteQueueLimit;
+import dev.cairn.server.error.Refusals;
+import dev.cairn.server.handler.ReadExecutor;
+import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.Rpc;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import kvproto.kvrpcpb.KvPair;
+import kvproto.tikvpb.BatchCommandsRequest.Request;
+import kvproto.tikvpb.BatchCommandsResponse.Response;
+
+/// The raw rows of the RPC table. An instance holds what the handlers of one store share.
+public final class RawRpcs {
+  public static final List<Rpc<RawRpcs, ?, ?>> ROWS =
+      List.of(
+          rpc("RawGet", raw -> new RawGet(raw.reads, raw.rules))
+              .reads((scope, get) -> scope.key(get.getKey()))
+              .batched(Request::getRawGet, Response.Builder::setRawGet),
+          rpc("RawGetKeyTTL", raw -> new RawGetKeyTtl(raw.reads, raw.rules))
+              .reads((scope, get) -> scope.key(get.getKey())),
+          rpc("RawBatchGet", raw -> new RawBatchGet(raw.reads, raw.rules))
+              .reads((scope, get) -> scope.keys(get.getKeysList()))
+              .batched(Request::getRawBatchGet, Response.Builder::setRawBatchGet)
+              .withRefusalForm(Refusals::repeatInRegionError),
+          rpc("RawScan", raw -> new RawScan(raw.reads, raw.rules, raw.remover))
+              .reads((scope, scan) ->
+                  scope.range(scan.getStartKey(), scan.getEndKey(), scan.getReverse()))
+              .batched(Request::getRawScan, Response.Builder::setRawScan)
+              .withRefusalForm(Refusals::repeatInRegionError),
+          rpc("RawBatchScan", raw -> new RawBatchScan(raw.reads, raw.rules, raw.remover))
+              .reads((scope, scan) -> scope.ranges(scan.getRangesList(), scan.getReverse()))
+              .batched(Request::getRawBatchScan, Response.Builder::setRawBatchScan)
+              .withRefusalForm(Refusals::repeatInRegionError),
+          rpc("RawChecksum", raw -> new RawChecksum(raw.reads, raw.rules))
+              .reads((scope, checksum) -> scope.ranges(checksum.getRangesList(), false))
+              .withRefusalForm(Refusals::repeatInRegionError),
+          rpc("RawPut", raw -> new RawPut(raw.writer))
+              .writes((scope, put) -> scope.key(put.getKey()))
+              .batched(Request::getRawPut, Response.Builder::setRawPut),
+          rpc("RawBatchPut", raw -> new RawBatchPut(raw.writer))
+              .writes((scope, put) ->
+                  scope.keys(put.getPairsList().stream().map(KvPair::getKey).toList()))
+              .batched(Request::getRawBatchPut, Response.Builder::setRawBatchPut),
+          rpc("RawDelete", raw -> new RawDelete(raw.writer))
+              .writes((scope, delete) -> scope.key(delete.getKey()))
+              .batched(Request::getRawDelete, Response.Builder::setRawDelete),
+          rpc("RawBatchDelete", raw -> new RawBatchDelete(raw.writer))
+              .writes((scope, delete) -> scope.keys(delete.getKeysList()))
+              .batched(Request::getRawBatchDelete, Response.Builder::setRawBatchDelete),
+          rpc("RawDeleteRange", raw -> new RawDeleteRange(raw.writer))
+              .writes((scope, delete) -> scope.range(delete.getStartKey(), delete.getEndKey()))
+              .batched(Request::getRawDeleteRange, Response.Builder::setRawDeleteRange),
+          rpc("RawCompareAndSwap", raw -> new RawCompareAndSwap(raw.writer))
+              .writes((scope, swap) -> scope.key(swap.getKey())));
+
+  private final ReadExecutor reads;
+  private final RawRules rules;
+  private final RawWriteExecutor writer;
+  private final ExpiredPairRemover remover;
+
+  /// Writes share the Regions and the memory quota of `reads`. `pdTimestamp` estimates PD's current
+  /// timestamp without blocking, or supplies 0.
+  public RawRpcs(ReadExecutor reads, RawRules rules, LongSupplier pdTimestamp) {
+    var queue = new WriteQueueLimit(reads.clock());
+    this.reads = reads;
+    this.rules = rules;
+    this.writer = new RawWriteExecutor(reads.kv(), reads.quota(), queue, rules);
+    this.remover = new ExpiredPairRemover(writer, pdTimestamp);
+  }
+
+  private static <Q extends Message, R extends Message> Rpc.Builder<RawRpcs, Q, R> rpc(
+      String name, Function<RawRpcs, RequestHandler<Q, R>> newHandler) {
+    return Rpc.named(name, newHandler);
+  }
+}
