@@ -1,4 +1,4 @@
-package dev.cairn.benchmarks;
+package dev.cairn.benchmarks.client;
 
 import dev.cairn.embedded.EmbeddedCluster;
 import java.io.IOException;

@@ -1,26 +1,27 @@
-package dev.cairn.benchmarks;
+package dev.cairn.benchmarks.client;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.internal.ClusterConnection;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Gets from two healthy stores, before and while the third hangs. Other threads of the same client
 /// keep calling the Regions that the third led. Arguments: the result file, PD's address, the
 /// seconds of each phase, and `address=pid` for each store.
-
 public final class HungStore {
   private static final int CALLERS = 32;
 
   private HungStore() {}
 
-  public static void main(String[] args) throws Exception {
+  public static void main(String[] args) throws IOException, InterruptedException {
     var time = Duration.ofSeconds(Long.parseLong(args[2]));
     var keysByLeader = keysByLeader(args[1]);
     if (keysByLeader.size() < 2) {
@@ -36,9 +37,9 @@ public final class HungStore {
     var otherKeys = keysByLeader.values().stream().flatMap(List::stream).toList();
     var lines = new ArrayList<String>();
     try (var client = CairnClient.connect(args[1]);
-        var others = new Load(CALLERS, otherKeys, key -> client.raw().get(key).orElseThrow());
+        var others = new Load(CALLERS, otherKeys, key -> Load.expectValue(client.raw().get(key)));
         var affected =
-            new Load(CALLERS, hung.getValue(), key -> client.raw().get(key).orElseThrow())) {
+            new Load(CALLERS, hung.getValue(), key -> Load.expectValue(client.raw().get(key)))) {
       Thread.sleep(time);
       others.report();
       affected.report();
@@ -56,7 +57,7 @@ public final class HungStore {
     Files.write(Path.of(args[0]), lines);
   }
 
-  private static TreeMap<String, List<byte[]>> keysByLeader(String pd) {
+  private static NavigableMap<String, List<byte[]>> keysByLeader(String pd) {
     var keys = new TreeMap<String, List<byte[]>>();
     try (var cluster = ClusterConnection.connect(List.of(pd), Duration.ofSeconds(10), 1)) {
       for (var key : Load.keys()) {

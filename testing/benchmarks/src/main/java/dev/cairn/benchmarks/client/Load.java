@@ -1,8 +1,9 @@
-package dev.cairn.benchmarks;
+package dev.cairn.benchmarks.client;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -30,6 +31,13 @@ final class Load implements AutoCloseable {
     return IntStream.range(0, KEYS)
         .mapToObj(i -> "%06d".formatted(i).getBytes(StandardCharsets.UTF_8))
         .toList();
+  }
+
+  /// Makes a get that found nothing count as an error.
+  static void expectValue(Optional<?> value) {
+    if (value.isEmpty()) {
+      throw new IllegalStateException("a loaded key is missing");
+    }
   }
 
   private void repeat(List<byte[]> keys, Consumer<byte[]> call) {
@@ -60,10 +68,14 @@ final class Load implements AutoCloseable {
   }
 
   @Override
-  public void close() throws InterruptedException {
+  public void close() {
     stopping = true;
-    for (var thread : threads) {
-      thread.join();
+    try {
+      for (var thread : threads) {
+        thread.join();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
   }
 }

@@ -1,4 +1,4 @@
-package dev.cairn.benchmarks;
+package dev.cairn.benchmarks.client;
 
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.KeyValue;
@@ -33,10 +33,11 @@ public final class RawThroughput {
       raw.batchPut(Load.keys().stream().map(key -> KeyValue.of(key, VALUE)).toList());
       return List.of(
           "cairn-client      put " + measure(time, key -> raw.put(key, VALUE)),
-          "cairn-client      get " + measure(time, key -> raw.get(key).orElseThrow()));
+          "cairn-client      get " + measure(time, key -> Load.expectValue(raw.get(key))));
     }
   }
 
+  @SuppressWarnings({"try", "InterruptedExceptionSwallowed"}) // TiSession.close() throws Exception
   private static List<String> tikv(String pd, Duration time) throws Exception {
     var configuration = TiConfiguration.createRawDefault(pd);
     // The same request timeout as cairn-client; the default of 200 ms would cause retries.
@@ -47,7 +48,7 @@ public final class RawThroughput {
           "tikv-client-java  put "
               + measure(time, key -> raw.put(ByteString.copyFrom(key), ByteString.copyFrom(VALUE))),
           "tikv-client-java  get "
-              + measure(time, key -> raw.get(ByteString.copyFrom(key)).orElseThrow()));
+              + measure(time, key -> Load.expectValue(raw.get(ByteString.copyFrom(key)))));
     }
   }
 

@@ -1,4 +1,4 @@
-package dev.cairn.benchmarks;
+package dev.cairn.benchmarks.engine;
 
 import static dev.cairn.engine.ColumnFamily.DEFAULT;
 import static java.nio.charset.StandardCharsets.US_ASCII;

@@ -1,74 +1,203 @@
-package dev.cairn.benchmarks.compare;
+package dev.cairn.benchmarks.harness;
 
-import static dev.cairn.benchmarks.compare.Processes.command;
+import static dev.cairn.benchmarks.harness.Commands.cairn;
+import static dev.cairn.benchmarks.harness.Commands.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.cairn.net.port.FreePorts;
-import dev.cairn.tools.bench.RawWorkloadSpec;
 import java.io.IOException;
-import java.net.Proxy;
-import java.net.URI;
-import java.nio.file.Files;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.HexFormat;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
-/// PD and three store processes on loopback, with default settings apart from the memory limit.
-///
-/// @param pd PD's address
-record CairnCluster(Processes processes, String pd) {
-  private static final List<String> STORES = List.of("store1", "store2", "store3");
+/// The cluster under test, on free loopback ports. It ends with its [Workspace]. Each method that
+/// starts servers returns once they answer `/ready`.
+public final class CairnCluster {
+  private static final int REPLICAS = 3;
   private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(15);
+  private static final ObjectMapper JSON = new ObjectMapper();
 
-  /// ZGC logs its pauses only with the tag `phases`.
-  private static final String GC_LOG = " -Xlog:gc,gc+phases:file=%s.gc:timemillis:filecount=0";
+  private final Workspace workspace;
+  private final String launcher;
+  private final List<Endpoint> pdEndpoints = new ArrayList<>();
+  private final List<Endpoint> statusEndpoints = new ArrayList<>();
+  private final List<Program> pdMembers = new ArrayList<>();
+  private final List<Store> stores = new ArrayList<>();
 
-  private static final Pattern GC_PAUSE =
-      Pattern.compile("(?m)^\\[(\\d+)ms\\].* Pause .* ([\\d.]+)ms$");
+  /// A store that has its own process.
+  public record Store(Program process, Endpoint address, Endpoint status) {
+    public void awaitReady() {
+      process.awaitReady(() -> status.answers("/ready"));
+    }
+  }
 
-  /// Returns once every Region has three replicas.
-  static CairnCluster start(Settings settings, Processes processes, String storeFlags)
+  /// A cluster without servers yet, which the `cairn` script `launcher` will run.
+  public CairnCluster(Workspace workspace, String launcher) {
+    this.workspace = workspace;
+    this.launcher = launcher;
+  }
+
+  public CairnCluster(Workspace workspace) {
+    this(workspace, Commands.LAUNCHER);
+  }
+
+  /// Starts one PD and three stores, and waits until the first Region has three replicas.
+  public static CairnCluster start(Workspace workspace, String pdFlags, String storeFlags)
       throws IOException, InterruptedException {
-    var pd = freeAddress();
-    var launcher = settings.serverLauncher();
-    processes.start("pd", command(launcher, "pd --data-dir pd --client-urls http://" + pd));
-    for (var store : STORES) {
-      var flags =
-          "store --data-dir %s --pd %s --addr %s --status-addr %s --set memory-usage-limit=%dMiB %s"
-              .formatted(
-                  store, pd, freeAddress(), freeAddress(), settings.memoryLimitMib(), storeFlags);
-      var options = System.getenv().getOrDefault("CAIRN_JAVA_OPTS", "") + GC_LOG.formatted(store);
-      processes.start(store, command(launcher, flags), Map.of("CAIRN_JAVA_OPTS", options));
-    }
-    for (var store : STORES) {
-      processes.awaitOutput(store, "store is serving");
-    }
-    var cluster = new CairnCluster(processes, pd);
+    var cluster = new CairnCluster(workspace);
+    cluster.startPd(1, pdFlags);
+    cluster.startStores(REPLICAS, storeFlags, Map.of());
     cluster.awaitSettled();
     return cluster;
   }
 
-  private static String freeAddress() {
-    return "127.0.0.1:" + FreePorts.next();
+  /// Like [#start], through `cairn playground`. Its servers are not in [#stores] and [#pdMembers].
+  public static CairnCluster playground(Workspace workspace, String flags)
+      throws IOException, InterruptedException {
+    var cluster = new CairnCluster(workspace);
+    var pd = Endpoint.free();
+    int statusPort = FreePorts.nextRange(REPLICAS);
+    var arguments =
+        "playground --data-dir data --pd-port %d --store-port %d --status-port %d %s"
+            .formatted(pd.port(), FreePorts.nextRange(REPLICAS), statusPort, flags);
+    var playground = cluster.startServer("playground", arguments, Map.of());
+    cluster.pdEndpoints.add(pd);
+    for (int i = 0; i < REPLICAS; i++) {
+      var status = new Endpoint(statusPort + i);
+      cluster.statusEndpoints.add(status);
+      playground.awaitReady(() -> status.answers("/ready"));
+    }
+    cluster.awaitSettled();
+    return cluster;
+  }
+
+  /// Starts `pd1` and so on, with their data in `data/NAME`.
+  public void startPd(int count, String flags) {
+    pdEndpoints.addAll(Endpoint.free(count));
+    var peers = Endpoint.free(count);
+    var initial =
+        IntStream.range(0, count)
+            .mapToObj(i -> "pd" + (i + 1) + "=http://" + peers.get(i))
+            .toList();
+    for (int i = 0; i < count; i++) {
+      var name = "pd" + (i + 1);
+      var arguments =
+          "pd --data-dir data/%s --client-urls http://%s %s"
+              .formatted(name, pdEndpoints.get(i), flags);
+      if (count > 1) {
+        arguments +=
+            " --name %s --peer-urls http://%s --initial-cluster %s"
+                .formatted(name, peers.get(i), String.join(",", initial));
+      }
+      pdMembers.add(startServer(name, arguments, Map.of()));
+    }
+    for (int i = 0; i < count; i++) {
+      var endpoint = pdEndpoints.get(i);
+      pdMembers
+          .get(i)
+          .awaitReady(() -> endpoint.answers("/ready") && endpoint.answers("/pd/api/v1/leader"));
+    }
+  }
+
+  /// Starts `store1` and so on, with their data in `data/NAME`.
+  public void startStores(int count, String flags, Map<String, String> environment) {
+    for (int i = 1; i <= count; i++) {
+      var address = Endpoint.free();
+      var status = Endpoint.free();
+      var arguments =
+          "store --data-dir data/store%d --pd %s --addr %s --status-addr %s %s"
+              .formatted(i, pd(), address, status, flags);
+      stores.add(new Store(startServer("store" + i, arguments, environment), address, status));
+      statusEndpoints.add(status);
+    }
+    stores.forEach(Store::awaitReady);
+  }
+
+  private Program startServer(String name, String arguments, Map<String, String> environment) {
+    var all = new HashMap<>(environment);
+    // A killed server leaves its unpacked native libraries in the temporary directory.
+    var options = "-Djava.io.tmpdir=. " + System.getenv().getOrDefault("CAIRN_JAVA_OPTS", "");
+    all.merge("CAIRN_JAVA_OPTS", options, (own, common) -> common + " " + own);
+    return workspace.startServer(name, command(launcher, arguments), all);
+  }
+
+  /// The value for `--pd`.
+  public String pd() {
+    return Endpoint.join(pdEndpoints);
+  }
+
+  public List<Program> pdMembers() {
+    return List.copyOf(pdMembers);
+  }
+
+  public List<Store> stores() {
+    return List.copyOf(stores);
+  }
+
+  /// The status ports of the stores.
+  public List<Endpoint> statusEndpoints() {
+    return List.copyOf(statusEndpoints);
+  }
+
+  /// The peak resident memory of each store.
+  public List<Long> peakResidentMib() throws IOException {
+    var peaks = new ArrayList<Long>();
+    for (var store : stores) {
+      peaks.add(store.process().peakResidentMib());
+    }
+    return peaks;
+  }
+
+  /// Runs a `cairn` command against the cluster and returns its output.
+  public String run(String arguments) throws IOException {
+    return workspace.finish(runInBackground(arguments));
+  }
+
+  public Program runInBackground(String arguments) {
+    return workspace.start(cairn(arguments + " --pd " + pd()));
+  }
+
+  /// A GET from PD's HTTP API.
+  public JsonNode query(String path) throws IOException, InterruptedException {
+    return JSON.readTree(pdEndpoints.getFirst().get("/pd/api/v1/" + path));
+  }
+
+  public int regionCount() throws IOException, InterruptedException {
+    return query("regions/count").required("count").asInt();
+  }
+
+  /// Repeats `cairn ctl region --check` until it passes, and returns its last line.
+  public String awaitConsistent() throws IOException {
+    long start = System.nanoTime();
+    while (true) {
+      var check = runInBackground("ctl region --check --no-data --timeout 30");
+      if (workspace.await(check, new Usage()) == 0) {
+        return check.logTail(1);
+      }
+      if (System.nanoTime() - start > CHECK_TIMEOUT.toNanos()) {
+        throw check.failureWithLog("still finds inconsistent Regions");
+      }
+    }
   }
 
   /// Waits until every Region has a leader and three voters, and PD runs no operator.
-  void awaitSettled() throws IOException, InterruptedException {
+  public void awaitSettled() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
     while (!isSettled()) {
       if (System.nanoTime() - deadline > 0) {
         throw new IOException("the Regions did not settle; PD's operators: " + query("operators"));
       }
+      workspace.checkServers();
       Thread.sleep(200);
     }
   }
 
-  private boolean isSettled() throws IOException {
+  private boolean isSettled() throws IOException, InterruptedException {
     var regions = query("regions").path("regions");
     return !regions.isEmpty()
         && regions.valueStream().allMatch(CairnCluster::isReplicated)
@@ -83,51 +212,6 @@ record CairnCluster(Processes processes, String pd) {
             .filter(peer -> peer.path("role_name").asText().equals("Voter"));
     return region.path("leader").has("store_id")
         && region.path("pending_peers").isEmpty()
-        && voters.count() == STORES.size();
-  }
-
-  private JsonNode query(String path) throws IOException {
-    var url = URI.create("http://" + pd + "/pd/api/v1/" + path).toURL();
-    try (var body = url.openConnection(Proxy.NO_PROXY).getInputStream()) {
-      return new ObjectMapper().readTree(body);
-    }
-  }
-
-  /// The key with this number in `cairn bench raw`.
-  static byte[] key(int number) {
-    return new RawWorkloadSpec(number + 1, BenchRun.KEY_BYTES, 0, 0).key(number);
-  }
-
-  /// The number of Regions that hold at least one of the load's keys, according to PD.
-  int regionsWithKeys(int keys) throws IOException {
-    var hex = HexFormat.of().withUpperCase();
-    var starts = new TreeSet<String>();
-    for (var region : query("regions").path("regions")) {
-      starts.add(hex.formatHex(hex.parseHex(region.required("start_key").asText())));
-    }
-    var used = new HashSet<String>();
-    for (int number = 0; number < keys; number++) {
-      used.add(starts.floor(hex.formatHex(key(number))));
-    }
-    return used.size();
-  }
-
-  /// The longest pause of any store's garbage collector since a wall clock time.
-  double longestGcPauseMillis(long sinceMillis) throws IOException {
-    double longest = 0;
-    for (var store : STORES) {
-      var log = Files.readString(processes.directory().resolve(store + ".gc"));
-      for (var pause = GC_PAUSE.matcher(log); pause.find(); ) {
-        if (Long.parseLong(pause.group(1)) >= sinceMillis) {
-          longest = Math.max(longest, Double.parseDouble(pause.group(2)));
-        }
-      }
-    }
-    return longest;
-  }
-
-  /// The stores' values among those of all servers.
-  static List<Long> ofStores(Map<String, Long> byServer) {
-    return STORES.stream().map(byServer::get).toList();
+        && voters.count() == REPLICAS;
   }
 }

@@ -1,7 +1,9 @@
-package dev.cairn.benchmarks;
+package dev.cairn.benchmarks.ratis;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,12 +29,11 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Runs an Apache Ratis server, or a client that adds many idle Raft groups to three servers.
- *
- * <p>Peers are given as id=host:port,...
- */
+/// Runs an Apache Ratis server, or a client that adds many idle Raft groups to three servers.
+///
+/// Peers are given as `ID=HOST:PORT,...`. A server creates `DIRECTORY.ready` once it serves.
 public final class RatisGroups {
   private static final int ADDED_AT_ONCE = 8;
   private static final int GROUPS_PER_LINE = 100;
@@ -43,7 +44,7 @@ public final class RatisGroups {
   private final int wanted;
   private final long begun = System.nanoTime();
   private final AtomicInteger next = new AtomicInteger();
-  private final AtomicReference<String> failure = new AtomicReference<>();
+  private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
   private final List<RaftGroupId> added = new ArrayList<>();
 
   private RatisGroups(List<RaftPeer> peers, RaftClient client, int wanted) {
@@ -52,8 +53,8 @@ public final class RatisGroups {
     this.wanted = wanted;
   }
 
-  /** Runs a server, or adds groups. */
-  public static void main(String[] args) throws Exception {
+  /// Runs a server, or adds groups.
+  public static void main(String[] args) throws IOException, InterruptedException {
     if (args.length == 4 && args[0].equals("serve")) {
       serve(args[1], new File(args[2]), peers(args[3]));
     } else if (args.length == 3 && args[0].equals("groups")) {
@@ -66,14 +67,15 @@ public final class RatisGroups {
 
   private static List<RaftPeer> peers(String text) {
     var peers = new ArrayList<RaftPeer>();
-    for (String peer : text.split(",")) {
+    for (String peer : text.split(",", -1)) {
       var parts = peer.split("=", 2);
       peers.add(RaftPeer.newBuilder().setId(parts[0]).setAddress(parts[1]).build());
     }
     return peers;
   }
 
-  private static void serve(String id, File dir, List<RaftPeer> peers) throws Exception {
+  private static void serve(String id, File dir, List<RaftPeer> peers)
+      throws IOException, InterruptedException {
     var self = peers.stream().filter(peer -> peer.getId().toString().equals(id)).findFirst();
     var address = self.orElseThrow(() -> new IllegalArgumentException("no peer " + id));
     var server =
@@ -83,11 +85,11 @@ public final class RatisGroups {
             .setStateMachineRegistry(group -> new BaseStateMachine())
             .build();
     server.start();
-    System.out.println("serving");
+    Files.createFile(Path.of(dir + ".ready"));
     new CountDownLatch(1).await();
   }
 
-  /** Tunes Ratis as far as possible for many idle groups. */
+  /// Tunes Ratis as far as possible for many idle groups.
   private static RaftProperties serverProperties(File dir, String address) {
     var properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(dir));
@@ -119,7 +121,8 @@ public final class RatisGroups {
     return TimeDuration.valueOf(seconds, TimeUnit.SECONDS);
   }
 
-  private static void groups(int wanted, List<RaftPeer> peers) throws Exception {
+  private static void groups(int wanted, List<RaftPeer> peers)
+      throws IOException, InterruptedException {
     var properties = new RaftProperties();
     RaftClientConfigKeys.Rpc.setRequestTimeout(properties, seconds(60));
     String trouble;
@@ -185,7 +188,7 @@ public final class RatisGroups {
   private boolean awaitLeaders() throws InterruptedException {
     var leaders = new TreeMap<String, Integer>();
     var without = new ArrayList<>(added);
-    var patience = System.nanoTime() + UNTIL_LEADERS.toNanos();
+    var deadline = System.nanoTime() + UNTIL_LEADERS.toNanos();
     while (true) {
       try {
         removeThoseWithLeader(without, leaders);
@@ -197,7 +200,7 @@ public final class RatisGroups {
         System.err.printf("each has a leader after %.1f s: %s%n", secondsSoFar(), leaders);
         return true;
       }
-      if (System.nanoTime() > patience) {
+      if (System.nanoTime() > deadline) {
         stopped(
             "%d of them had no leader %d s later"
                 .formatted(without.size(), UNTIL_LEADERS.toSeconds()));
@@ -207,7 +210,7 @@ public final class RatisGroups {
     }
   }
 
-  /** Queries one server per group, spreading the queries over the servers. */
+  /// Queries one server per group, spreading the queries over the servers.
   private void removeThoseWithLeader(List<RaftGroupId> groups, Map<String, Integer> leaders)
       throws IOException {
     for (var all = groups.iterator(); all.hasNext(); ) {
@@ -222,7 +225,7 @@ public final class RatisGroups {
     }
   }
 
-  /** Empty if the server knows no leader. */
+  /// Empty if the server knows no leader.
   private static String leader(RoleInfoProto role, RaftPeerId asked) {
     return role.getRole() == RaftPeerRole.LEADER
         ? asked.toString()

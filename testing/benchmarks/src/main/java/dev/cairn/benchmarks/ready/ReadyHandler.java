@@ -1,4 +1,4 @@
-package dev.cairn.benchmarks;
+package dev.cairn.benchmarks.ready;
 
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.net.ready.Grade;
@@ -21,14 +21,16 @@ import org.openjdk.jmh.annotations.TearDown;
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
-public class ReadyBenchmark {
+@SuppressWarnings("NullAway.Init") // JMH calls open() first
+public class ReadyHandler {
   private Readiness readiness;
   private StatusRoute route;
 
   @Setup
   public void open() throws InterruptedException {
     readiness =
-        Readiness.open(SystemEnv.create(), "ready", MachineChecks.all(), Throwable::printStackTrace);
+        Readiness.open(
+            SystemEnv.create(), "ready", MachineChecks.all(), Throwable::printStackTrace);
     while (!readiness.isReady(Grade.FULL)) {
       Thread.sleep(10);
     }

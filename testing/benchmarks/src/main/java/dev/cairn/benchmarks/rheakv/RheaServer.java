@@ -6,14 +6,18 @@ import com.alipay.sofa.jraft.rhea.options.RheaKVStoreOptions;
 import com.alipay.sofa.jraft.rhea.options.RocksDBOptions;
 import com.alipay.sofa.jraft.rhea.options.StoreEngineOptions;
 import com.alipay.sofa.jraft.util.Endpoint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /// One RheaKV server with one Region. Like Cairn, it syncs its Raft log and not its engine.
 ///
-/// Arguments: the data directory, the port, and all servers as `HOST:PORT,...`.
+/// Arguments: the data directory, the port, and all servers as `HOST:PORT,...`. Creates the file
+/// `DIRECTORY.ready` once it serves.
 public final class RheaServer {
   private RheaServer() {}
 
-  public static void main(String[] args) throws InterruptedException {
+  public static void main(String[] args) throws IOException, InterruptedException {
     var engine = new RocksDBOptions();
     engine.setDbPath(args[0] + "/db");
     engine.setSync(false);
@@ -32,7 +36,7 @@ public final class RheaServer {
     if (!new DefaultRheaKVStore().init(options)) {
       throw new IllegalStateException("RheaKV did not start");
     }
-    System.out.println("started");
+    Files.createFile(Path.of(args[0] + ".ready"));
     Thread.currentThread().join();
   }
 }

@@ -1,4 +1,4 @@
-package dev.cairn.benchmarks.compare;
+package dev.cairn.benchmarks.throughput;
 
 import java.util.Locale;
 
@@ -18,7 +18,11 @@ final class BarChart {
     for (var workload : results.byWorkload().entrySet()) {
       y += ROW + ROW / 2;
       body.append(
-          format("<text x='10' y='%d' font-weight='bold'>%s</text>\n", y - 6, workload.getKey()));
+          String.format(
+              Locale.ROOT,
+              "<text x='10' y='%d' font-weight='bold'>%s</text>\n",
+              y - 6,
+              workload.getKey()));
       var systems = workload.getValue();
       double highest =
           systems.values().stream().mapToDouble(Results.Series::highestRate).max().orElseThrow();
@@ -27,28 +31,35 @@ final class BarChart {
         y += ROW;
       }
     }
-    return format(
+    return String.format(
+        Locale.ROOT,
         """
         <svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d' font-family='sans-serif' font-size='13'>
         <rect width='100%%' height='100%%' fill='white'/>
         %s</svg>
         """,
-        WIDTH, y + ROW / 2, body);
+        WIDTH,
+        y + ROW / 2,
+        body);
   }
 
   private static String bar(String system, Results.Series series, double scale, int y) {
     double high = LEFT + series.highestRate() * scale;
-    return format("<text x='20' y='%d'>%s</text>", y + 13, system)
-        + format(
+    return String.format(Locale.ROOT, "<text x='20' y='%d'>%s</text>", y + 13, system)
+        + String.format(
+            Locale.ROOT,
             "<rect x='%d' y='%d' width='%.1f' height='16' fill='%s'/>",
-            LEFT, y, series.rate() * scale, system.equals(Results.CAIRN) ? "#4c8fd6" : "#b8bec6")
-        + format(
+            LEFT,
+            y,
+            series.rate() * scale,
+            system.equals(Results.CAIRN) ? "#4c8fd6" : "#b8bec6")
+        + String.format(
+            Locale.ROOT,
             "<path d='M%.1f %d H%.1f' stroke='black'/>",
-            LEFT + series.lowestRate() * scale, y + 8, high)
-        + format("<text x='%.1f' y='%d'>%,.0f/s</text>\n", high + 6, y + 13, series.rate());
-  }
-
-  private static String format(String format, Object... values) {
-    return String.format(Locale.ROOT, format, values);
+            LEFT + series.lowestRate() * scale,
+            y + 8,
+            high)
+        + String.format(
+            Locale.ROOT, "<text x='%.1f' y='%d'>%,.0f/s</text>\n", high + 6, y + 13, series.rate());
   }
 }

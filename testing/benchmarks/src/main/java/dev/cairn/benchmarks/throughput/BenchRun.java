@@ -1,23 +1,26 @@
-package dev.cairn.benchmarks.compare;
+package dev.cairn.benchmarks.throughput;
 
-import static dev.cairn.benchmarks.compare.Processes.command;
+import static dev.cairn.benchmarks.harness.Commands.cairn;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.cairn.benchmarks.harness.BenchKeys;
+import dev.cairn.benchmarks.harness.Usage;
+import dev.cairn.benchmarks.harness.Workspace;
 import java.io.IOException;
 
 /// One run of `cairn bench raw` with only puts or only gets.
 record BenchRun(JsonNode report, Usage usage) {
-  static final int KEY_BYTES = 16;
-
-  static BenchRun of(
-      Settings settings, Processes processes, int warmUpSeconds, int seconds, String flags)
-      throws IOException, InterruptedException {
+  static BenchRun of(Workspace workspace, int warmUpSeconds, int seconds, String flags)
+      throws IOException {
     var arguments =
         "bench raw --json --quiet --no-load --key-size %d --warm-up %ds --duration %ds %s"
-            .formatted(KEY_BYTES, warmUpSeconds, seconds, flags);
+            .formatted(BenchKeys.KEY_BYTES, warmUpSeconds, seconds, flags);
     var usage = new Usage();
-    var output = processes.measure(command(settings.cairn(), arguments), usage);
+    var load = workspace.start(cairn(arguments));
+    // The exit code is ignored, since a run without any success is a result too.
+    workspace.await(load, usage);
+    var output = load.output();
     int start = output.indexOf("{\"");
     if (start < 0) {
       throw new IOException("cairn " + arguments + " printed no result:\n" + output);

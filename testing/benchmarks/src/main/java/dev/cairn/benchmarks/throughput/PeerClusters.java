@@ -1,71 +1,66 @@
-package dev.cairn.benchmarks.compare;
+package dev.cairn.benchmarks.throughput;
 
-import static dev.cairn.benchmarks.compare.Processes.command;
+import static dev.cairn.benchmarks.harness.Commands.command;
+import static dev.cairn.benchmarks.harness.Commands.jvm;
 
-import dev.cairn.net.port.FreePorts;
-import java.io.IOException;
-import java.nio.file.Path;
+import dev.cairn.benchmarks.harness.Endpoint;
+import dev.cairn.benchmarks.harness.Workspace;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
 
 /// Starts etcd and RheaKV with three replicas on loopback, with default settings unless stated.
 /// Each method returns the addresses for clients, separated by commas.
-record PeerClusters(String etcd, String rheaClassPath) {
+final class PeerClusters {
   private static final int REPLICAS = 3;
 
-  private static List<String> freeAddresses() {
-    return Stream.generate(() -> "127.0.0.1:" + FreePorts.next()).limit(REPLICAS).toList();
-  }
+  private PeerClusters() {}
 
-  String startEtcd(Processes processes) throws IOException, InterruptedException {
-    var clients = freeAddresses();
-    var peers = freeAddresses();
+  static String startEtcd(Workspace workspace, String etcd) {
+    var clients = Endpoint.free(REPLICAS);
+    var peers = Endpoint.free(REPLICAS);
     var members = new ArrayList<String>();
     for (int i = 0; i < REPLICAS; i++) {
       members.add("m%d=http://%s".formatted(i, peers.get(i)));
     }
     for (int i = 0; i < REPLICAS; i++) {
       var flags =
-          "--name m%1$d --data-dir m%1$d --initial-cluster %2$s --quota-backend-bytes 8000000000"
-              + " --listen-client-urls http://%3$s --advertise-client-urls http://%3$s"
-              + " --listen-peer-urls http://%4$s --initial-advertise-peer-urls http://%4$s";
-      processes.start(
-          "m" + i,
-          command(
-              etcd, flags.formatted(i, String.join(",", members), clients.get(i), peers.get(i))));
+          String.format(
+              "--name m%1$d --data-dir m%1$d --initial-cluster %2$s --quota-backend-bytes 8000000000"
+                  + " --listen-client-urls http://%3$s --advertise-client-urls http://%3$s"
+                  + " --listen-peer-urls http://%4$s --initial-advertise-peer-urls http://%4$s",
+              i, String.join(",", members), clients.get(i), peers.get(i));
+      workspace.startServer("m" + i, command(etcd, flags), Map.of());
     }
     for (int i = 0; i < REPLICAS; i++) {
-      processes.awaitOutput("m" + i, "ready to serve client requests");
+      var client = clients.get(i);
+      workspace.servers().get(i).awaitReady(() -> client.answers("/health"));
     }
-    return String.join(",", clients);
+    return Endpoint.join(clients);
   }
 
-  String startRhea(Processes processes) throws IOException, InterruptedException {
-    var addresses = freeAddresses();
-    var servers = String.join(",", addresses);
+  static String startRhea(Workspace workspace, String classPath) {
+    var addresses = Endpoint.free(REPLICAS);
+    var servers = Endpoint.join(addresses);
     for (int i = 0; i < REPLICAS; i++) {
-      var port = addresses.get(i).split(":", 2)[1];
-      processes.start("rhea" + i, rhea("RheaServer", "rhea" + i, port, servers));
+      var arguments = "RheaServer rhea%d %d %s".formatted(i, addresses.get(i).port(), servers);
+      workspace.startServer("rhea" + i, rhea(classPath, arguments), Map.of());
     }
-    for (int i = 0; i < REPLICAS; i++) {
-      processes.awaitOutput("rhea" + i, "started");
+    for (var server : workspace.servers()) {
+      server.awaitReady(
+          () -> Files.exists(workspace.directory().resolve(server.name() + ".ready")));
     }
     return servers;
   }
 
   /// The command that runs a class of the package `rheakv`, with a collector for throughput.
-  List<String> rhea(String mainClass, String... arguments) {
-    var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    var words =
-        command(
-            java,
-            "-XX:+UseSerialGC -Xms1g -Xmx1g -Duser.home=. -Djava.io.tmpdir=. --enable-native-access=ALL-UNNAMED");
+  static List<String> rhea(String classPath, String classAndArguments) {
+    var options =
+        new StringBuilder("-XX:+UseSerialGC -Xms1g -Xmx1g -Duser.home=. -Djava.io.tmpdir=.");
     for (var name : List.of("java.lang", "java.nio", "java.util", "java.math", "sun.nio.ch")) {
-      words.add("--add-opens=java.base/" + name + "=ALL-UNNAMED");
+      options.append(" --add-opens=java.base/").append(name).append("=ALL-UNNAMED");
     }
-    words.addAll(List.of("-cp", rheaClassPath, "dev.cairn.benchmarks.rheakv." + mainClass));
-    words.addAll(List.of(arguments));
-    return words;
+    return jvm(classPath, options + " dev.cairn.benchmarks.rheakv." + classAndArguments);
   }
 }

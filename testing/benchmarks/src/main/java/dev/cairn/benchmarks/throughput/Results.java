@@ -1,4 +1,4 @@
-package dev.cairn.benchmarks.compare;
+package dev.cairn.benchmarks.throughput;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -58,11 +58,6 @@ final class Results {
   /// Shows Cairn's rate in `workload` as a share of its rate in `baseline`.
   void relate(String workload, String baseline) {
     baselines.put(workload, baseline);
-  }
-
-  /// Prints a result of a suite that measures Cairn alone.
-  static void print(String format, Object... values) {
-    System.out.println(String.format(Locale.ROOT, format, values));
   }
 
   Map<String, Map<String, Series>> byWorkload() {

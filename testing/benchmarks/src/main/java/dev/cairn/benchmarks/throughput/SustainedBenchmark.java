@@ -1,51 +1,60 @@
-package dev.cairn.benchmarks.compare;
+package dev.cairn.benchmarks.throughput;
 
-import static dev.cairn.benchmarks.compare.Results.print;
-
+import dev.cairn.benchmarks.harness.Benchmark;
+import dev.cairn.benchmarks.harness.Workspace;
 import java.io.IOException;
 import java.util.Arrays;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /// Batched puts of 1 KiB by 256 callers, for long enough to include flushes, compactions and
 /// splits. Then the latency at half of the median rate, in an open loop.
-record SustainedSuite(Settings settings) {
+@Command(name = "sustained", description = "Puts through flushes, compactions and splits.")
+public final class SustainedBenchmark extends Benchmark {
   private static final int OPEN_LOOP_SECONDS = 20;
 
-  void run(Processes processes) throws IOException, InterruptedException {
-    var cluster = CairnCluster.start(settings, processes, "");
+  @Mixin private final Settings settings = new Settings(200, 2048, _ -> 2_300_000);
+
+  @Override
+  protected void run() throws IOException, InterruptedException {
+    try (var workspace = new Workspace()) {
+      measure(workspace);
+    }
+  }
+
+  private void measure(Workspace workspace) throws IOException, InterruptedException {
+    var cluster = settings.startCluster(workspace, "");
     var load =
         "--batch --value-size 1024 --keys %d --pd %s".formatted(settings.keys(), cluster.pd());
     var full =
         BenchRun.of(
-            settings,
-            processes,
-            settings.firstWarmUpSeconds(),
-            settings.seconds(),
-            load + " --callers 256");
+            workspace, settings.firstWarmUpSeconds(), settings.seconds(), load + " --callers 256");
     long[] rates = Arrays.stream(full.eachSecond()).sorted().toArray();
     long median = rates[rates.length / 2];
-    print("sustained: %d s of 1 KiB puts over %,d keys", settings.seconds(), settings.keys());
-    print("  each second: %s", Arrays.toString(full.eachSecond()));
-    print(
-        "  median %,d/s, lowest %,d (%.2f of the median), highest %,d; %d seconds below half the median",
+    System.out.printf(
+        "sustained: %d s of 1 KiB puts over %,d keys%n", settings.seconds(), settings.keys());
+    System.out.printf("  each second: %s%n", Arrays.toString(full.eachSecond()));
+    System.out.printf(
+        "  median %,d/s, lowest %,d (%.2f of the median), highest %,d; %d seconds below half the median%n",
         median,
         rates[0],
         (double) rates[0] / median,
         rates[rates.length - 1],
         Arrays.stream(rates).filter(rate -> 2 * rate < median).count());
-    print("  p99.9 %.1f ms; errors %s", full.millis("p999"), full.errors());
-    print(
-        "  longest GC pause of a store: %.1f ms", cluster.longestGcPauseMillis(full.startMillis()));
+    System.out.printf("  p99.9 %.1f ms; errors %s%n", full.millis("p999"), full.errors());
+    System.out.printf(
+        "  longest GC pause of a store: %.1f ms%n",
+        GcLog.longestPauseMillis(workspace, cluster, full.startMillis()));
 
     int seconds = Math.min(OPEN_LOOP_SECONDS, settings.seconds());
     var half =
         BenchRun.of(
-            settings,
-            processes,
+            workspace,
             settings.warmUpSeconds(),
             seconds,
             load + " --rate " + Math.max(1, median / 2));
-    print(
-        "  open loop at %,.0f/s for %d s: p50 %.1f ms, p99 %.1f ms, p99.9 %.1f ms; errors %s",
+    System.out.printf(
+        "  open loop at %,.0f/s for %d s: p50 %.1f ms, p99 %.1f ms, p99.9 %.1f ms; errors %s%n",
         half.offeredPerSecond(),
         seconds,
         half.millis("p50"),

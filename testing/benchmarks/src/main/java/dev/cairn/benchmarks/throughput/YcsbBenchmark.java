@@ -1,17 +1,23 @@
-package dev.cairn.benchmarks.compare;
+package dev.cairn.benchmarks.throughput;
 
-import static dev.cairn.benchmarks.compare.Processes.command;
+import static dev.cairn.benchmarks.harness.Commands.command;
 
+import dev.cairn.benchmarks.harness.Usage;
+import dev.cairn.benchmarks.harness.Workspace;
 import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /// YCSB through go-ycsb: 64 threads, records with one field of 256 bytes, zipfian requests and its
 /// default connections. Cairn is used through the raw API.
 ///
 /// The drivers differ: TiKV's reads before each update, and etcd's stores values as JSON.
-record YcsbSuite(String goYcsb, Settings settings, PeerClusters peers, Results results) {
+@Command(name = "ycsb", description = "YCSB against etcd.")
+public final class YcsbBenchmark extends Comparison {
   private static final Pattern SUMMARY =
       Pattern.compile("(?m)^(\\w+) +- Takes\\(s\\): [\\d.]+, Count: (\\d+),");
   private static final Pattern ELAPSED =
@@ -41,44 +47,56 @@ record YcsbSuite(String goYcsb, Settings settings, PeerClusters peers, Results r
               "insertproportion=0.05",
               "maxscanlength=100"));
 
+  @Option(
+      names = "--go-ycsb",
+      required = true,
+      showDefaultValue = CommandLine.Help.Visibility.NEVER,
+      converter = Executable.class,
+      description = "The go-ycsb program.")
+  private String goYcsb = "";
+
   private static Workload mix(String name, double operationsPerRecord, String... properties) {
     return new Workload(name, operationsPerRecord, List.of(properties));
   }
 
-  void runCairn(Processes processes) throws IOException, InterruptedException {
-    run(
+  @Override
+  protected void run() throws IOException, InterruptedException {
+    alternate(List.of(this::runCairn, this::runEtcd));
+  }
+
+  private void runCairn(Workspace workspace) throws IOException, InterruptedException {
+    runWorkloads(
         Results.CAIRN,
-        processes,
-        "tikv -p tikv.type=raw -p tikv.pd=" + CairnCluster.start(settings, processes, "").pd());
+        workspace,
+        "tikv -p tikv.type=raw -p tikv.pd=" + settings.startCluster(workspace, "").pd());
   }
 
-  void runEtcd(Processes processes) throws IOException, InterruptedException {
-    run("etcd", processes, "etcd -p etcd.endpoints=" + peers.startEtcd(processes));
+  private void runEtcd(Workspace workspace) throws IOException {
+    runWorkloads(
+        "etcd", workspace, "etcd -p etcd.endpoints=" + PeerClusters.startEtcd(workspace, etcd));
   }
 
-  private void run(String system, Processes processes, String driver)
-      throws IOException, InterruptedException {
+  private void runWorkloads(String system, Workspace workspace, String driver) throws IOException {
     for (var workload : WORKLOADS) {
-      var arguments =
-          "%s %s --threads 64 --interval 3600 -p recordcount=%d -p operationcount=%d"
-              + " -p fieldcount=1 -p fieldlength=256 -p requestdistribution=zipfian"
-              // It prints errors only if not silent, and by default listens on all interfaces.
-              + " -p silence=false -p debug.pprof=127.0.0.1:%d";
       long operations = Math.round(workload.operationsPerRecord() * settings.keys());
       var phase = operations == 0 ? "load" : "run";
-      var words =
-          command(
-              goYcsb,
-              arguments.formatted(phase, driver, settings.keys(), operations, FreePorts.next()));
+      var arguments =
+          String.format(
+              "%s %s --threads 64 --interval 3600 -p recordcount=%d -p operationcount=%d"
+                  + " -p fieldcount=1 -p fieldlength=256 -p requestdistribution=zipfian"
+                  // It prints errors only if not silent, and by default listens on all interfaces.
+                  + " -p silence=false -p debug.pprof=127.0.0.1:%d",
+              phase, driver, settings.keys(), operations, FreePorts.next());
+      var words = command(goYcsb, arguments);
       workload.properties().forEach(property -> words.addAll(List.of("-p", property)));
-      var before = processes.cpu();
-      var output = processes.run(words);
-      double micros = processes.cpu().minus(before).toNanos() / 1e3;
+      var before = Usage.cpu(workspace.servers());
+      var output = workspace.run(words);
+      double micros = Usage.cpu(workspace.servers()).minus(before).toNanos() / 1e3;
       results.add(workload.name(), system, parse(output, micros));
     }
   }
 
-  private static Results.Sample parse(String output, double serverMicros) throws IOException {
+  static Results.Sample parse(String output, double serverMicros) throws IOException {
     long operations = ANSWERED_SCAN.matcher(output).results().count();
     long errors = -operations;
     for (var line = SUMMARY.matcher(output); line.find(); ) {

@@ -1,6 +1,5 @@
-/// Measures Cairn as separate processes, alone and against etcd and RheaKV. Start at
-/// [dev.cairn.benchmarks.compare.Compare].
+/// Throughput and latency of raw requests, for Cairn alone and against etcd and RheaKV.
 @NullMarked
-package dev.cairn.benchmarks.compare;
+package dev.cairn.benchmarks.throughput;
 
 import org.jspecify.annotations.NullMarked;

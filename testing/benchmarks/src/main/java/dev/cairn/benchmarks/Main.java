@@ -1,0 +1,68 @@
+package dev.cairn.benchmarks;
+
+import dev.cairn.benchmarks.client.ClientBenchmark;
+import dev.cairn.benchmarks.engine.DeletesBenchmark;
+import dev.cairn.benchmarks.operations.BackupBenchmark;
+import dev.cairn.benchmarks.operations.ElectionBenchmark;
+import dev.cairn.benchmarks.operations.HealthyDisksBenchmark;
+import dev.cairn.benchmarks.operations.PdBenchmark;
+import dev.cairn.benchmarks.operations.SlowReadsBenchmark;
+import dev.cairn.benchmarks.ready.ReadyBenchmark;
+import dev.cairn.benchmarks.regions.ManyRegionsBenchmark;
+import dev.cairn.benchmarks.regions.MergeBenchmark;
+import dev.cairn.benchmarks.regions.RatisBenchmark;
+import dev.cairn.benchmarks.regions.SplitBenchmark;
+import dev.cairn.benchmarks.sql.SqlBenchmark;
+import dev.cairn.benchmarks.throughput.LargeBenchmark;
+import dev.cairn.benchmarks.throughput.OverloadBenchmark;
+import dev.cairn.benchmarks.throughput.RawBenchmark;
+import dev.cairn.benchmarks.throughput.SustainedBenchmark;
+import dev.cairn.benchmarks.throughput.YcsbBenchmark;
+import java.util.Locale;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// The entry point of `testing/benchmarks/run`.
+@Command(
+    name = "testing/benchmarks/run",
+    description = "Runs one benchmark. Needs Linux and an idle machine.",
+    subcommands = {
+      YcsbBenchmark.class,
+      RawBenchmark.class,
+      SustainedBenchmark.class,
+      LargeBenchmark.class,
+      OverloadBenchmark.class,
+      SqlBenchmark.class,
+      ClientBenchmark.class,
+      ManyRegionsBenchmark.class,
+      RatisBenchmark.class,
+      SplitBenchmark.class,
+      MergeBenchmark.class,
+      BackupBenchmark.class,
+      PdBenchmark.class,
+      ElectionBenchmark.class,
+      SlowReadsBenchmark.class,
+      HealthyDisksBenchmark.class,
+      DeletesBenchmark.class,
+      ReadyBenchmark.class
+    })
+public final class Main {
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      scope = CommandLine.ScopeType.INHERIT,
+      description = "Show this help.")
+  boolean help;
+
+  private Main() {}
+
+  public static void main(String[] args) {
+    Locale.setDefault(Locale.ROOT);
+    System.exit(commandLine().execute(args));
+  }
+
+  static CommandLine commandLine() {
+    return new CommandLine(new Main());
+  }
+}

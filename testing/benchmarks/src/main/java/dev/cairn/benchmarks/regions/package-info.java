@@ -1,0 +1,5 @@
+/// The cost of idle Regions, splits and merges.
+@NullMarked
+package dev.cairn.benchmarks.regions;
+
+import org.jspecify.annotations.NullMarked;
