@@ -64,7 +64,7 @@ import picocli.CommandLine.Spec;
       "  cairn sim --swarm --workload txn           run seeds with transactions",
       "  cairn sim --swarm --workload backup        run seeds that back up and restore",
       "  cairn sim --swarm --workload saga          run seeds with sagas and TCC",
-      "  cairn sim --swarm --mistake lease-too-long run until a checker catches this mutant",
+      "  cairn sim --swarm --mistake lease-too-long   run until a checker catches this mutant",
       "  cairn sim --swarm --crash-in merge --seed 0 --seeds 1500   crash at each step of a merge",
       "  cairn sim --list                           list the faults and mutants",
       "",

@@ -35,26 +35,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The readiness checks of a store.
-///
-/// | check | grade | not ready when |
-/// |---|---|---|
-/// | `storage-engine` | basic | a column family cannot be read or a write fails; the store is stopping |
-/// | `raft-log` | basic | the Raft log disk does not respond |
-/// | `connected-to-pd` | basic, until it first passes | PD accepts no heartbeats |
-/// | `raft-peers-caught-up` | basic, until it first passes | too many peers lag or have no leader |
-/// | `disk-responsive` | basic | a disk is hung |
-/// | `disk-latency` | full | a disk is slow |
-/// | `data-files` | full | a data file is corrupt |
-/// | `semi-sync` | full | a Region led here has fallen back to a plain majority |
-/// | `compaction` | full | flow control rejects writes |
-/// | `raft-leaders` | full | a Region on this store has no known leader |
-/// | `raft-apply` | full | a Region on this store lags in applying |
-/// | `threads` | full | a thread does not run its tasks |
-/// | `pd` | full | PD accepts no heartbeats |
-/// | `clock` | advisory | the clock differs from PD's timestamps |
-/// | `disk-space`, `file-descriptors`, `heap` | full | the resource is (nearly) exhausted |
-/// | `versions` | full | another node is more than one major version away |
+/// The readiness checks of a store, which docs/reference/readiness.md describes.
 public final class StoreChecks {
   /// Three missed heartbeats at TiKV's interval of ten seconds.
   private static final Duration PD_SILENCE_MAX = Duration.ofSeconds(30);

@@ -22,17 +22,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The readiness checks of a PD member.
-///
-/// | check | grade | not ready when |
-/// |---|---|---|
-/// | `service` | basic | it has stopped after a disk failure or a bug |
-/// | `leader` | basic | it knows no leader |
-/// | `caught-up` | full | it lags far behind the leader |
-/// | `regions` | full | it is the leader and lacks heartbeats from most Regions |
-/// | `threads` | full | a thread is stalled |
-/// | `file-descriptors`, `heap` | full | the resource is nearly exhausted |
-/// | `clock` | advisory | it is the leader and its wall clock is behind the timestamps |
+/// The readiness checks of a PD member, which docs/reference/readiness.md describes.
 public final class PdReadinessChecks {
   /// A smaller lag is normal.
   private static final int LAG_ENTRIES_MAX = 128;
