@@ -44,7 +44,7 @@ final class GeneralCiWeights {
       case 0x00DF -> 'S'; // Sharp s.
       case 0x03F2 -> 0x03A3; // Lunate sigma is a sigma.
       case 0x0419, 0x0439 -> 0x0419; // Cyrillic short i is a letter of its own.
-      default -> Character.toUpperCase(withoutAccents(c));
+      default -> (char) Unicode15.toUpperCase(withoutAccents(c));
     };
   }
 

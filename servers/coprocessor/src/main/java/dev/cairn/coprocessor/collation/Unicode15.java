@@ -1,54 +1,83 @@
 package dev.cairn.coprocessor.collation;
 
-/// Character properties as of Unicode 15.0, which TiDB has, from the JDK's Unicode 16.
-public final class Unicode15 {
-  /// The first and last character of each range that was assigned later, ascending.
-  private static final int[][] NEWER = {
-    {0x0897, 0x0897}, {0x1B4E, 0x1B4F}, {0x1B7F, 0x1B7F}, {0x1C89, 0x1C8A},
-    {0x2427, 0x2429}, {0x2FFC, 0x2FFF}, {0x31E4, 0x31EF}, {0xA7CB, 0xA7CD},
-    {0xA7DA, 0xA7DC}, {0x105C0, 0x105F3}, {0x10D40, 0x10D8F}, {0x10EC2, 0x10EFC},
-    {0x11380, 0x113E2}, {0x116D0, 0x116E3}, {0x11BC0, 0x11BF9}, {0x11F5A, 0x11F5A},
-    {0x13460, 0x143FA}, {0x16100, 0x16139}, {0x16D40, 0x16D79}, {0x18CFF, 0x18CFF},
-    {0x1CC00, 0x1CEB3}, {0x1E5D0, 0x1E5FF}, {0x1F8B2, 0x1F8C1}, {0x1FA89, 0x1FA8F},
-    {0x1FABE, 0x1FABE}, {0x1FAC6, 0x1FAC6}, {0x1FADC, 0x1FADF}, {0x1FAE9, 0x1FAE9},
-    {0x1FBCB, 0x1FBEF}, {0x2EBF0, 0x2EE5D}
-  };
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
-  /// A nonspacing mark that later became a spacing one.
-  private static final int AHOM_MEDIAL_RA = 0x1171E;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.Character.UnicodeScript;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+
+/// Character properties as of Unicode 15.0, which TiDB has. They come from a resource, because
+/// those of [Character] change with the JDK.
+public final class Unicode15 {
+  private static final String RESOURCE = "unicode-15.txt";
+
+  /// By the numbers of [Character#getType(int)], of which one is unused.
+  private static final List<String> CATEGORIES =
+      List.of(
+          "Cn Lu Ll Lt Lm Lo Mn Me Mc Nd Nl No Zs Zl Zp Cc Cf - Co Cs Pd Ps Pe Pc Po Sm Sc Sk So Pi Pf"
+              .split(" ", -1));
+
+  private static final List<Range> RANGES = read();
+  private static final int[] STARTS = RANGES.stream().mapToInt(Range::start).toArray();
+
+  /// The range of each character of the Basic Multilingual Plane, so that most text needs no
+  /// search.
+  private static final Range[] BASIC_PLANE = new Range[Character.MAX_VALUE + 1];
+
+  static {
+    Arrays.setAll(BASIC_PLANE, Unicode15::search);
+  }
+
+  /// Consecutive characters with the same properties.
+  private record Range(int start, int type, UnicodeScript script, int toUpper, int toLower) {}
 
   private Unicode15() {}
 
   /// The general category, as [Character#getType(int)] numbers it.
   public static int type(int c) {
-    if (c == AHOM_MEDIAL_RA) {
-      return Character.NON_SPACING_MARK;
-    }
-    return isNewer(c) ? Character.UNASSIGNED : Character.getType(c);
+    return range(c).type;
   }
 
-  public static Character.UnicodeScript script(int c) {
-    return isNewer(c) ? Character.UnicodeScript.UNKNOWN : Character.UnicodeScript.of(c);
+  public static UnicodeScript script(int c) {
+    return range(c).script;
   }
 
   public static int toUpperCase(int c) {
-    return keepIfNewer(c, Character.toUpperCase(c));
+    return c + range(c).toUpper;
   }
 
   public static int toLowerCase(int c) {
-    return keepIfNewer(c, Character.toLowerCase(c));
+    return c + range(c).toLower;
   }
 
-  private static int keepIfNewer(int c, int mapped) {
-    return mapped == c || isNewer(c) || isNewer(mapped) ? c : mapped;
+  private static Range range(int c) {
+    return c < BASIC_PLANE.length ? BASIC_PLANE[c] : search(c);
   }
 
-  private static boolean isNewer(int c) {
-    for (var range : NEWER) {
-      if (c <= range[1]) {
-        return c >= range[0];
-      }
+  private static Range search(int c) {
+    int found = Arrays.binarySearch(STARTS, c);
+    return RANGES.get(found >= 0 ? found : -found - 2);
+  }
+
+  private static List<Range> read() {
+    try (var in = Objects.requireNonNull(Unicode15.class.getResourceAsStream(RESOURCE), RESOURCE)) {
+      var lines = new String(in.readAllBytes(), US_ASCII).lines();
+      return lines.filter(line -> !line.startsWith("#")).map(Unicode15::parse).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read the resource " + RESOURCE, e);
     }
-    return false;
+  }
+
+  private static Range parse(String line) {
+    var fields = line.split(" ", -1);
+    return new Range(
+        Integer.parseInt(fields[0], 16),
+        CATEGORIES.indexOf(fields[1]),
+        UnicodeScript.valueOf(fields[2]),
+        Integer.parseInt(fields[3]),
+        Integer.parseInt(fields[4]));
   }
 }

@@ -10,8 +10,7 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 
-/// Cairn derives its character tables from the JDK's. Each checksum here is that of TiDB's answers
-/// for all characters, so a JDK with other Unicode data fails these tests.
+/// Compares the character tables with checksums of TiDB's answers for all characters.
 class CharacterTablesTest {
   private static final int TWO_PLANES = 0x20000;
 
@@ -55,6 +54,17 @@ class CharacterTablesTest {
         .isEqualTo(0x8FC6903L);
     assertThat(checksum(TWO_PLANES, LetterCase.LOWER.converter(CharacterSet.UTF8MB4)))
         .isEqualTo(0xC8EE4BE6L);
+  }
+
+  /// This checksum is from Go's package `unicode`, version 15.0.0, which TiDB's patterns use.
+  @Test
+  void categoriesAndScriptsAreThoseOfUnicode15() {
+    var crc = new CRC32();
+    for (int c = 0; c <= Character.MAX_CODE_POINT; c++) {
+      crc.update(Unicode15.type(c));
+      crc.update(Unicode15.script(c).name().getBytes(UTF_8));
+    }
+    assertThat(crc.getValue()).isEqualTo(0xF27F696L);
   }
 
   @Test
