@@ -31,6 +31,7 @@
     <module>apps/cli</module>
     <module>testing/compat</module>
     <module>clients/examples</module>
+    <module>testing/benchmarks</module>
     <module>testing/it</module>
   </modules>
 
