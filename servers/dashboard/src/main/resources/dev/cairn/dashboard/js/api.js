@@ -51,7 +51,8 @@ async function request(origin, path) {
     });
     return { status: response.status, text: await response.text() };
   } catch (error) {
-    const timedOut = error.name === "TimeoutError" || error.name === "AbortError";
+    const { name } = /** @type {Error} */ (error);
+    const timedOut = name === "TimeoutError" || name === "AbortError";
     throw failOver(
       origin,
       timedOut ? `did not answer within ${TIMEOUT_MILLIS / 1000} s` : "cannot be reached",

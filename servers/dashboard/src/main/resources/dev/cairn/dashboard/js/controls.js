@@ -13,6 +13,7 @@ import { setParams } from "./route.js";
  * @property {(params: Params) => void} show selects that value
  */
 
+/** @type {[string, string][]} */
 const RANGES = [
   ["5", "Last 5 minutes"],
   ["15", "Last 15 minutes"],

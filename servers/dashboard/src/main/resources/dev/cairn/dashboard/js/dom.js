@@ -1,13 +1,26 @@
 // Builds and updates elements. Strings only ever become text nodes or attribute values.
 
-/** @typedef {Node | string | number | false | null | undefined | Child[]} Child */
+/** @typedef {Node | string | number | false | null | undefined | Children} Child */
+/** @typedef {{[index: number]: Child, length: number}} Children an array, nested at will */
+
+/**
+ * An element of index.html.
+ * @param {string} id
+ * @returns {HTMLElement}
+ */
+export function byId(id) {
+  const element = document.getElementById(id);
+  if (!element) throw new Error(`index.html has no element with the id "${id}"`);
+  return element;
+}
 
 /**
  * Creates an element. Null and undefined attributes are left out; `style` is a map of properties.
- * @param {string} tag
+ * @template {keyof HTMLElementTagNameMap} Tag
+ * @param {Tag} tag
  * @param {Record<string, unknown>} [attributes]
  * @param {...Child} children
- * @returns {HTMLElement}
+ * @returns {HTMLElementTagNameMap[Tag]}
  */
 export function h(tag, attributes = {}, ...children) {
   return fill(document.createElement(tag), attributes, children);
@@ -32,7 +45,7 @@ export function svg(tag, attributes, ...children) {
  * @param {...Child} children
  */
 export function patch(parent, ...children) {
-  const focused = document.activeElement;
+  const focused = /** @type {?HTMLElement} */ (document.activeElement);
   patchChildren(parent, toNodes(children));
   // Moving an element takes the focus from it.
   if (focused !== document.activeElement && focused?.isConnected) {

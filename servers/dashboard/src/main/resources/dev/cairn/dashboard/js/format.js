@@ -48,6 +48,7 @@ export function bytes(value) {
 export function duration(millis) {
   if (millis == null) return UNKNOWN;
   const seconds = Math.max(0, Math.round(millis / 1000));
+  /** @type {[number, string][]} */
   const parts = [
     [Math.floor(seconds / 86400), "d"],
     [Math.floor(seconds / 3600) % 24, "h"],

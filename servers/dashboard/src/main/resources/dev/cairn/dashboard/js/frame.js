@@ -1,14 +1,12 @@
 // Renders what surrounds every page: the verdict, its freshness, the alert and the footer.
 
 import { currentOrigin } from "./api.js";
-import { h, patch } from "./dom.js";
+import { byId, h, patch } from "./dom.js";
 import { moment } from "./format.js";
 import { VERDICTS } from "./verdict.js";
 import { badge, notice, text } from "./widgets.js";
 
 /** @typedef {import("./freshness.js").Freshness} Freshness */
-
-const byId = (id) => document.getElementById(id);
 
 /**
  * @param {?object} overview the last answer of the overview API
@@ -21,8 +19,8 @@ export function renderFrame(overview, cluster, page) {
   patch(byId("verdict"), badge(VERDICTS[verdict].tone, VERDICTS[verdict].label));
 
   const stale = cluster.stale || page.stale;
-  byId("content").dataset.stale = stale;
-  byId("freshness").dataset.stale = stale;
+  byId("content").dataset.stale = String(stale);
+  byId("freshness").dataset.stale = String(stale);
   patch(byId("freshness"), freshnessText(page.stale && page.updatedAt ? page : cluster, stale));
   patch(byId("alert"), alertNotice(cluster, page));
   if (overview) patch(byId("about"), about(overview.meta));

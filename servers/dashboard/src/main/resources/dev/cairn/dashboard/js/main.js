@@ -1,7 +1,7 @@
 // Entry point: opens the page that the URL names and keeps it and the header up to date.
 
 import { get } from "./api.js";
-import { h, patch } from "./dom.js";
+import { byId, h, patch } from "./dom.js";
 import { renderFrame } from "./frame.js";
 import { Freshness } from "./freshness.js";
 import { backupPage } from "./pages/backup.js";
@@ -37,13 +37,16 @@ const PAGES = new Map([
   ["backup", { title: "Backup and GC", create: backupPage }],
 ]);
 
-const main = document.getElementById("content");
+const main = byId("content");
 const clusterFreshness = new Freshness();
 let overview = null;
 let open = null;
 
-function openPage(name) {
-  const { title, create } = PAGES.get(name);
+/**
+ * @param {string} name
+ * @param {{title: string, create: (signal: AbortSignal) => Page}} entry
+ */
+function openPage(name, { title, create }) {
   const left = new AbortController();
   const page = create(left.signal);
   const loading = h("p", { class: "empty muted" }, "Loading…");
@@ -56,7 +59,7 @@ function openPage(name) {
   );
   page.body.classList.add("data");
   page.body.hidden = true;
-  main.replaceChildren(...[head, page.form, loading, page.body].filter(Boolean));
+  main.replaceChildren(...[head, page.form, loading, page.body].filter((part) => part != null));
   main.dataset.page = name;
   document.title = `${title} · Cairn`;
   return { name, page, left, loading, freshness: new Freshness() };
@@ -64,7 +67,8 @@ function openPage(name) {
 
 function navigate() {
   const { page: name, params } = currentRoute();
-  if (!PAGES.has(name)) {
+  const entry = PAGES.get(name);
+  if (!entry) {
     location.replace(link("overview"));
     return;
   }
@@ -72,7 +76,7 @@ function navigate() {
   if (open?.name !== name) {
     const previous = open;
     previous?.left.abort();
-    open = openPage(name);
+    open = openPage(name, entry);
     if (previous) main.focus({ preventScroll: true });
     scrollTo(0, 0);
   }
@@ -105,7 +109,7 @@ function renderNavigation(current) {
   const links = [...PAGES].map(([name, { title }]) =>
     h("a", { href: link(name), "aria-current": name === current ? "page" : null }, title),
   );
-  patch(document.getElementById("pages"), links);
+  patch(byId("pages"), links);
 }
 
 function renderStatus() {
@@ -115,7 +119,7 @@ function renderStatus() {
   main.dataset.loaded = open.rendered && overview !== null;
 }
 
-document.getElementById("skip").addEventListener("click", (event) => {
+byId("skip").addEventListener("click", (event) => {
   event.preventDefault(); // The hash holds the route.
   main.focus();
 });

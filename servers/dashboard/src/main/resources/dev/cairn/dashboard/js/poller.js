@@ -27,7 +27,7 @@ export function poll(load, onData, onError) {
       if (!signal.aborted) onData(data);
     } catch (error) {
       delay = RETRY_MILLIS;
-      if (!signal.aborted) onError(error);
+      if (!signal.aborted) onError(/** @type {Error} */ (error));
     }
     loading = false;
     timer = setTimeout(refreshIfVisible, delay);

@@ -1,10 +1,10 @@
 // The state in the URL hash: `#/page?name=value`.
 
-/** @typedef {Record<string, ?string>} Params */
+/** @typedef {Record<string, string | null | undefined>} Params */
 
 /** @returns {{page: string, params: Params}} */
 export function currentRoute() {
-  const [, page, query] = /^#?\/?([^?]*)\??(.*)$/s.exec(location.hash);
+  const [, page, query] = /^#?\/?([^?]*)\??(.*)$/s.exec(location.hash) ?? [];
   return { page, params: Object.fromEntries(new URLSearchParams(query)) };
 }
 
@@ -14,7 +14,9 @@ export function currentRoute() {
  * @returns {string}
  */
 export function queryString(params) {
-  const entries = Object.entries(params).filter(([, value]) => value != null && value !== "");
+  const entries = Object.entries(params).flatMap(([name, value]) =>
+    value == null || value === "" ? [] : [[name, value]],
+  );
   return entries.length === 0 ? "" : `?${new URLSearchParams(entries)}`;
 }
 

@@ -2,7 +2,7 @@
 
 const STORAGE_KEY = "cairn-theme";
 const systemDark = matchMedia("(prefers-color-scheme: dark)");
-const button = document.getElementById("theme");
+const button = /** @type {HTMLElement} */ (document.getElementById("theme"));
 let chosen = readChoice();
 
 /** Dispatches "change" after the theme has changed. */

@@ -7,7 +7,7 @@
  * @property {number[]} times the edges of the columns
  * @property {Key[]} keys the edges of the rows
  * @property {number[]} regions the number of Regions in each row
- * @property {?number[][]} columns the load per Region; null where there was no report
+ * @property {(number[] | null)[]} columns the load per Region; null where there was no report
  * @property {number} rows
  * @property {number} max the largest value
  */

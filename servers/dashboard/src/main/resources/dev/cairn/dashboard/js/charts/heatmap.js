@@ -37,8 +37,11 @@ export class Heatmap {
     "aria-live": "polite",
     "aria-atomic": true,
   });
-  #grid = null;
+  /** @type {import("./heat-grid.js").HeatGrid} */
+  // @ts-expect-error: `show` sets it before the map is visible and can receive input.
+  #grid;
   #format;
+  /** @type {{column: number, row: number} | null} */
   #cursor = null;
 
   /**
@@ -96,7 +99,8 @@ export class Heatmap {
   }
 
   #window() {
-    return { from: this.#grid.times[0], to: this.#grid.times.at(-1) };
+    const { times } = this.#grid;
+    return { from: times[0], to: times[times.length - 1] };
   }
 
   #draw() {
@@ -106,7 +110,7 @@ export class Heatmap {
     const height = (this.#canvas.height = Math.round(this.#canvas.clientHeight * devicePixelRatio));
     const xs = times.map((time) => Math.round(position(this.#window(), time) * width));
     const ys = Array.from({ length: rows + 1 }, (_, row) => Math.round((row / rows) * height));
-    const context = this.#canvas.getContext("2d");
+    const context = /** @type {CanvasRenderingContext2D} */ (this.#canvas.getContext("2d"));
     columns.forEach((column, i) => {
       if (column === null) return;
       context.fillStyle = heatColor(0);
@@ -165,7 +169,7 @@ export class Heatmap {
       Home: [-Infinity, 0],
       End: [Infinity, 0],
     }[event.key];
-    if (!move || event.altKey || event.metaKey) return;
+    if (!move || !this.#cursor || event.altKey || event.metaKey) return;
     event.preventDefault();
     this.#moveTo(this.#cursor.column + move[0], this.#cursor.row + move[1]);
   }

@@ -26,6 +26,7 @@ export class LineChart {
   /** @type {HTMLElement} */
   element;
   #spec;
+  /** @type {?uPlot} */
   #plot = null;
   #legend = h("div", { class: "legend" });
   #empty = h("div", { class: "chart-empty" }, "No data in this range");
@@ -78,6 +79,7 @@ export class LineChart {
     return { width: this.element.clientWidth, height: this.#spec.height };
   }
 
+  /** @returns {uPlot.Options} */
   #options() {
     const { lines, format, binary } = this.#spec;
     const axis = { font: FONT, stroke: () => color("muted"), ticks: { show: false } };

@@ -41,7 +41,7 @@ export function position({ from, to }, time) {
 export function timeTicks({ from, to }, pixels) {
   const step =
     TICK_STEPS.find((millis) => (millis / (to - from)) * pixels >= TICK_PIXELS_MIN) ??
-    TICK_STEPS.at(-1);
+    TICK_STEPS[TICK_STEPS.length - 1];
   const offset = new Date(from).getTimezoneOffset() * MINUTE;
   const ticks = [];
   for (let time = Math.ceil((from - offset) / step) * step + offset; time <= to; time += step) {

@@ -5,7 +5,8 @@ import { moment } from "../format.js";
 import { icon, iconLine, muted, text } from "../widgets.js";
 import { position } from "./time-axis.js";
 
-/** @typedef {{time: number, kind: string, severity: string, store: ?string, text: string}} ClusterEvent */
+/** @typedef {import("../widgets.js").Tone} Tone */
+/** @typedef {{time: number, kind: string, severity: Tone, store: ?string, text: string}} ClusterEvent */
 
 // A lane with a tone shows a bar from each event of its first kind to the next of its second.
 const LANES = [
@@ -15,7 +16,7 @@ const LANES = [
   { name: "PD", kinds: ["pd-leader"] },
 ];
 
-/** @type {(event: ClusterEvent) => import("../widgets.js").Tone} */
+/** @type {(event: ClusterEvent) => Tone} */
 export function eventTone(event) {
   return event.kind === "store-recovered" || event.kind === "eviction-ended"
     ? "ok"
@@ -33,12 +34,14 @@ export class Timeline {
   readout = h("div", { class: "readout" });
   #events = [];
   #window;
+  /** @type {string | null | undefined} */
   #selectedKey = null;
 
   constructor() {
     for (const type of ["focusin", "pointerover"]) {
       this.element.addEventListener(type, ({ target }) => {
-        const marker = target.closest(".marker");
+        /** @type {?HTMLElement} */
+        const marker = /** @type {Element} */ (target).closest(".marker");
         if (!marker) return;
         this.#selectedKey = marker.dataset.key;
         this.#render();
@@ -75,6 +78,7 @@ export class Timeline {
     );
   }
 
+  /** @param {(typeof LANES)[number]} lane */
   #lane({ name, kinds, tone }, tabStop) {
     const events = this.#events.filter((event) => kinds.includes(event.kind));
     const bars = (tone ? periods(events, kinds) : []).map(({ from, to }) => {
@@ -110,13 +114,17 @@ export class Timeline {
     ];
     if (next === undefined || event.altKey || event.metaKey) return;
     event.preventDefault();
-    [...this.element.querySelectorAll(".marker")]
-      .find((marker) => marker.dataset.key === keys[next])
-      ?.focus();
+    /** @type {NodeListOf<HTMLElement>} */
+    const markers = this.element.querySelectorAll(".marker");
+    [...markers].find((marker) => marker.dataset.key === keys[next])?.focus();
   }
 }
 
-// Only periods whose end is known get a bar: an event may be missing after a PD failover.
+/**
+ * Only periods whose end is known get a bar: an event may be missing after a PD failover.
+ * @param {ClusterEvent[]} events
+ * @param {string[]} kinds
+ */
 function periods(events, [startKind, endKind]) {
   const started = new Map();
   const result = [];

@@ -100,6 +100,7 @@ function fullBackupsCard(backups) {
     ];
     return card("Full backups", null, empty("No full backup is running", hint));
   }
+  /** @type {import("../table.js").Column<any>[]} */
   const columns = [
     { title: "Name", kind: "wide", cell: ({ name }) => text(name) },
     { title: "Snapshot time", kind: "tight", cell: ({ backupTime }) => dateTime(backupTime) },

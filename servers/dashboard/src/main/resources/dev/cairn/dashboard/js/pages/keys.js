@@ -20,6 +20,7 @@ const METRICS = {
 
 /** @type {(signal: AbortSignal) => import("../main.js").Page} */
 export function keysPage(signal) {
+  /** @type {[string, string][]} */
   const options = Object.entries(METRICS).map(([name, { title }]) => [name, title]);
   const metric = choice({ id: "heatmap-metric", label: "Metric", param: "metric", options });
   const range = rangeChoice();
@@ -69,6 +70,7 @@ function regionsLink(start) {
   return link("regions", { by: "hex", q: start.hex });
 }
 
+/** @param {ReturnType<typeof hottestRanges>} ranges */
 function hottestCard(ranges, title, format) {
   const open = ({ start }) =>
     start.hex === null ? muted("Redacted") : h("a", { href: regionsLink(start) }, "View Regions");

@@ -11,6 +11,7 @@ import { link } from "../route.js";
 import { VERDICTS } from "../verdict.js";
 import { card, icon, iconLine, meter, muted, text, tile } from "../widgets.js";
 
+/** @type {[import("../charts/line-chart.js").ChartSpec, string][]} */
 const CHARTS = [
   [THROUGHPUT, "Requests per second, all stores"],
   [TRAFFIC, "Bytes per second, all stores"],

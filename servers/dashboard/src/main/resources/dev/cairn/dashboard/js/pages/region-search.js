@@ -7,11 +7,13 @@ import { setParams } from "../route.js";
 
 /** @typedef {import("../route.js").Params} Params */
 
+/** @type {[string, string][]} */
 const KINDS = [
   ["key", "Key"],
   ["hex", "Key in hex"],
   ["id", "Region id"],
 ];
+/** @type {[string, string][]} */
 const FILTERS = [
   ["all", "All Regions"],
   ["under-replicated", "Under-replicated"],

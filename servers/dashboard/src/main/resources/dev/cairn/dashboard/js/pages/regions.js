@@ -104,6 +104,7 @@ function nothingFound(total) {
     : empty("No Region matches", "Change the search, or show all Regions.");
 }
 
+/** @returns {import("../table.js").Column<any>[]} */
 function regionColumns(opened) {
   const toggle = ({ id, match }) => [
     h(

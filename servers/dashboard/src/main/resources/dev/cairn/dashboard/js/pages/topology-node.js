@@ -130,7 +130,7 @@ function readinessSummary(readiness) {
 function checks(readiness, now) {
   if (!readiness) return null;
   const failingFirst = readiness.checks.toSorted(
-    (a, b) => (a.status === "ok") - (b.status === "ok"),
+    (a, b) => Number(a.status === "ok") - Number(b.status === "ok"),
   );
   const items = failingFirst.map(({ name, status, detail }) =>
     h(

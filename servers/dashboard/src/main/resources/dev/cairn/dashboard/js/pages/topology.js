@@ -20,6 +20,7 @@ const labelValue = (node, name) => node.labels.find(({ key }) => key === name)?.
 
 /** @type {() => import("../main.js").Page} */
 export function topologyPage() {
+  /** @type {[string, string][]} */
   const options = [
     ["all", "All nodes"],
     ["problems", "Nodes with problems"],
@@ -95,6 +96,7 @@ function zones(nodes, levels, view) {
   );
 }
 
+/** @type {(nodes: object[], levels: string[], view: object) => import("../dom.js").Child} */
 function locations(nodes, [level, ...lower], view) {
   if (!level)
     return nodes.map((node) => (isStore(node) ? storeNode(node, view) : pdNode(node, view)));
