@@ -61,6 +61,7 @@
     <re2j.version>1.8</re2j.version>
     <protobuf.version>4.36.2</protobuf.version>
     <grpc.version>1.85.1</grpc.version>
+    <guava.version>33.6.0-jre</guava.version>
     <netty.version>4.2.17.Final</netty.version>
     <grpc.codegen.version>1.83.1</grpc.codegen.version>
     <junit.version>6.1.3</junit.version>
@@ -121,6 +122,12 @@
         <type>pom</type><scope>import</scope>
       </dependency>
       <dependency><groupId>tools.profiler</groupId><artifactId>async-profiler</artifactId><version>${async-profiler.version}</version></dependency>
+      <!-- The version that gRPC asks for, but not its Android variant. -->
+      <dependency>
+        <groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version>
+        <!-- gRPC brings a newer version. -->
+        <exclusions><exclusion><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
