@@ -18,6 +18,7 @@
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-engine</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-proto</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-base</artifactId></dependency>
+    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
@@ -38,6 +39,30 @@
     </plugins>
   </build>
   <profiles>
+    <!-- Lists the libraries that the profile below copies, for ThirdPartyPageTest. -->
+    <profile>
+      <id>licences</id>
+      <activation><property><name>!quick</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>shipped-libraries</id>
+                <phase>generate-test-resources</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration>
+                  <includeScope>runtime</includeScope>
+                  <excludeGroupIds>dev.cairn</excludeGroupIds>
+                  <outputFile>${project.build.directory}/shipped-libraries.txt</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The launcher runs target/cairn/lib. Only its own build writes there, so tests never replace the jars of a running playground. -->
     <profile>
       <id>quick</id>
