@@ -41,6 +41,8 @@
     <java.client.release>17</java.client.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <test.jvm.args>--add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <!-- Most modules' tests end before the optimizing JIT compiler pays off. Those that compute for long clear this. -->
+    <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
     <!-- The default test tier, as JUnit tag expressions; the profiles below select the others (docs/internals/testing.md). -->
     <unit.tags>!(full | soak)</unit.tags>
     <it.tags>smoke &amp; !(full | soak)</it.tags>
@@ -196,7 +198,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- -ea is surefire's default; the rest keeps JDK 25 quiet about JNI (RocksDB) and Unsafe (Netty). -->
-            <argLine>${test.jvm.args} -XX:+UseParallelGC</argLine>
+            <argLine>${test.jvm.args} -XX:+UseParallelGC ${test.jit.args}</argLine>
             <groups>${unit.tags}</groups>
             <systemPropertyVariables>
               <cairn.seed>${test.seed}</cairn.seed>
