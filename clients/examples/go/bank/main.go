@@ -17,6 +17,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/tikv/client-go/v2/config"
 	tikverr "github.com/tikv/client-go/v2/error"
 	"github.com/tikv/client-go/v2/txnkv"
 )
@@ -31,7 +32,12 @@ const (
 func main() {
 	pd := flag.String("pd", "127.0.0.1:2379", "address of PD")
 	duration := flag.Duration("duration", 5*time.Second, "how long to run")
+	var security config.Security
+	flag.StringVar(&security.ClusterSSLCA, "ca", "", "CA certificate (PEM); enables TLS")
+	flag.StringVar(&security.ClusterSSLCert, "cert", "", "client certificate (PEM)")
+	flag.StringVar(&security.ClusterSSLKey, "key", "", "private key (PEM) for -cert")
 	flag.Parse()
+	config.UpdateGlobal(func(c *config.Config) { c.Security = security })
 
 	stop, cancelSignal := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer cancelSignal()

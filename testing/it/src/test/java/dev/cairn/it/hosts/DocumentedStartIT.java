@@ -1,10 +1,15 @@
 package dev.cairn.it.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.cairn.it.cluster.CairnClients;
+import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.GoExamples;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.net.tls.Tls;
+import dev.cairn.net.tls.TlsConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,49 +20,71 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Runs the commands under "Several hosts" in `docs/operate/operations.md`. Only their addresses
-/// and data directories are replaced.
+/// Runs the commands of `docs/operate/deployment.md`, from the certificates to the failover. Only
+/// their addresses and directories are replaced.
 final class DocumentedStartIT {
   @RegisterExtension static final NetworkExtension HOSTS = new NetworkExtension();
 
-  private static final Pattern DOCUMENTED_ADDRESS = Pattern.compile("10\\.0\\.1\\.\\d+");
+  private static final Path PAGE = Path.of("../../docs/operate/deployment.md");
+  private static final Pattern DOCUMENTED_ADDRESS = Pattern.compile("10\\.0\\.1\\.(\\d)");
+  private static final Pattern SHELL_BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
 
   private final Network network = HOSTS.network();
-  private final Map<String, Host> byDocumentedAddress = new HashMap<>();
-  private final Map<Member, Host> hosts = new HashMap<>();
+  private final List<Host> nodes =
+      List.of(network.addHost("node1"), network.addHost("node2"), network.addHost("node3"));
+  private final Host workstation = network.addHost("workstation");
+  private int commandsRun;
 
   @Test
   void clientGoCommitsWhileTheHostOfALeaderIsCutOff() throws IOException {
+    assumeTrue(ExternalProgram.isInstalled("openssl"), "openssl is not installed");
     GoExamples.build("./bank", network.home());
-    var cluster = documentedCluster();
+    shell(workstation, block("openssl req"));
+    var files = new TlsConfig(file("ca.pem"), file("ops.pem"), file("ops.key"), List.of());
+    var tls = Tls.once(files).forHttp();
+    var cluster = documentedCluster(tls);
     cluster.start();
-    var client = network.addHost("client");
-    var listing = client.cairn("ctl", command("ctl", client));
-    listing.start();
-    assertThat(listing.awaitExit(RealCluster.DEADLINE)).as(listing.output()).isZero();
-    assertThat(listing.output()).contains(cluster.stores().stream().map(Member::address).toList());
+    assertThat(runAll(block("cairn ctl store")).getFirst())
+        .contains(cluster.stores().stream().map(Member::address).toList());
 
-    var program = network.home().resolve("bank").toString();
-    try (var bank = client.start(program, "-pd", cluster.pdLeader().address(), "-duration", "1h");
-        var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+    try (var bank = startBank(cluster);
+        var http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build()) {
       GoExamples.awaitTransfers(bank);
       network.isolate(cluster.host(regionLeader(cluster)));
       GoExamples.awaitTransfers(bank);
+      assertThat(runAll(block("cairn txn get")).getFirst().lines()).contains("hello");
       network.heal();
+      // The next fault cuts off a store too, so this one must be back first.
+      cluster.members().forEach(cluster::awaitReady);
       var forwarded = isolatePdLeaderDuringARequest(cluster, http);
       GoExamples.awaitTransfers(bank);
       assertThat(forwarded).as("the follower's response").succeedsWithin(RealCluster.DEADLINE);
       network.heal();
-      GoExamples.stopAndAudit(bank, cluster.pdAddresses());
+      GoExamples.stopAndAudit(
+          bank,
+          CairnClients.patient(cluster.pdAddresses())
+              .tls(Path.of(file("ca.pem")), Path.of(file("app.pem")), Path.of(file("app.key"))));
     }
     cluster.members().forEach(cluster::awaitReady);
+    RealCluster.awaiting("equal replicas")
+        .untilAsserted(() -> runAll(block("cairn ctl region --check")));
+  }
+
+  private ExternalProgram startBank(HostCluster cluster) {
+    return workstation.start(
+        file("bank"),
+        "-pd=" + cluster.pdLeader().address(),
+        "-duration=1h",
+        "-ca=" + file("ca.pem"),
+        "-cert=" + file("app.pem"),
+        "-key=" + file("app.key"));
   }
 
   /// Returns the response to a request that a follower forwards on its open connection to the
@@ -67,7 +94,7 @@ final class DocumentedStartIT {
     var follower =
         cluster.pds().stream().filter(pd -> !pd.equals(leader)).findFirst().orElseThrow();
     var request =
-        HttpRequest.newBuilder(URI.create("http://" + follower.address() + "/pd/api/v1/stores"))
+        HttpRequest.newBuilder(URI.create("https://" + follower.address() + "/pd/api/v1/stores"))
             .timeout(RealCluster.DEADLINE)
             .build();
     http.sendAsync(request, BodyHandlers.discarding()).join();
@@ -75,54 +102,71 @@ final class DocumentedStartIT {
     return http.sendAsync(request, BodyHandlers.discarding());
   }
 
-  private HostCluster documentedCluster() throws IOException {
-    for (int i = 1; i <= 3; i++) {
-      byDocumentedAddress.put("10.0.1." + i, network.addHost("pd" + i));
-      byDocumentedAddress.put("10.0.1.1" + i, network.addHost("store" + i));
-    }
+  private HostCluster documentedCluster(SSLContext tls) throws IOException {
     var pds = new ArrayList<Member>();
     var stores = new ArrayList<Member>();
-    for (int i = 1; i <= 3; i++) {
-      pds.add(member("pd", host("10.0.1." + i), 2379, 2379, 2380));
-      stores.add(member("store", host("10.0.1.1" + i), 20160, 20180, 20160));
+    var hosts = new HashMap<Member, Host>();
+    var starts = block("cairn pd").lines().toList();
+    for (var node : nodes) {
+      shell(node, block("cat >"));
+      var pd = node.cairn(node.name(), arguments(node, starts.getFirst()));
+      var store = node.cairn(node.name() + "-store", arguments(node, starts.getLast()));
+      var at = node.ipv4() + ":";
+      var dir = network.home().resolve(node.name());
+      pds.add(new Member(pd, at + 2379, at + 2379, at + 2380, dir.resolve("pd")));
+      stores.add(new Member(store, at + 20160, at + 20180, at + 20160, dir.resolve("store")));
+      hosts.put(pds.getLast(), node);
+      hosts.put(stores.getLast(), node);
     }
-    return new HostCluster(pds, stores, hosts, null);
+    return new HostCluster(pds, stores, hosts, tls);
   }
 
-  private Host host(String documentedAddress) {
-    return Objects.requireNonNull(byDocumentedAddress.get(documentedAddress), documentedAddress);
+  /// Runs `cairn` commands, which must succeed, on the workstation and returns their outputs.
+  private List<String> runAll(String commands) throws IOException {
+    var outputs = new ArrayList<String>();
+    for (var line : commands.lines().toList()) {
+      var arguments = arguments(workstation, block("CLUSTER=") + line);
+      var process = workstation.cairn("command-" + ++commandsRun, arguments);
+      process.start();
+      assertThat(process.awaitExit(RealCluster.DEADLINE)).as(process.output()).isZero();
+      outputs.add(process.output());
+    }
+    return outputs;
   }
 
-  private Member member(String subcommand, Host host, int port, int statusPort, int peerPort)
-      throws IOException {
-    var process = host.cairn(host.name(), command(subcommand, host));
-    var at = host.ipv4() + ":";
-    var member = new Member(process, at + port, at + statusPort, at + peerPort, dataDir(host));
-    hosts.put(member, host);
-    return member;
+  /// The arguments of the script's one `cairn` command, as the shell expands them.
+  private List<String> arguments(Host host, String script) {
+    return shell(host, "cairn() { printf '%s\\n' \"$@\"; }\n" + script).lines().toList();
   }
 
-  private Path dataDir(Host host) {
-    return network.home().resolve(host.name());
-  }
-
-  /// The arguments of the section's first `cairn SUBCOMMAND`, as a shell on the host expands them.
-  private List<String> command(String subcommand, Host host) throws IOException {
-    var page = Files.readString(Path.of("../../docs/operate/operations.md")).replace("\\\n", " ");
-    var line =
-        page.lines()
-            .dropWhile(text -> !text.equals("### Several hosts"))
-            .filter(text -> text.startsWith("cairn " + subcommand + " "))
-            .findFirst()
-            .orElseThrow();
-    var expanded =
+  /// Runs a script of the page. The directory that the page would copy to a host stands in for that
+  /// host's directories.
+  private String shell(Host host, String script) {
+    var local =
         DOCUMENTED_ADDRESS
-            .matcher(line.substring("cairn ".length()))
-            .replaceAll(found -> host(found.group()).ipv4())
-            .replace("$NAME", host.name())
-            .replace("$IP", host.ipv4())
-            .replace("/var/lib/cairn/" + subcommand, dataDir(host).toString());
-    return List.of(expanded.split(" +"));
+            .matcher(script)
+            .replaceAll(found -> nodes.get(Integer.parseInt(found.group(1)) - 1).ipv4())
+            .replace("/etc/cairn", file(host.name()))
+            .replace("/var/lib/cairn", file(host.name()));
+    var setup = "cd '%s'; NAME=%s IP=%s\n".formatted(network.home(), host.name(), host.ipv4());
+    try (var bash = host.start("bash", "-euo", "pipefail", "-c", setup + local)) {
+      return bash.awaitSuccess(RealCluster.DEADLINE);
+    }
+  }
+
+  /// The page's first shell block that has a line with this start.
+  private static String block(String start) throws IOException {
+    return SHELL_BLOCK
+        .matcher(Files.readString(PAGE))
+        .results()
+        .map(found -> found.group(1))
+        .filter(block -> block.lines().anyMatch(line -> line.startsWith(start)))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError(PAGE + " has no command '" + start + "'"));
+  }
+
+  private String file(String name) {
+    return network.home().resolve(name).toString();
   }
 
   private static Member regionLeader(HostCluster cluster) {
