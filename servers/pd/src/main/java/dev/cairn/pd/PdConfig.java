@@ -1,13 +1,16 @@
 package dev.cairn.pd;
 
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.pd.config.PdConfigExtension;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.health.HealthConfig;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 
 /// The configuration of a PD member. [#of] supplies the defaults.
 ///
@@ -26,6 +29,7 @@ import java.time.Duration;
 /// @param rolesPath the file that assigns roles to certificate names; empty means no roles
 /// @param auditLogPath the file to which administrative actions are appended; may be empty
 /// @param redactKeys whether the dashboard hides user keys; `security.redact-info-log`
+/// @param extension further keys; not a public API
 public record PdConfig(
     String name,
     Path dataDir,
@@ -39,7 +43,8 @@ public record PdConfig(
     TlsConfig tls,
     String rolesPath,
     String auditLogPath,
-    boolean redactKeys) {
+    boolean redactKeys,
+    PdConfigExtension extension) {
 
   public PdConfig {
     require(!name.isBlank(), "--name must not be empty");
@@ -55,6 +60,38 @@ public record PdConfig(
             + mergedBytes
             + " bytes, too small to merge any Region: give the size with a unit, such as \"54MiB\"");
     require(tsoWindow.toMillis() >= 1, "tso-save-interval must be at least 1 ms");
+  }
+
+  /// Uses the defaults for the keys of the extension.
+  public PdConfig(
+      String name,
+      Path dataDir,
+      String clientUrl,
+      String advertiseClientUrl,
+      PdPeers peers,
+      ScheduleConfig schedule,
+      ReplicationConfig replication,
+      HealthConfig health,
+      Duration tsoWindow,
+      TlsConfig tls,
+      String rolesPath,
+      String auditLogPath,
+      boolean redactKeys) {
+    this(
+        name,
+        dataDir,
+        clientUrl,
+        advertiseClientUrl,
+        peers,
+        schedule,
+        replication,
+        health,
+        tsoWindow,
+        tls,
+        rolesPath,
+        auditLogPath,
+        redactKeys,
+        ConfigRecords.defaults(PdConfigExtension.class));
   }
 
   /// Without key redaction.
@@ -116,161 +153,48 @@ public record PdConfig(
 
   /// The defaults: 3 replicas, a store is down after 30 minutes, a TSO window of 3 seconds.
   public static PdConfig of(Path dataDir, String clientUrl) {
-    return new PdConfig(
-        /* name= */ "pd",
-        dataDir,
-        clientUrl,
-        /* advertiseClientUrl= */ "",
-        PdPeers.NONE,
-        ScheduleConfig.DEFAULT,
-        ReplicationConfig.DEFAULT,
-        HealthConfig.DEFAULT,
-        /* tsoWindow= */ Duration.ofSeconds(3),
-        TlsConfig.NONE);
+    return ConfigRecords.copy(
+        PdSettings.defaults().toConfig(), Map.of("dataDir", dataDir, "clientUrl", clientUrl));
   }
 
   /// Returns a copy with the given member name.
   public PdConfig withName(String other) {
-    return new PdConfig(
-        other,
-        dataDir,
-        clientUrl,
-        advertiseClientUrl,
-        peers,
-        schedule,
-        replication,
-        health,
-        tsoWindow,
-        tls,
-        rolesPath,
-        auditLogPath,
-        redactKeys);
+    return ConfigRecords.copy(this, Map.of("name", other));
   }
 
   /// Returns a copy with the given advertised client URL.
   public PdConfig withAdvertiseClientUrl(String other) {
-    return new PdConfig(
-        name,
-        dataDir,
-        clientUrl,
-        other,
-        peers,
-        schedule,
-        replication,
-        health,
-        tsoWindow,
-        tls,
-        rolesPath,
-        auditLogPath,
-        redactKeys);
+    return ConfigRecords.copy(this, Map.of("advertiseClientUrl", other));
   }
 
   /// Returns a copy with the given number of replicas.
   public PdConfig withMaxReplicas(int other) {
-    return new PdConfig(
-        name,
-        dataDir,
-        clientUrl,
-        advertiseClientUrl,
-        peers,
-        schedule,
-        replication.withMaxReplicas(other),
-        health,
-        tsoWindow,
-        tls,
-        rolesPath,
-        auditLogPath,
-        redactKeys);
+    return ConfigRecords.copy(this, Map.of("replication", replication.withMaxReplicas(other)));
   }
 
   /// Returns a copy with the given peer settings.
   public PdConfig withPeers(PdPeers others) {
-    return new PdConfig(
-        name,
-        dataDir,
-        clientUrl,
-        advertiseClientUrl,
-        others,
-        schedule,
-        replication,
-        health,
-        tsoWindow,
-        tls,
-        rolesPath,
-        auditLogPath,
-        redactKeys);
+    return ConfigRecords.copy(this, Map.of("peers", others));
   }
 
   /// Returns a copy with the given TLS settings.
   public PdConfig withTls(TlsConfig other) {
-    return new PdConfig(
-        name,
-        dataDir,
-        clientUrl,
-        advertiseClientUrl,
-        peers,
-        schedule,
-        replication,
-        health,
-        tsoWindow,
-        other,
-        rolesPath,
-        auditLogPath,
-        redactKeys);
+    return ConfigRecords.copy(this, Map.of("tls", other));
   }
 
   /// Returns a copy with the given roles file.
   public PdConfig withRolesPath(String other) {
-    return new PdConfig(
-        name,
-        dataDir,
-        clientUrl,
-        advertiseClientUrl,
-        peers,
-        schedule,
-        replication,
-        health,
-        tsoWindow,
-        tls,
-        other,
-        auditLogPath,
-        redactKeys);
+    return ConfigRecords.copy(this, Map.of("rolesPath", other));
   }
 
   /// Returns a copy with the given audit log file.
   public PdConfig withAuditLogPath(String other) {
-    return new PdConfig(
-        name,
-        dataDir,
-        clientUrl,
-        advertiseClientUrl,
-        peers,
-        schedule,
-        replication,
-        health,
-        tsoWindow,
-        tls,
-        rolesPath,
-        other,
-        redactKeys);
+    return ConfigRecords.copy(this, Map.of("auditLogPath", other));
   }
 
   /// Returns a copy that hides or shows user keys in the dashboard.
   public PdConfig withRedactKeys(boolean other) {
-    return new PdConfig(
-        name,
-        dataDir,
-        clientUrl,
-        advertiseClientUrl,
-        peers,
-        schedule,
-        replication,
-        health,
-        tsoWindow,
-        tls,
-        rolesPath,
-        auditLogPath,
-        other);
+    return ConfigRecords.copy(this, Map.of("redactKeys", other));
   }
 
   private static void requireScheme(String flag, String url, TlsConfig tls) {

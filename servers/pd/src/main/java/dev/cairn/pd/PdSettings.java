@@ -1,8 +1,11 @@
 package dev.cairn.pd;
 
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.Default;
 import dev.cairn.base.config.LogFileConfig;
 import dev.cairn.base.config.LogLevels;
 import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.pd.config.PdConfigExtension;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.health.HealthConfig;
@@ -35,22 +38,60 @@ import java.util.List;
 /// @param schedule Scheduling limits and thresholds. A schedule limit is the maximum number of
 ///   concurrent operators of one kind; 0 disables that kind.
 /// @param healthCheck How PD probes stores and reacts to unhealthy ones.
+/// @param extension Further keys; declare new ones there. Not a public API.
 public record PdSettings(
-    String name,
-    Path dataDir,
-    String clientUrls,
-    String advertiseClientUrls,
-    String peerUrls,
-    String advertisePeerUrls,
-    String initialCluster,
-    String join,
-    boolean forceNewCluster,
-    Duration tsoSaveInterval,
+    @Default("pd") String name,
+    @Default("pd") Path dataDir,
+    @Default("http://127.0.0.1:2379") String clientUrls,
+    @Default("") String advertiseClientUrls,
+    @Default("") String peerUrls,
+    @Default("") String advertisePeerUrls,
+    @Default("") String initialCluster,
+    @Default("") String join,
+    @Default("false") boolean forceNewCluster,
+    @Default("3s") Duration tsoSaveInterval,
     ReplicationConfig replication,
     ScheduleConfig schedule,
     HealthConfig healthCheck,
     Log log,
-    Security security) {
+    Security security,
+    PdConfigExtension extension) {
+
+  /// Uses the defaults for the keys of the extension.
+  public PdSettings(
+      String name,
+      Path dataDir,
+      String clientUrls,
+      String advertiseClientUrls,
+      String peerUrls,
+      String advertisePeerUrls,
+      String initialCluster,
+      String join,
+      boolean forceNewCluster,
+      Duration tsoSaveInterval,
+      ReplicationConfig replication,
+      ScheduleConfig schedule,
+      HealthConfig healthCheck,
+      Log log,
+      Security security) {
+    this(
+        name,
+        dataDir,
+        clientUrls,
+        advertiseClientUrls,
+        peerUrls,
+        advertisePeerUrls,
+        initialCluster,
+        join,
+        forceNewCluster,
+        tsoSaveInterval,
+        replication,
+        schedule,
+        healthCheck,
+        log,
+        security,
+        ConfigRecords.defaults(PdConfigExtension.class));
+  }
 
   /// Without `force-new-cluster`.
   public PdSettings(
@@ -91,7 +132,7 @@ public record PdSettings(
   /// @param level Lowest level that is logged: `debug`, `info`, `warn` or `error`. `cairn ctl log`
   ///   changes it until the process ends.
   /// @param file The log file and its rotation.
-  public record Log(String level, LogFileConfig file) {
+  public record Log(@Default("info") String level, LogFileConfig file) {
     public Log {
       level = LogLevels.normalize(level);
     }
@@ -118,13 +159,13 @@ public record PdSettings(
   /// @param auditLogPath File to which administrative actions are appended. Empty means no such
   ///   file.
   public record Security(
-      String cacertPath,
-      String certPath,
-      String keyPath,
-      List<String> certAllowedCn,
-      boolean redactInfoLog,
-      String rolesPath,
-      String auditLogPath) {
+      @Default("") String cacertPath,
+      @Default("") String certPath,
+      @Default("") String keyPath,
+      @Default("") List<String> certAllowedCn,
+      @Default("false") boolean redactInfoLog,
+      @Default("") String rolesPath,
+      @Default("") String auditLogPath) {
     public Security {
       certAllowedCn = List.copyOf(certAllowedCn);
     }
@@ -142,27 +183,7 @@ public record PdSettings(
 
   /// A PD on 127.0.0.1:2379 with its data in `pd`.
   public static PdSettings defaults() {
-    var config = PdConfig.of(Path.of("pd"), "http://127.0.0.1:2379");
-    return new PdSettings(
-        config.name(),
-        config.dataDir(),
-        config.clientUrl(),
-        config.advertiseClientUrl(),
-        /* peerUrls= */ "",
-        /* advertisePeerUrls= */ "",
-        /* initialCluster= */ "",
-        /* join= */ "",
-        config.tsoWindow(),
-        config.replication(),
-        config.schedule(),
-        config.health(),
-        new Log(/* level= */ "info"),
-        new Security(
-            /* cacertPath= */ "",
-            /* certPath= */ "",
-            /* keyPath= */ "",
-            /* certAllowedCn= */ List.of(),
-            /* redactInfoLog= */ false));
+    return ConfigRecords.defaults(PdSettings.class);
   }
 
   /// Converts to the server's configuration.
@@ -181,6 +202,7 @@ public record PdSettings(
             security.cacertPath, security.certPath, security.keyPath, security.certAllowedCn),
         security.rolesPath,
         security.auditLogPath,
-        security.redactInfoLog);
+        security.redactInfoLog,
+        extension);
   }
 }

@@ -3,12 +3,16 @@ package dev.cairn.cli.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigExtension;
 import dev.cairn.base.config.ConfigText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -36,42 +40,60 @@ final class ConfigTable {
 
   /// One table for the top-level keys, and a heading and a table for each TOML section.
   String sections() {
-    return section(type, "");
+    return section(components(type), "");
   }
 
   /// The rows of the top-level keys, each key preceded by `label`.
   String rows(String label) {
-    return rows(type, "", label);
+    return rows(components(type), "", label);
   }
 
-  private String section(Class<?> section, String prefix) {
+  private String section(List<RecordComponent> section, String prefix) {
     var out = new StringBuilder(HEADER).append(rows(section, prefix, ""));
-    var descriptions = descriptions(section);
-    for (var component : section.getRecordComponents()) {
+    var tables = new LinkedHashMap<String, List<RecordComponent>>();
+    for (var component : section) {
       if (isSection(component.getType())) {
-        var key = prefix + kebab(component.getName());
-        out.append("\n### `[").append(key).append("]`\n\n");
-        var description = descriptions.get(component.getName());
-        if (description != null) {
-          out.append(description).append("\n\n");
-        }
-        out.append(section(component.getType(), key + "."));
+        tables
+            .computeIfAbsent(prefix + kebab(component.getName()), _ -> new ArrayList<>())
+            .add(component);
       }
     }
+    tables.forEach((key, parts) -> {
+      out.append("\n### `[").append(key).append("]`\n\n");
+      var description = description(parts.getFirst());
+      if (!description.isEmpty()) {
+        out.append(description).append("\n\n");
+      }
+      var merged = parts.stream().flatMap(part -> components(part.getType()).stream()).toList();
+      out.append(section(merged, key + "."));
+    });
     return out.toString();
   }
 
-  private String rows(Class<?> section, String prefix, String label) {
+  /// The components of a record, with those of its extension in place of the extension.
+  private static List<RecordComponent> components(Class<?> type) {
+    return Stream.of(type.getRecordComponents())
+        .flatMap(each ->
+            ConfigExtension.class.isAssignableFrom(each.getType())
+                ? components(each.getType()).stream()
+                : Stream.of(each))
+        .toList();
+  }
+
+  private static String description(RecordComponent component) {
+    return descriptions(component.getDeclaringRecord()).getOrDefault(component.getName(), "");
+  }
+
+  private String rows(List<RecordComponent> section, String prefix, String label) {
     var out = new StringBuilder();
-    var descriptions = descriptions(section);
-    for (var component : section.getRecordComponents()) {
+    for (var component : section) {
       if (!isSection(component.getType())) {
         var key = prefix + kebab(component.getName());
-        var description = descriptions.getOrDefault(component.getName(), "");
+        var description = description(component);
         assertThat(description)
             .withFailMessage(
                 "key '%s' has no description: add `@param %s` to the comment of %s",
-                key, component.getName(), section.getName())
+                key, component.getName(), component.getDeclaringRecord().getName())
             .isNotBlank();
         assertThat(defaults).containsKey(key);
         var value = ConfigText.toFlag(defaults.getOrDefault(key, ""));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.config.ConfigText;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -119,10 +121,13 @@ final class ConfigurationPageTest {
   }
 
   private static String pdTables() {
-    return new ConfigTable(
-            PdSettings.defaults(),
-            key -> key.startsWith("schedule.") || key.startsWith("replication.") ? "yes" : "no")
-        .sections();
+    var defaults = PdSettings.defaults();
+    var online = new HashSet<String>();
+    ConfigText.toMap(defaults.schedule()).keySet().forEach(key -> online.add("schedule." + key));
+    ConfigText.toMap(defaults.replication())
+        .keySet()
+        .forEach(key -> online.add("replication." + key));
+    return new ConfigTable(defaults, key -> online.contains(key) ? "yes" : "no").sections();
   }
 
   private String schedulerTable() {

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.net.tls.TlsConfig;
 import dev.cairn.pd.PdConfig;
+import dev.cairn.pd.PdPeers;
 import dev.cairn.pd.PdSettings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -55,5 +59,34 @@ final class PdSettingsTest {
         .hasMessageContaining("max-replicas must lie between 1 and 15, not 16");
     assertThatThrownBy(() -> bound("[schedule]\nregion-shedule-limit = 1"))
         .hasMessageContaining("did you mean 'schedule.region-schedule-limit'?");
+  }
+
+  @Test
+  void eachCopyMethodChangesItsOwnKeyAndValidatesTheResult() {
+    var base = PdConfig.of(Path.of("d"), "http://a:1");
+    assertThat(base.peers()).isEqualTo(PdPeers.NONE);
+    var copy =
+        base.withName("n")
+            .withAdvertiseClientUrl("http://b:2")
+            .withMaxReplicas(5)
+            .withPeers(new PdPeers("http://c:3", "", "", "", false))
+            .withRolesPath("r")
+            .withAuditLogPath("l")
+            .withRedactKeys(true);
+    assertThat(copy)
+        .isEqualTo(
+            bound(
+                """
+                name = "n"
+                data-dir = "d"
+                client-urls = "http://a:1"
+                advertise-client-urls = "http://b:2"
+                peer-urls = "http://c:3"
+                replication.max-replicas = 5
+                security = { roles-path = "r", audit-log-path = "l", redact-info-log = true }
+                """));
+    assertThatThrownBy(() -> copy.withTls(new TlsConfig("", "cert", "key", List.of())))
+        .isInstanceOf(CairnException.class)
+        .hasMessageContaining("https://host:port");
   }
 }

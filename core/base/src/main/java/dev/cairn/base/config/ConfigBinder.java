@@ -2,10 +2,8 @@ package dev.cairn.base.config;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,10 +12,10 @@ import org.tomlj.TomlTable;
 
 /// Binds settings to a configuration record.
 ///
-/// A component's type is one of: a nested record (a table), `String`, `boolean`, `int`, `long`,
-/// `double`, [java.time.Duration], [ByteSize], [java.nio.file.Path], an enum (in kebab-case),
-/// `List<String>`, `Map<String, String>`. An [IllegalArgumentException] from a record's constructor
-/// is reported as an invalid setting.
+/// A component's type is one of: a nested record (a table or a [ConfigExtension]), `String`,
+/// `boolean`, `int`, `long`, `double`, [java.time.Duration], [ByteSize], [java.nio.file.Path], an
+/// enum (in kebab-case), `List<String>`, `Map<String, String>`. An [IllegalArgumentException] from
+/// a record's constructor is reported as an invalid setting.
 ///
 /// All problems of a source are reported in one [CairnException] with code
 /// [ErrorCode#CONFIG_INVALID]: an unknown key with file, line and the closest known key; a wrong
@@ -47,7 +45,9 @@ public final class ConfigBinder {
       bound = new FlagBinding(flags, problems).bind(base, "");
     }
     if (!problems.isEmpty()) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, String.join("; ", problems));
+      // A record and its extension both report the problems of a table that they share.
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID, String.join("; ", new LinkedHashSet<>(problems)));
     }
     @SuppressWarnings("unchecked")
     var result = (T) bound;
@@ -74,20 +74,13 @@ public final class ConfigBinder {
 
   private static Record rebuild(
       Record base, @Nullable Object[] values, String where, List<String> problems) {
-    var components = base.getClass().getRecordComponents();
-    var types = Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
     try {
-      var constructor = base.getClass().getDeclaredConstructor(types);
-      constructor.setAccessible(true);
-      return (Record) constructor.newInstance(values);
-    } catch (InvocationTargetException e) {
-      if (e.getCause() instanceof IllegalArgumentException invalid) {
-        problems.add(where + ": " + invalid.getMessage());
-        return base;
-      }
+      return ConfigRecords.create(base.getClass(), values);
+    } catch (IllegalArgumentException invalid) {
+      problems.add(where + ": " + invalid.getMessage());
+      return base;
+    } catch (RuntimeException e) {
       throw new CairnException(ErrorCode.BUG, base.getClass() + " threw in its constructor", e);
-    } catch (ReflectiveOperationException e) {
-      throw new CairnException(ErrorCode.BUG, base.getClass() + " cannot be instantiated", e);
     }
   }
 
@@ -103,11 +96,17 @@ public final class ConfigBinder {
       for (int i = 0; i < components.length; i++) {
         var key = KeyNames.kebab(components[i].getName());
         var current = ValueTypes.read(components[i], base);
-        values[i] =
-            unboundKeys.remove(key)
-                ? value(components[i], current, table.get(List.of(key)), append(path, key))
-                : current;
+        if (current instanceof ConfigExtension) {
+          values[i] = bind((Record) current, table, path);
+        } else if (unboundKeys.remove(key)) {
+          values[i] = value(components[i], current, table.get(List.of(key)), append(path, key));
+        } else {
+          values[i] = current;
+        }
       }
+      // Another record of this table binds these. A quoted name with a dot only looks like a key.
+      unboundKeys.removeIf(
+          key -> !key.contains(".") && knownKeys.contains(join(append(path, key))));
       for (var key : unboundKeys) {
         var unknownPath = append(path, key);
         problems.add(
@@ -160,8 +159,7 @@ public final class ConfigBinder {
       var values = new @Nullable Object[components.length];
       var overridden = new ArrayList<String>();
       for (int i = 0; i < components.length; i++) {
-        var key = prefix + KeyNames.kebab(components[i].getName());
-        values[i] = value(components[i], ValueTypes.read(components[i], base), key, overridden);
+        values[i] = value(components[i], ValueTypes.read(components[i], base), prefix, overridden);
       }
       return overridden.isEmpty()
           ? base
@@ -169,9 +167,13 @@ public final class ConfigBinder {
     }
 
     private @Nullable Object value(
-        RecordComponent component, @Nullable Object current, String key, List<String> overridden) {
+        RecordComponent component,
+        @Nullable Object current,
+        String prefix,
+        List<String> overridden) {
+      var key = prefix + KeyNames.kebab(component.getName());
       if (current instanceof Record nested && KeyNames.isTable(component.getType())) {
-        var bound = bind(nested, key + ".");
+        var bound = bind(nested, nested instanceof ConfigExtension ? prefix : key + ".");
         if (!bound.equals(nested)) {
           overridden.add(key);
         }

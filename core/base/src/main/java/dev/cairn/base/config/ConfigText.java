@@ -1,5 +1,7 @@
 package dev.cairn.base.config;
 
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,27 +18,27 @@ public final class ConfigText {
   /// Renders TOML that [ConfigBinder] reads back to an equal record.
   public static String toToml(Record config) {
     var out = new StringBuilder();
-    appendTable(config, List.of(), out);
+    appendTable(Table.of(config), List.of(), out);
     return out.toString();
   }
 
   /// Renders a JSON object with a nested object per table. Durations and sizes are strings.
   public static String toJson(Record config) {
-    return jsonRecord(config);
+    return jsonTable(Table.of(config));
   }
 
   /// The non-null settings by dotted key, such as `server.addr`, in declaration order.
   public static Map<String, Object> toMap(Record config) {
     var out = new LinkedHashMap<String, Object>();
-    collect(config, "", out);
+    collect(Table.of(config), "", out);
     return out;
   }
 
-  private static void collect(Record config, String prefix, Map<String, Object> out) {
-    for (var component : config.getClass().getRecordComponents()) {
-      var key = prefix + KeyNames.kebab(component.getName());
-      var value = ValueTypes.read(component, config);
-      if (value instanceof Record nested && KeyNames.isTable(component.getType())) {
+  private static void collect(Table table, String prefix, Map<String, Object> out) {
+    for (var entry : table.entries.entrySet()) {
+      var key = prefix + entry.getKey();
+      var value = entry.getValue();
+      if (value instanceof Table nested) {
         collect(nested, key + ".", out);
       } else if (value != null) {
         out.put(key, value);
@@ -60,15 +62,15 @@ public final class ConfigText {
     return value.toString();
   }
 
-  private static void appendTable(Record config, List<String> path, StringBuilder out) {
+  private static void appendTable(Table table, List<String> path, StringBuilder out) {
     var tables = new ArrayList<Map.Entry<String, Object>>();
-    for (var component : config.getClass().getRecordComponents()) {
-      var key = KeyNames.kebab(component.getName());
-      var value = ValueTypes.read(component, config);
+    for (var entry : table.entries.entrySet()) {
+      var key = entry.getKey();
+      var value = entry.getValue();
       if (value == null) {
         continue;
       }
-      if (KeyNames.isTable(component.getType()) || value instanceof Map<?, ?>) {
+      if (value instanceof Table || value instanceof Map<?, ?>) {
         tables.add(Map.entry(key, value));
       } else {
         out.append(key).append(" = ").append(scalar(value)).append('\n');
@@ -85,7 +87,7 @@ public final class ConfigText {
                 .append(quoted(String.valueOf(value)))
                 .append('\n'));
       } else {
-        appendTable((Record) inner.getValue(), innerPath, out);
+        appendTable((Table) inner.getValue(), innerPath, out);
       }
     }
   }
@@ -97,20 +99,17 @@ public final class ConfigText {
     out.append('[').append(String.join(".", path)).append("]\n");
   }
 
-  private static String jsonRecord(Record config) {
+  private static String jsonTable(Table table) {
     var members = new ArrayList<String>();
-    for (var component : config.getClass().getRecordComponents()) {
-      var key = quoted(KeyNames.kebab(component.getName()));
-      members.add(key + ":" + json(ValueTypes.read(component, config)));
-    }
+    table.entries.forEach((key, value) -> members.add(quoted(key) + ":" + json(value)));
     return "{" + String.join(",", members) + "}";
   }
 
   private static String json(@Nullable Object value) {
     if (value == null) {
       return "null";
-    } else if (value instanceof Record nested && !(value instanceof ByteSize)) {
-      return jsonRecord(nested);
+    } else if (value instanceof Table nested) {
+      return jsonTable(nested);
     } else if (value instanceof Map<?, ?> map) {
       return map.entrySet().stream()
           .map(entry ->
@@ -154,5 +153,33 @@ public final class ConfigText {
       }
     }
     return out.append('"').toString();
+  }
+
+  /// The values and nested tables of a record, merged with those of its [ConfigExtension].
+  private static final class Table {
+    private final Map<String, @Nullable Object> entries = new LinkedHashMap<>();
+
+    static Table of(Record config) {
+      var table = new Table();
+      table.add(config);
+      return table;
+    }
+
+    private void add(Record config) {
+      for (var component : config.getClass().getRecordComponents()) {
+        var key = KeyNames.kebab(component.getName());
+        var value = ValueTypes.read(component, config);
+        var nested = KeyNames.isTable(component.getType()) ? (Record) value : null;
+        if (nested instanceof ConfigExtension) {
+          add(nested);
+        } else if (!entries.containsKey(key)) {
+          entries.put(key, nested == null ? value : of(nested));
+        } else if (nested != null && entries.get(key) instanceof Table shared) {
+          shared.add(nested);
+        } else {
+          throw new CairnException(ErrorCode.BUG, config.getClass() + " repeats the key " + key);
+        }
+      }
+    }
   }
 }

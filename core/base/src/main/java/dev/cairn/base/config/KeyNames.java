@@ -31,6 +31,10 @@ final class KeyNames {
 
   private static void collect(Class<?> type, String prefix, List<String> keys) {
     for (var component : type.getRecordComponents()) {
+      if (ConfigExtension.class.isAssignableFrom(component.getType())) {
+        collect(component.getType(), prefix, keys);
+        continue;
+      }
       var key = prefix + kebab(component.getName());
       keys.add(key);
       if (isTable(component.getType())) {

@@ -7,11 +7,15 @@ package dev.cairn.base.config;
 /// @param maxSize Size in MiB at which the file is rotated. 0 means the default.
 /// @param maxDays Age in days above which a rotation deletes older files. 0 means no limit.
 /// @param maxBackups Number of rotated files that are kept. 0 keeps all.
-public record LogFileConfig(String filename, int maxSize, int maxDays, int maxBackups) {
-  private static final int DEFAULT_MAX_SIZE = 128;
+public record LogFileConfig(
+    @Default("") String filename,
+    @Default("" + LogFileConfig.DEFAULT_MAX_SIZE) int maxSize,
+    @Default("0") int maxDays,
+    @Default("5") int maxBackups) {
+  static final int DEFAULT_MAX_SIZE = 128;
 
   /// Logs to standard error.
-  public static final LogFileConfig DEFAULT = new LogFileConfig("", DEFAULT_MAX_SIZE, 0, 5);
+  public static final LogFileConfig DEFAULT = ConfigRecords.defaults(LogFileConfig.class);
 
   /// Rejects negative limits and a name that is not a path.
   public LogFileConfig {

@@ -137,7 +137,8 @@ final class ValueTypes {
     return Collections.unmodifiableMap(values);
   }
 
-  private static Map<String, String> parsePairs(String text) {
+  /// Parses `k=v,k=v`.
+  static Map<String, String> parsePairs(String text) {
     var values = new LinkedHashMap<String, String>();
     for (var pair : text.isBlank() ? new String[0] : text.split(",", -1)) {
       var equals = pair.indexOf('=');

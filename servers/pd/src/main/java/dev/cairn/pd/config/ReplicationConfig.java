@@ -1,5 +1,7 @@
 package dev.cairn.pd.config;
 
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.Default;
 import java.util.List;
 
 /// How Regions are replicated where no placement rule overrides it.
@@ -13,19 +15,13 @@ import java.util.List;
 /// @param strictlyMatchLabel Whether to reject stores that do not have exactly the location labels.
 /// @param enablePlacementRules Whether user-defined placement rules apply.
 public record ReplicationConfig(
-    int maxReplicas,
-    List<String> locationLabels,
-    String isolationLevel,
-    boolean strictlyMatchLabel,
-    boolean enablePlacementRules) {
+    @Default("3") int maxReplicas,
+    @Default("") List<String> locationLabels,
+    @Default("") String isolationLevel,
+    @Default("false") boolean strictlyMatchLabel,
+    @Default("true") boolean enablePlacementRules) {
   /// The upstream defaults.
-  public static final ReplicationConfig DEFAULT =
-      new ReplicationConfig(
-          /* maxReplicas= */ 3,
-          /* locationLabels= */ List.of(),
-          /* isolationLevel= */ "",
-          /* strictlyMatchLabel= */ false,
-          /* enablePlacementRules= */ true);
+  public static final ReplicationConfig DEFAULT = ConfigRecords.defaults(ReplicationConfig.class);
 
   private static final int REPLICAS_MAX = 15;
 

@@ -1,7 +1,10 @@
 package dev.cairn.pd.config;
 
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.Default;
 import java.time.Duration;
+import java.util.Map;
 
 /// Scheduling limits and thresholds, the store down time and the GC life time.
 ///
@@ -36,32 +39,28 @@ import java.time.Duration;
 ///   location labels.
 /// @param haltScheduling Whether to stop all schedulers. Replicas are still repaired.
 /// @param gcLifeTime How long overwritten and deleted versions stay readable. 0 keeps them forever.
+/// @param extension Further keys; declare new ones there. Not a public API.
 public record ScheduleConfig(
-    Duration maxStoreDownTime,
-    ByteSize maxMergeRegionSize,
-    long maxMergeRegionKeys,
-    Duration splitMergeInterval,
-    int mergeScheduleLimit,
-    int leaderScheduleLimit,
-    int regionScheduleLimit,
-    int replicaScheduleLimit,
-    int hotRegionScheduleLimit,
-    int hotRegionCacheHitsThreshold,
-    int maxSnapshotCount,
-    double lowSpaceRatio,
-    double tolerantSizeRatio,
-    LeaderPolicy leaderSchedulePolicy,
-    boolean enableLocationReplacement,
-    boolean haltScheduling,
-    Duration gcLifeTime) {
+    @Default("30m") Duration maxStoreDownTime,
+    @Default("54MiB") ByteSize maxMergeRegionSize,
+    @Default("0") long maxMergeRegionKeys,
+    @Default("1h") Duration splitMergeInterval,
+    @Default("8") int mergeScheduleLimit,
+    @Default("4") int leaderScheduleLimit,
+    @Default("2048") int regionScheduleLimit,
+    @Default("64") int replicaScheduleLimit,
+    @Default("4") int hotRegionScheduleLimit,
+    @Default("3") int hotRegionCacheHitsThreshold,
+    @Default("64") int maxSnapshotCount,
+    @Default("0.8") double lowSpaceRatio,
+    @Default("0.0") double tolerantSizeRatio,
+    @Default("count") LeaderPolicy leaderSchedulePolicy,
+    @Default("true") boolean enableLocationReplacement,
+    @Default("false") boolean haltScheduling,
+    @Default("10m") Duration gcLifeTime,
+    ScheduleConfigExtension extension) {
   /// The upstream defaults.
-  public static final ScheduleConfig DEFAULT =
-      of(
-          /* maxStoreDownTime= */ Duration.ofMinutes(30),
-          /* maxMergeRegionSize= */ ByteSize.ofMib(54),
-          /* maxMergeRegionKeys= */ 0,
-          /* splitMergeInterval= */ Duration.ofHours(1),
-          /* mergeScheduleLimit= */ 8);
+  public static final ScheduleConfig DEFAULT = ConfigRecords.defaults(ScheduleConfig.class);
 
   public ScheduleConfig {
     require(maxStoreDownTime.isPositive(), "max-store-down-time must be positive");
@@ -81,6 +80,46 @@ public record ScheduleConfig(
     require(!gcLifeTime.isNegative(), "gc-life-time must not be negative");
   }
 
+  /// Uses the defaults for the keys of the extension.
+  public ScheduleConfig(
+      Duration maxStoreDownTime,
+      ByteSize maxMergeRegionSize,
+      long maxMergeRegionKeys,
+      Duration splitMergeInterval,
+      int mergeScheduleLimit,
+      int leaderScheduleLimit,
+      int regionScheduleLimit,
+      int replicaScheduleLimit,
+      int hotRegionScheduleLimit,
+      int hotRegionCacheHitsThreshold,
+      int maxSnapshotCount,
+      double lowSpaceRatio,
+      double tolerantSizeRatio,
+      LeaderPolicy leaderSchedulePolicy,
+      boolean enableLocationReplacement,
+      boolean haltScheduling,
+      Duration gcLifeTime) {
+    this(
+        maxStoreDownTime,
+        maxMergeRegionSize,
+        maxMergeRegionKeys,
+        splitMergeInterval,
+        mergeScheduleLimit,
+        leaderScheduleLimit,
+        regionScheduleLimit,
+        replicaScheduleLimit,
+        hotRegionScheduleLimit,
+        hotRegionCacheHitsThreshold,
+        maxSnapshotCount,
+        lowSpaceRatio,
+        tolerantSizeRatio,
+        leaderSchedulePolicy,
+        enableLocationReplacement,
+        haltScheduling,
+        gcLifeTime,
+        ConfigRecords.defaults(ScheduleConfigExtension.class));
+  }
+
   /// The measure by which leaders are balanced.
   public enum LeaderPolicy {
     /// The number of leaders on a store.
@@ -96,24 +135,19 @@ public record ScheduleConfig(
       long maxMergeRegionKeys,
       Duration splitMergeInterval,
       int mergeScheduleLimit) {
-    return new ScheduleConfig(
-        maxStoreDownTime,
-        maxMergeRegionSize,
-        maxMergeRegionKeys,
-        splitMergeInterval,
-        mergeScheduleLimit,
-        /* leaderScheduleLimit= */ 4,
-        /* regionScheduleLimit= */ 2048,
-        /* replicaScheduleLimit= */ 64,
-        /* hotRegionScheduleLimit= */ 4,
-        /* hotRegionCacheHitsThreshold= */ 3,
-        /* maxSnapshotCount= */ 64,
-        /* lowSpaceRatio= */ 0.8,
-        /* tolerantSizeRatio= */ 0,
-        /* leaderSchedulePolicy= */ LeaderPolicy.COUNT,
-        /* enableLocationReplacement= */ true,
-        /* haltScheduling= */ false,
-        /* gcLifeTime= */ Duration.ofMinutes(10));
+    return ConfigRecords.copy(
+        DEFAULT,
+        Map.of(
+            "maxStoreDownTime",
+            maxStoreDownTime,
+            "maxMergeRegionSize",
+            maxMergeRegionSize,
+            "maxMergeRegionKeys",
+            maxMergeRegionKeys,
+            "splitMergeInterval",
+            splitMergeInterval,
+            "mergeScheduleLimit",
+            mergeScheduleLimit));
   }
 
   private static void requireNonNegative(String name, int limit) {

@@ -1,5 +1,7 @@
 package dev.cairn.pd.health;
 
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.Default;
 import java.time.Duration;
 
 /// The configuration of store health checks.
@@ -16,28 +18,16 @@ import java.time.Duration;
 /// @param cpu When a store counts as overloaded by its machine's CPU usage, in percent.
 /// @param memory When a store counts as overloaded by its machine's memory usage, in percent.
 public record HealthConfig(
-    Duration interval,
-    Duration timeout,
-    int threshold,
-    Duration leaseTtl,
-    boolean enableFailover,
-    Trigger writeLatency,
+    @Default("5s") Duration interval,
+    @Default("2s") Duration timeout,
+    @Default("3") int threshold,
+    @Default("10s") Duration leaseTtl,
+    @Default("true") boolean enableFailover,
+    @Default("above=500,duration=10s") Trigger writeLatency,
     Trigger cpu,
     Trigger memory) {
   /// A check every 5 s; three failures in a row make a store offline.
-  public static final HealthConfig DEFAULT =
-      new HealthConfig(
-          /* interval= */ Duration.ofSeconds(5),
-          /* timeout= */ Duration.ofSeconds(2),
-          /* threshold= */ 3,
-          /* leaseTtl= */ Duration.ofSeconds(10),
-          /* enableFailover= */ true,
-          /* writeLatency= */ new Trigger(
-              /* enable= */ true, /* above= */ 500, /* duration= */ Duration.ofSeconds(10)),
-          /* cpu= */ new Trigger(
-              /* enable= */ true, /* above= */ 95, /* duration= */ Duration.ofSeconds(60)),
-          /* memory= */ new Trigger(
-              /* enable= */ true, /* above= */ 95, /* duration= */ Duration.ofSeconds(60)));
+  public static final HealthConfig DEFAULT = ConfigRecords.defaults(HealthConfig.class);
 
   public HealthConfig {
     require(interval.toMillis() >= 100, "interval must be at least 100 ms");

@@ -1,5 +1,6 @@
 package dev.cairn.pd.health;
 
+import dev.cairn.base.config.Default;
 import java.time.Duration;
 
 /// The threshold at which a store counts as overloaded.
@@ -8,7 +9,8 @@ import java.time.Duration;
 /// @param above Highest acceptable value: milliseconds for latency, percent for CPU and memory. At
 ///   least 1.
 /// @param duration How long the value must stay higher without interruption.
-public record Trigger(boolean enable, int above, Duration duration) {
+public record Trigger(
+    @Default("true") boolean enable, @Default("95") int above, @Default("1m") Duration duration) {
   public Trigger {
     if (above < 1) {
       throw new IllegalArgumentException("above must be at least 1, not " + above);

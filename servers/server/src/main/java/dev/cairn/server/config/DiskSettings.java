@@ -1,6 +1,8 @@
 package dev.cairn.server.config;
 
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.Default;
 import dev.cairn.store.health.DiskThresholds;
 import java.time.Duration;
 
@@ -16,16 +18,16 @@ import java.time.Duration;
 ///   the scrub off.
 /// @param scrubInterval Least time between the starts of two scrub passes. At least 1s.
 public record DiskSettings(
-    Duration slowThreshold,
-    Duration hangThreshold,
-    boolean evictLeaders,
-    int readThreads,
-    ByteSize scrubBytesPerSec,
-    Duration scrubInterval) {
+    @Default("100ms") Duration slowThreshold,
+    @Default("1s") Duration hangThreshold,
+    @Default("true") boolean evictLeaders,
+    @Default("48") int readThreads,
+    @Default("8MiB") ByteSize scrubBytesPerSec,
+    @Default("1d") Duration scrubInterval) {
   private static final int READ_THREADS_MAX = 1024;
 
   /// Suits SSDs and cloud volumes.
-  public static final DiskSettings DEFAULT = StoreDefaults.disk();
+  public static final DiskSettings DEFAULT = ConfigRecords.defaults(DiskSettings.class);
 
   public DiskSettings {
     ConfigChecks.requireDuration("slow-threshold", slowThreshold, Duration.ofMillis(10));

@@ -1,6 +1,8 @@
 package dev.cairn.server.config;
 
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.Default;
 import dev.cairn.engine.rocks.Compression;
 import dev.cairn.engine.rocks.FamilyTuning;
 import java.util.List;
@@ -20,16 +22,16 @@ import java.util.List;
 /// @param level0FileNumCompactionTrigger Number of level-0 files that starts a compaction. At least
 ///   1, and at most `storage.flow-control.l0-files-threshold` unless it is the default.
 public record FamilySettings(
-    List<String> compressionPerLevel,
-    String bottommostLevelCompression,
-    int bloomFilterBitsPerKey,
-    ByteSize writeBufferSize,
-    ByteSize targetFileSizeBase,
-    ByteSize maxBytesForLevelBase,
-    int level0FileNumCompactionTrigger) {
-  static final String DISABLE = "disable";
+    @Default("no,no,lz4") List<String> compressionPerLevel,
+    @Default("disable") String bottommostLevelCompression,
+    @Default("10") int bloomFilterBitsPerKey,
+    @Default("0B") ByteSize writeBufferSize,
+    @Default("32MiB") ByteSize targetFileSizeBase,
+    @Default("0B") ByteSize maxBytesForLevelBase,
+    @Default("4") int level0FileNumCompactionTrigger) {
+  private static final String DISABLE = "disable";
 
-  public static final FamilySettings DEFAULT = StoreDefaults.family();
+  public static final FamilySettings DEFAULT = ConfigRecords.defaults(FamilySettings.class);
 
   public FamilySettings {
     compressionPerLevel = List.copyOf(compressionPerLevel);

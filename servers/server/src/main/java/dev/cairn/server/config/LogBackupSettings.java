@@ -2,6 +2,8 @@ package dev.cairn.server.config;
 
 import dev.cairn.backup.log.LogBackupLimits;
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.Default;
 import dev.cairn.server.memory.MemoryPlan;
 import java.time.Duration;
 
@@ -15,10 +17,12 @@ import java.time.Duration;
 /// @param forceFlushWaits Whether a force flush that arrives during a flush waits for another one.
 ///   If false, it fails at once with "task is flushing".
 public record LogBackupSettings(
-    ByteSize memoryQuota, Duration forceFlushTimeout, boolean forceFlushWaits) {
+    @Default("0B") ByteSize memoryQuota,
+    @Default("1m") Duration forceFlushTimeout,
+    @Default("true") boolean forceFlushWaits) {
   private static final int HEAP_SHARES = 6;
 
-  public static final LogBackupSettings DEFAULT = StoreDefaults.logBackup();
+  public static final LogBackupSettings DEFAULT = ConfigRecords.defaults(LogBackupSettings.class);
 
   public LogBackupSettings {
     ConfigChecks.requireDuration("force-flush-timeout", forceFlushTimeout, Duration.ofMillis(100));

@@ -1,6 +1,8 @@
 package dev.cairn.server.config;
 
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.Default;
 import dev.cairn.store.replication.SemiSyncConfig;
 import java.time.Duration;
 import java.util.Map;
@@ -19,17 +21,18 @@ import java.util.Map;
 /// @param semiSyncTimeout How long a write waits for a second zone before its Region falls back to
 ///   a plain majority. At least 1s.
 public record ReplicationSettings(
-    ByteSize maxBandwidth,
-    Map<String, String> maxBandwidthByStore,
-    Duration retryInterval,
-    Duration maxRetryInterval,
-    Mode mode,
-    String labelKey,
-    Duration semiSyncTimeout) {
+    @Default("0B") ByteSize maxBandwidth,
+    @Default("") Map<String, String> maxBandwidthByStore,
+    @Default("100ms") Duration retryInterval,
+    @Default("2s") Duration maxRetryInterval,
+    @Default("majority") Mode mode,
+    @Default("zone") String labelKey,
+    @Default("10s") Duration semiSyncTimeout) {
   private static final ByteSize BANDWIDTH_MIN = ByteSize.ofKib(64);
 
   /// No limit, and plain Raft.
-  public static final ReplicationSettings DEFAULT = StoreDefaults.replication();
+  public static final ReplicationSettings DEFAULT =
+      ConfigRecords.defaults(ReplicationSettings.class);
 
   /// The commit rule.
   public enum Mode {

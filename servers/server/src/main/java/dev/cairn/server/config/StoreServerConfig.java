@@ -1,6 +1,8 @@
 package dev.cairn.server.config;
 
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.Default;
 import dev.cairn.base.config.LogFileConfig;
 import dev.cairn.base.config.LogLevels;
 import dev.cairn.engine.replicated.RawFormat;
@@ -14,16 +16,17 @@ import java.util.Map;
 /// A store's configuration. Component names in kebab-case are the keys of its TOML file, for
 /// example `[server] addr` and `[storage.block-cache] capacity`.
 ///
-/// Defaults are in `StoreDefaults`, validation is in `ConfigChecks`, and [ComponentConfigs] builds
-/// the configurations of the lower modules.
+/// These records are released, so their components are fixed. Validation is in `ConfigChecks`, and
+/// [ComponentConfigs] builds the configurations of the lower modules.
 ///
 /// @param memoryUsageLimit Total memory that the process may use. 0 means 75% of the machine's
 ///   memory.
 /// @param slowLogThreshold Requests that take at least this long are logged with the time of each
 ///   stage. 0 disables the slow log.
+/// @param extension Further keys; declare new ones there. Not a public API.
 public record StoreServerConfig(
-    ByteSize memoryUsageLimit,
-    Duration slowLogThreshold,
+    @Default("0B") ByteSize memoryUsageLimit,
+    @Default("1s") Duration slowLogThreshold,
     Server server,
     Storage storage,
     Pd pd,
@@ -39,10 +42,53 @@ public record StoreServerConfig(
     Tracing tracing,
     DiskSettings disk,
     ReplicationSettings replication,
-    LogBackupSettings logBackup) {
+    LogBackupSettings logBackup,
+    StoreConfigExtension extension) {
 
   /// A store on 127.0.0.1:20160 with its data in `data` and its PD on 127.0.0.1:2379.
-  public static final StoreServerConfig DEFAULT = StoreDefaults.store();
+  public static final StoreServerConfig DEFAULT = ConfigRecords.defaults(StoreServerConfig.class);
+
+  /// Uses the defaults for the keys of the extension.
+  public StoreServerConfig(
+      ByteSize memoryUsageLimit,
+      Duration slowLogThreshold,
+      Server server,
+      Storage storage,
+      Pd pd,
+      Raftstore raftstore,
+      Coprocessor coprocessor,
+      Split split,
+      RaftEngine raftEngine,
+      Rocksdb rocksdb,
+      Readpool readpool,
+      PessimisticTxn pessimisticTxn,
+      Log log,
+      Security security,
+      Tracing tracing,
+      DiskSettings disk,
+      ReplicationSettings replication,
+      LogBackupSettings logBackup) {
+    this(
+        memoryUsageLimit,
+        slowLogThreshold,
+        server,
+        storage,
+        pd,
+        raftstore,
+        coprocessor,
+        split,
+        raftEngine,
+        rocksdb,
+        readpool,
+        pessimisticTxn,
+        log,
+        security,
+        tracing,
+        disk,
+        replication,
+        logBackup,
+        ConfigRecords.defaults(StoreConfigExtension.class));
+  }
 
   /// Uses the default `[disk]`, `[replication]` and `[log-backup]` sections.
   public StoreServerConfig(
@@ -89,7 +135,7 @@ public record StoreServerConfig(
   }
 
   public StoreServerConfig withServer(Server other) {
-    return with(other, storage, pd);
+    return ConfigRecords.copy(this, Map.of("server", other));
   }
 
   public StoreServerConfig withDataDir(Path dir) {
@@ -97,33 +143,11 @@ public record StoreServerConfig(
   }
 
   public StoreServerConfig withStorage(Storage other) {
-    return with(server, other, pd);
+    return ConfigRecords.copy(this, Map.of("storage", other));
   }
 
   public StoreServerConfig withPdEndpoints(List<String> endpoints) {
-    return with(server, storage, new Pd(endpoints, pd.callTimeout));
-  }
-
-  private StoreServerConfig with(Server server, Storage storage, Pd pd) {
-    return new StoreServerConfig(
-        memoryUsageLimit,
-        slowLogThreshold,
-        server,
-        storage,
-        pd,
-        raftstore,
-        coprocessor,
-        split,
-        raftEngine,
-        rocksdb,
-        readpool,
-        pessimisticTxn,
-        log,
-        security,
-        tracing,
-        disk,
-        replication,
-        logBackup);
+    return ConfigRecords.copy(this, Map.of("pd", new Pd(endpoints, pd.callTimeout)));
   }
 
   /// The `[server]` section: addresses, labels and network limits.
@@ -149,20 +173,20 @@ public record StoreServerConfig(
   /// @param concurrentRecvSnapLimit Maximum number of snapshots received at once. At least 1.
   /// @param shutdownWait How long a graceful stop waits for its leader transfers.
   public record Server(
-      String addr,
-      String advertiseAddr,
-      String statusAddr,
-      String advertiseStatusAddr,
-      Map<String, String> labels,
-      int grpcConcurrency,
-      int grpcConcurrentStream,
-      ByteSize inFlightMax,
-      ByteSize snapIoMaxBytesPerSec,
-      int concurrentSendSnapLimit,
-      int concurrentRecvSnapLimit,
-      Duration shutdownWait) {
+      @Default("127.0.0.1:20160") String addr,
+      @Default("") String advertiseAddr,
+      @Default("127.0.0.1:20180") String statusAddr,
+      @Default("") String advertiseStatusAddr,
+      @Default("") Map<String, String> labels,
+      @Default("2") int grpcConcurrency,
+      @Default("1024") int grpcConcurrentStream,
+      @Default("256MiB") ByteSize inFlightMax,
+      @Default("100MiB") ByteSize snapIoMaxBytesPerSec,
+      @Default("32") int concurrentSendSnapLimit,
+      @Default("32") int concurrentRecvSnapLimit,
+      @Default("5s") Duration shutdownWait) {
     /// Uses the ports of tikv-server.
-    public static final Server DEFAULT = StoreDefaults.server();
+    public static final Server DEFAULT = ConfigRecords.defaults(Server.class);
 
     public Server {
       labels = Map.copyOf(labels);
@@ -175,19 +199,8 @@ public record StoreServerConfig(
 
     /// Returns a copy with other listen addresses.
     public Server at(HostPort address, HostPort statusAddress) {
-      return new Server(
-          address.toString(),
-          advertiseAddr,
-          statusAddress.toString(),
-          advertiseStatusAddr,
-          labels,
-          grpcConcurrency,
-          grpcConcurrentStream,
-          inFlightMax,
-          snapIoMaxBytesPerSec,
-          concurrentSendSnapLimit,
-          concurrentRecvSnapLimit,
-          shutdownWait);
+      return ConfigRecords.copy(
+          this, Map.of("addr", address.toString(), "statusAddr", statusAddress.toString()));
     }
   }
 
@@ -206,15 +219,15 @@ public record StoreServerConfig(
   /// @param blockCache The RocksDB block cache.
   /// @param flowControl Rejection of writes while compaction is behind.
   public record Storage(
-      Path dataDir,
-      int apiVersion,
-      boolean enableTtl,
-      Duration ttlCheckPollInterval,
-      ByteSize maxKeySize,
-      ByteSize reserveSpace,
+      @Default("data") Path dataDir,
+      @Default("1") int apiVersion,
+      @Default("false") boolean enableTtl,
+      @Default("1h") Duration ttlCheckPollInterval,
+      @Default("8KiB") ByteSize maxKeySize,
+      @Default("5GiB") ByteSize reserveSpace,
       BlockCache blockCache,
       FlowControl flowControl) {
-    public static final Storage DEFAULT = StoreDefaults.storage();
+    public static final Storage DEFAULT = ConfigRecords.defaults(Storage.class);
 
     public Storage {
       ConfigChecks.checkApiVersion(apiVersion, enableTtl);
@@ -223,40 +236,18 @@ public record StoreServerConfig(
     }
 
     public Storage withDataDir(Path dir) {
-      return new Storage(
-          dir,
-          apiVersion,
-          enableTtl,
-          ttlCheckPollInterval,
-          maxKeySize,
-          reserveSpace,
-          blockCache,
-          flowControl);
+      return ConfigRecords.copy(this, Map.of("dataDir", dir));
     }
 
     /// Returns a copy with the API version and TTL setting of `format`.
     public Storage withRawFormat(RawFormat format) {
-      return new Storage(
-          dataDir,
-          format == RawFormat.V2 ? 2 : 1,
-          format.hasExpiry(),
-          ttlCheckPollInterval,
-          maxKeySize,
-          reserveSpace,
-          blockCache,
-          flowControl);
+      return ConfigRecords.copy(
+          this,
+          Map.of("apiVersion", format == RawFormat.V2 ? 2 : 1, "enableTtl", format.hasExpiry()));
     }
 
     public Storage withTtlCheckPollInterval(Duration interval) {
-      return new Storage(
-          dataDir,
-          apiVersion,
-          enableTtl,
-          interval,
-          maxKeySize,
-          reserveSpace,
-          blockCache,
-          flowControl);
+      return ConfigRecords.copy(this, Map.of("ttlCheckPollInterval", interval));
     }
 
     /// The raw format that the API version and TTL setting select.
@@ -272,7 +263,7 @@ public record StoreServerConfig(
     ///
     /// @param capacity Maximum size of the block cache. Capped at what `memory-usage-limit` leaves
     ///   for it; 0 means that amount.
-    public record BlockCache(ByteSize capacity) {}
+    public record BlockCache(@Default("0B") ByteSize capacity) {}
 
     /// The `[storage.flow-control]` section: rejection of writes while compaction is behind.
     ///
@@ -284,12 +275,12 @@ public record StoreServerConfig(
     /// @param hardPendingCompactionBytesLimit Pending compaction bytes at which all writes are
     ///   rejected. At least the soft limit.
     public record FlowControl(
-        boolean enable,
-        int l0FilesThreshold,
-        ByteSize softPendingCompactionBytesLimit,
-        ByteSize hardPendingCompactionBytesLimit) {
+        @Default("true") boolean enable,
+        @Default("20") int l0FilesThreshold,
+        @Default("192GiB") ByteSize softPendingCompactionBytesLimit,
+        @Default("1TiB") ByteSize hardPendingCompactionBytesLimit) {
       /// TiKV's defaults.
-      public static final FlowControl DEFAULT = StoreDefaults.flowControl();
+      public static final FlowControl DEFAULT = ConfigRecords.defaults(FlowControl.class);
 
       public FlowControl {
         ConfigChecks.requireAtLeastOne("l0-files-threshold", l0FilesThreshold);
@@ -304,8 +295,9 @@ public record StoreServerConfig(
   /// @param endpoints Client addresses (`host:port`) of the PD members. At least one.
   /// @param callTimeout How long a call is retried while PD is unavailable. A starting store then
   ///   logs why, and goes on waiting.
-  public record Pd(List<String> endpoints, Duration callTimeout) {
-    public static final Pd DEFAULT = StoreDefaults.pd();
+  public record Pd(
+      @Default("127.0.0.1:2379") List<String> endpoints, @Default("30s") Duration callTimeout) {
+    public static final Pd DEFAULT = ConfigRecords.defaults(Pd.class);
 
     public Pd {
       endpoints = List.copyOf(endpoints);
@@ -357,33 +349,33 @@ public record StoreServerConfig(
   /// @param regionSplitCheckDiff Bytes written to a Region after which its size is checked again. 0
   ///   means a sixteenth of `coprocessor.region-split-size`.
   public record Raftstore(
-      Duration raftBaseTickInterval,
-      int raftHeartbeatTicks,
-      int raftElectionTimeoutTicks,
-      Duration raftStoreMaxLeaderLease,
-      ByteSize raftMaxSizePerMsg,
-      int raftMaxInflightMsgs,
-      ByteSize raftEntryMaxSize,
-      Duration raftLogGcTickInterval,
-      long raftLogGcThreshold,
-      ByteSize raftLogGcSizeLimit,
-      Duration pdHeartbeatTickInterval,
-      Duration pdStoreHeartbeatTickInterval,
-      Duration maxLeaderMissingDuration,
-      Duration maxPeerDownDuration,
-      Duration readTimeout,
-      int storePoolSize,
-      int applyPoolSize,
-      int notifyCapacity,
-      boolean rightDeriveWhenSplit,
-      Duration splitRegionCheckTickInterval,
-      Duration regionSizeRefreshInterval,
-      Duration flushInterval,
-      boolean hibernateRegions,
-      ByteSize capacity,
-      ByteSize regionSplitCheckDiff) {
+      @Default("250ms") Duration raftBaseTickInterval,
+      @Default("2") int raftHeartbeatTicks,
+      @Default("10") int raftElectionTimeoutTicks,
+      @Default("1s") Duration raftStoreMaxLeaderLease,
+      @Default("1MiB") ByteSize raftMaxSizePerMsg,
+      @Default("256") int raftMaxInflightMsgs,
+      @Default("8MiB") ByteSize raftEntryMaxSize,
+      @Default("3s") Duration raftLogGcTickInterval,
+      @Default("10000") long raftLogGcThreshold,
+      @Default("192MiB") ByteSize raftLogGcSizeLimit,
+      @Default("1m") Duration pdHeartbeatTickInterval,
+      @Default("3s") Duration pdStoreHeartbeatTickInterval,
+      @Default("1m") Duration maxLeaderMissingDuration,
+      @Default("5m") Duration maxPeerDownDuration,
+      @Default("3s") Duration readTimeout,
+      @Default("1") int storePoolSize,
+      @Default("1") int applyPoolSize,
+      @Default("40960") int notifyCapacity,
+      @Default("true") boolean rightDeriveWhenSplit,
+      @Default("10s") Duration splitRegionCheckTickInterval,
+      @Default("10m") Duration regionSizeRefreshInterval,
+      @Default("10m") Duration flushInterval,
+      @Default("true") boolean hibernateRegions,
+      @Default("0B") ByteSize capacity,
+      @Default("0B") ByteSize regionSplitCheckDiff) {
     /// Replaces a crashed leader within seconds.
-    public static final Raftstore DEFAULT = StoreDefaults.raftstore();
+    public static final Raftstore DEFAULT = ConfigRecords.defaults(Raftstore.class);
 
     public Raftstore {
       ConfigChecks.requireAtLeastOne("store-pool-size", storePoolSize);
@@ -465,14 +457,14 @@ public record StoreServerConfig(
   /// @param regionBucketSize Target size of a bucket. Not 0, and at most `region-split-size` if
   ///   buckets are enabled.
   public record Coprocessor(
-      ByteSize regionSplitSize,
-      ByteSize regionMaxSize,
-      long regionSplitKeys,
-      long regionMaxKeys,
-      int batchSplitLimit,
-      boolean enableRegionBucket,
-      ByteSize regionBucketSize) {
-    public static final Coprocessor DEFAULT = StoreDefaults.coprocessor();
+      @Default("256MiB") ByteSize regionSplitSize,
+      @Default("0B") ByteSize regionMaxSize,
+      @Default("2560000") long regionSplitKeys,
+      @Default("0") long regionMaxKeys,
+      @Default("10") int batchSplitLimit,
+      @Default("false") boolean enableRegionBucket,
+      @Default("50MiB") ByteSize regionBucketSize) {
+    public static final Coprocessor DEFAULT = ConfigRecords.defaults(Coprocessor.class);
 
     public Coprocessor {
       ConfigChecks.requireNonZero("region-split-size", regionSplitSize);
@@ -496,14 +488,14 @@ public record StoreServerConfig(
   ///   key, as a share of their sum, 0 to 1.
   /// @param splitContainedScore Limit on the share of reads that span the split key, 0 to 1.
   public record Split(
-      long qpsThreshold,
-      ByteSize byteThreshold,
-      int detectTimes,
-      int sampleNum,
-      int sampleThreshold,
-      double splitBalanceScore,
-      double splitContainedScore) {
-    public static final Split DEFAULT = StoreDefaults.split();
+      @Default("3000") long qpsThreshold,
+      @Default("30MiB") ByteSize byteThreshold,
+      @Default("10") int detectTimes,
+      @Default("20") int sampleNum,
+      @Default("100") int sampleThreshold,
+      @Default("0.8") double splitBalanceScore,
+      @Default("0.5") double splitContainedScore) {
+    public static final Split DEFAULT = ConfigRecords.defaults(Split.class);
 
     public Split {
       ConfigChecks.checkQpsThreshold(qpsThreshold);
@@ -524,8 +516,11 @@ public record StoreServerConfig(
   /// @param purgeThreshold Total Raft log size above which the Regions with the oldest entries are
   ///   flushed and their logs truncated.
   public record RaftEngine(
-      String dir, ByteSize targetFileSize, ByteSize memoryLimit, ByteSize purgeThreshold) {
-    public static final RaftEngine DEFAULT = StoreDefaults.raftEngine();
+      @Default("") String dir,
+      @Default("128MiB") ByteSize targetFileSize,
+      @Default("64MiB") ByteSize memoryLimit,
+      @Default("10GiB") ByteSize purgeThreshold) {
+    public static final RaftEngine DEFAULT = ConfigRecords.defaults(RaftEngine.class);
   }
 
   /// The `[rocksdb]` section: the storage engine.
@@ -544,16 +539,16 @@ public record StoreServerConfig(
   /// @param writecf The column family of commit records.
   /// @param lockcf The column family of locks.
   public record Rocksdb(
-      ByteSize writeBufferLimit,
-      int maxOpenFiles,
-      int maxBackgroundJobs,
-      int maxSubCompactions,
-      ByteSize rateBytesPerSec,
+      @Default("64MiB") ByteSize writeBufferLimit,
+      @Default("512") int maxOpenFiles,
+      @Default("2") int maxBackgroundJobs,
+      @Default("1") int maxSubCompactions,
+      @Default("0B") ByteSize rateBytesPerSec,
       FamilySettings defaultcf,
       FamilySettings writecf,
       FamilySettings lockcf) {
     /// Suits a small machine.
-    public static final Rocksdb DEFAULT = StoreDefaults.rocksdb();
+    public static final Rocksdb DEFAULT = ConfigRecords.defaults(Rocksdb.class);
 
     public Rocksdb {
       maxSubCompactions = maxSubCompactions == 0 ? 1 : maxSubCompactions;
@@ -581,9 +576,9 @@ public record StoreServerConfig(
   ///   least 1. Grows with the machine.
   /// @param maxTasks Queue length of each read pool and of the transaction pool, above which
   ///   requests get ServerIsBusy. At least 1.
-  public record Readpool(int maxThreadCount, int maxTasks) {
+  public record Readpool(@Default("2") int maxThreadCount, @Default("2048") int maxTasks) {
     /// Suits a small machine.
-    public static final Readpool DEFAULT = StoreDefaults.readpool();
+    public static final Readpool DEFAULT = ConfigRecords.defaults(Readpool.class);
 
     public Readpool {
       ConfigChecks.requireAtLeastOne("max-thread-count", maxThreadCount);
@@ -602,20 +597,20 @@ public record StoreServerConfig(
   /// @param inMemoryInstanceSizeLimit Memory for all in-memory locks of the store. Capped at a
   ///   sixteenth of the heap.
   public record PessimisticTxn(
-      boolean pipelined,
-      boolean inMemory,
-      ByteSize inMemoryPeerSizeLimit,
-      ByteSize inMemoryInstanceSizeLimit) {
+      @Default("true") boolean pipelined,
+      @Default("true") boolean inMemory,
+      @Default("512KiB") ByteSize inMemoryPeerSizeLimit,
+      @Default("100MiB") ByteSize inMemoryInstanceSizeLimit) {
     /// TiKV's defaults.
-    public static final PessimisticTxn DEFAULT = StoreDefaults.pessimisticTxn();
+    public static final PessimisticTxn DEFAULT = ConfigRecords.defaults(PessimisticTxn.class);
   }
 
   /// The `[log]` section.
   ///
   /// @param level Lowest level that is logged: `debug`, `info`, `warn` or `error`.
   /// @param file The log file and its rotation.
-  public record Log(String level, LogFileConfig file) {
-    public static final Log DEFAULT = StoreDefaults.log();
+  public record Log(@Default("info") String level, LogFileConfig file) {
+    public static final Log DEFAULT = ConfigRecords.defaults(Log.class);
 
     public Log {
       level = LogLevels.normalize(level);
@@ -643,15 +638,15 @@ public record StoreServerConfig(
   /// @param auditLogPath File to which administrative actions are appended. Empty means no such
   ///   file.
   public record Security(
-      String caPath,
-      String certPath,
-      String keyPath,
-      List<String> certAllowedCn,
-      boolean redactInfoLog,
-      String rolesPath,
-      String auditLogPath) {
+      @Default("") String caPath,
+      @Default("") String certPath,
+      @Default("") String keyPath,
+      @Default("") List<String> certAllowedCn,
+      @Default("false") boolean redactInfoLog,
+      @Default("") String rolesPath,
+      @Default("") String auditLogPath) {
     /// No TLS and no redaction.
-    public static final Security DEFAULT = StoreDefaults.security();
+    public static final Security DEFAULT = ConfigRecords.defaults(Security.class);
 
     public Security {
       certAllowedCn = List.copyOf(certAllowedCn);
@@ -680,9 +675,9 @@ public record StoreServerConfig(
   ///   disables tracing.
   /// @param sampleRatio Share of requests to trace, 0 to 1. Slow requests and those that the client
   ///   traces are always traced.
-  public record Tracing(String otlpEndpoint, double sampleRatio) {
+  public record Tracing(@Default("") String otlpEndpoint, @Default("0.001") double sampleRatio) {
     /// Tracing is disabled.
-    public static final Tracing DEFAULT = StoreDefaults.tracing();
+    public static final Tracing DEFAULT = ConfigRecords.defaults(Tracing.class);
 
     public Tracing {
       ConfigChecks.requireRatio("sample-ratio", sampleRatio);

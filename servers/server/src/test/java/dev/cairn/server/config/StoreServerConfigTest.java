@@ -9,6 +9,10 @@ import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.config.ConfigText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.engine.rocks.FamilyTuning;
+import dev.cairn.multiraft.transport.grpc.LinkConfig;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.store.health.DiskThresholds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -114,5 +118,39 @@ final class StoreServerConfigTest {
   void thePrintedConfigurationCanBeReadBack() {
     assertThat(read(ConfigText.toToml(StoreServerConfig.DEFAULT)))
         .isEqualTo(StoreServerConfig.DEFAULT);
+  }
+
+  @Test
+  void theDefaultsOfTheLowerModulesAreThoseOfAStore() {
+    assertThat(FamilySettings.DEFAULT.tuning()).isEqualTo(FamilyTuning.DEFAULT);
+    assertThat(DiskSettings.DEFAULT.thresholds()).isEqualTo(DiskThresholds.DEFAULT);
+    var replication = ReplicationSettings.DEFAULT;
+    assertThat(replication.retryInterval()).isEqualTo(LinkConfig.DEFAULT.retryInterval());
+    assertThat(replication.maxRetryInterval()).isEqualTo(LinkConfig.DEFAULT.maxRetryInterval());
+  }
+
+  @Test
+  void eachCopyMethodChangesItsOwnKeys() {
+    var base = StoreServerConfig.DEFAULT;
+    var copy =
+        base.withServer(base.server().at(new HostPort("a", 1), new HostPort("b", 2)))
+            .withStorage(
+                base.storage()
+                    .withRawFormat(RawFormat.V2)
+                    .withTtlCheckPollInterval(Duration.ofSeconds(3)))
+            .withDataDir(Path.of("d"))
+            .withPdEndpoints(List.of("c:4"));
+    assertThat(copy)
+        .isEqualTo(
+            read(
+                """
+                server = { addr = "a:1", status-addr = "b:2" }
+                pd.endpoints = ["c:4"]
+                [storage]
+                data-dir = "d"
+                api-version = 2
+                enable-ttl = true
+                ttl-check-poll-interval = "3s"
+                """));
   }
 }

@@ -42,7 +42,8 @@ final class ApiRecorder {
   /// The packages and types that are marked "Not a public API". Members that name one are left out.
   private static final Pattern INTERNAL =
       Pattern.compile(
-          "dev\\.cairn\\.(.*\\.internal\\..*|client\\.routing\\..*|client\\.txn\\.ScanOverlay)");
+          "dev\\.cairn\\.(.*\\.internal\\..*|client\\.routing\\..*|client\\.txn\\.ScanOverlay"
+              + "|(server|pd)\\.config\\.\\w+Extension(\\$.*)?)");
 
   private static final Pattern KEEPS_NAME = Pattern.compile("dev\\.cairn\\.(base|engine|net)\\..*");
   private static final Pattern TYPE_IN_SIGNATURE = Pattern.compile("L(dev/cairn/[^;<]+)");
