@@ -3,15 +3,12 @@ package dev.cairn.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +16,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The launcher `./cairn`, with a Java and a Maven that print their arguments.
 final class LauncherTest {
   private static final String PRINT_ARGUMENTS = "printf '%s\\n' \"$0\" \"$@\"";
+
+  /// Passes the computation of a store's memory options to the real Java.
+  private static final String RUN_STORE_JVM_OPTIONS =
+      """
+      if [[ $* == *.StoreJvmOptions* ]]; then
+        while [[ $1 != *.StoreJvmOptions ]]; do shift; done
+        exec '%s/bin/java' -XX:TieredStopAtLevel=1 -Xlog:disable -cp '%s' "$@"
+      fi
+      """
+          .formatted(System.getProperty("java.home"), System.getProperty("java.class.path"));
 
   private ScriptSandbox box;
 
@@ -35,7 +42,7 @@ final class LauncherTest {
   }
 
   private Path jdk(String version) throws IOException {
-    box.script(version + "/bin/java", PRINT_ARGUMENTS);
+    box.script(version + "/bin/java", RUN_STORE_JVM_OPTIONS + PRINT_ARGUMENTS);
     box.script(version + "/bin/javac", "");
     box.write(version + "/release", "JAVA_VERSION=\"" + version + "\"\n");
     return box.path(version);
@@ -174,41 +181,22 @@ final class LauncherTest {
     assertThat(box.fails("cairn", "playground")).contains("the cause", "the build failed");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"2GiB", "2gb", "2.0 G", "2048mib", "2147483648"})
-  void theHeapOfAStoreFollowsItsMemoryLimit(String limit) throws IOException, InterruptedException {
-    javaHome("25");
-    assertThat(box.succeeds("cairn", "store", "--set", "memory-usage-limit=" + limit))
-        .contains("\n-Xmx768m\n");
-    box.write("store.toml", "memory-usage-limit = \"" + limit + "\" # comment\n");
-    assertThat(box.succeeds("cairn", "store", "-C", "store.toml")).contains("\n-Xmx768m\n");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void theMemoryLimitIsReadAfterAByteOrderMark(String encoding)
+  @Test
+  void onlyAStoreThatReadsItsConfigurationNeedsASecondJvm()
       throws IOException, InterruptedException {
     javaHome("25");
-    Files.writeString(
-        box.path("store.toml"),
-        "\uFEFFmemory-usage-limit = \"2GiB\"\r\n",
-        Charset.forName(encoding));
-    assertThat(box.succeeds("cairn", "store", "-C", "store.toml")).contains("\n-Xmx768m\n");
+    box.script("25/bin/java", "[[ $* != *StoreJvmOptions* ]]");
+    box.succeeds("-c", "./cairn raw && ./cairn pd && ./cairn store --help && ./cairn store -V");
+    assertThat(box.fails("cairn", "store")).contains("could not compute the store's memory");
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
-  void theHeapFollowsTheLimitOfASystemdSlice() throws IOException, InterruptedException {
+  void aStoreKeepsTheProcessIdOfTheLauncher() throws IOException, InterruptedException {
     javaHome("25");
-    box.script(
-        "cairn",
-        ScriptSandbox.source("cairn")
-            .replace("/sys/fs/cgroup", "cgroups")
-            .replace("/proc/self/cgroup", "own"));
-    box.write("own", "0::/system.slice/cairn-store.service\n");
-    box.write("cgroups/system.slice/cairn-store.service/memory.max", "max\n");
-    box.write("cgroups/system.slice/memory.max", (1L << 30) + "\n");
-    assertThat(box.succeeds("cairn", "store")).contains("\n-Xmx288m\n");
+    box.script("25/bin/java", "echo $$");
+    box.succeeds("cairn", "build");
+    var ids = box.succeeds("-c", "echo $$; exec ./cairn store").lines().toList();
+    assertThat(ids).hasSize(2).containsOnly(ids.getFirst());
   }
 
   @Test
@@ -229,6 +217,32 @@ final class LauncherTest {
     assertThat(box.succeeds("cairn", "raw", "put", "a *", ""))
         .contains("\n-Da=1\n-Db=2\n")
         .endsWith(":my checks.jar\ndev.cairn.cli.Main\nraw\nput\na *\n\n");
+  }
+
+  private void useTheRealStore() throws IOException, InterruptedException {
+    box.set("JAVA_HOME", System.getProperty("java.home"));
+    box.set("CAIRN_CLASS_PATH", System.getProperty("java.class.path"));
+    box.set("CAIRN_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+PrintCommandLineFlags");
+    box.succeeds("cairn", "build");
+  }
+
+  @Test
+  void aMemoryLimitInSingleQuotesSizesTheStore() throws IOException, InterruptedException {
+    useTheRealStore();
+    // This prints to standard output, where it must not be taken for a memory option.
+    box.set("JDK_JAVA_OPTIONS", "--show-version");
+    box.write("store.toml", "memory-usage-limit = '2GiB'\n");
+    assertThat(box.succeeds("cairn", "store", "-C", "store.toml", "--config-check"))
+        .contains("-XX:MaxHeapSize=" + (768 << 20), "config check successful");
+  }
+
+  @Test
+  void theStoreItselfReportsAnInvalidMemoryLimit() throws IOException, InterruptedException {
+    useTheRealStore();
+    box.write("store.toml", "memory-usage-limit = 'much'\n");
+    assertThat(box.succeeds("-c", "./cairn store -C store.toml --config-check; echo exit $?"))
+        .containsOnlyOnce("store.toml:1: 'memory-usage-limit' expects a size")
+        .endsWith("exit 1\n");
   }
 
   private void unpackRelease() throws IOException, InterruptedException {

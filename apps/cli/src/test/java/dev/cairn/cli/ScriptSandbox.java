@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// Java, Maven or network client. `-Dtest.bash=PATH` selects the shell, such as bash 3.2.
 final class ScriptSandbox {
   private static final String TOOLS =
-      "awk tr cat cp dirname find flock grep gzip head mkdir mktemp mv readlink rm sed sha512sum shasum tail tar tee";
+      "cat cp dirname find flock grep gzip head mkdir mktemp mv readlink rm sed sha512sum shasum tail tar tee";
 
   private final Path home;
   private final Map<String, String> environment = new HashMap<>();

@@ -15,7 +15,7 @@ import dev.cairn.base.error.ErrorCode;
 /// data  : RocksDB block cache, with memtables charged to it | other RocksDB memory
 /// ```
 ///
-/// Heap and direct memory are hard JVM limits, which the launcher derives from the same limit. The
+/// Heap and direct memory are hard JVM limits, which [JvmMemory] derives from the same limit. The
 /// plan takes them as given and leaves the rest to RocksDB. Requests are rejected before they
 /// exceed their share of the heap.
 ///
@@ -32,7 +32,7 @@ public record MemoryPlan(long limit, long heap, long direct, long data) {
   private static final long DATA_MIN = 48 * MEBIBYTE;
 
   /// The default limit, as a share of the machine's memory.
-  private static final int LIMIT_PERCENT = 75;
+  static final int LIMIT_PERCENT = 75;
 
   private static final int CACHE_PERCENT_OF_LIMIT = 60;
   private static final int CACHE_PERCENT_OF_DATA = 80;
@@ -42,7 +42,7 @@ public record MemoryPlan(long limit, long heap, long direct, long data) {
   private static final int DIRECT_SHARES = 4;
 
   /// A heap of this size has nothing to spare for caches.
-  private static final long HEAP_MIN = 96 * MEBIBYTE;
+  private static final long HEAP_MIN = JvmMemory.HEAP_MIB_MIN * MEBIBYTE;
 
   private static final int RECORDS_SHARES = 4;
   private static final int LOCKED_SHARES = 8;
