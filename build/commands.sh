@@ -39,7 +39,7 @@ run_tests() {
       -h | --help)
         echo "Usage: cairn test [--full | --soak | --tidb PATH] [MAVEN ARGUMENTS]
   (default)    Lint, unit tests, fixed simulator seeds and one real cluster.
-  --full       The default tier, the remaining integration tests and all mutants.
+  --full       The default tier, the remaining integration tests, all mutants and the dashboard's JavaScript checks.
   --soak       Fresh seeds, long runs and large loads.
   --tidb PATH  Only the SQL tests, with this tidb-server. They need sysbench, go-tpc and cc."
         return
@@ -84,6 +84,27 @@ build() {
   exec 9>&-
 }
 
+# Prints the targets of the relative links in the Markdown files under the current directory.
+linked_paths() {
+  find . -name '*.md' -exec grep -oHE '\]\([[:alnum:]_./-]+[#)]' {} + | sed -E 's|[^/]*:\]\((.*).$|\1|'
+}
+
+# Copies what the pages in directory $1 link to, such as the examples, from the checkout into it.
+pack_linked_files() {
+  local path packed=$'\n' before=
+  # A copied page may have links of its own.
+  while [[ $packed != "$before" ]]; do
+    before=$packed
+    for path in $(cd "$1" && linked_paths); do
+      [[ -f $1/$path || $packed == *$'\n'"$path"$'\n'* ]] && continue
+      [[ -e $home/$path ]] || die "the documentation links to $path, which does not exist"
+      packed+=$path$'\n'
+      path=$(cd -P "$home/${path%/*}" && pwd)/${path##*/}
+      tar -C "$home" --exclude target -cf - "${path#"$home"/}" | tar -C "$1" -xf -
+    done
+  done
+}
+
 release() {
   is_built || build
   local version line name target=$home/apps/cli/target element='^<version>(.*)</version>'
@@ -93,7 +114,9 @@ release() {
   name=cairn-$version
   rm -rf "${target:?}/$name"
   mkdir -p "$target/$name"
-  cp -R "$out/lib" "$home/cairn" "$home/LICENSE" "$home"/{README,ARCHITECTURE,CONTRIBUTING}.md "$home/docs" "$home/deploy" "$target/$name"
+  cp -R "$out/lib" "$home/cairn" "$home/LICENSE" "$home"/{README,ARCHITECTURE,CONTRIBUTING,CHANGELOG,THIRD-PARTY}.md \
+    "$home/docs" "$home/deploy" "$target/$name"
+  pack_linked_files "$target/$name"
   cp "$home/cairn" "$target/$name/tikv-server"
   cp "$home/cairn" "$target/$name/pd-server"
   tar -C "$target" -czf "$target/$name.tar.gz" "$name"

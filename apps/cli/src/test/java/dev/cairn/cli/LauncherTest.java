@@ -253,6 +253,8 @@ final class LauncherTest {
             "README.md",
             "ARCHITECTURE.md",
             "CONTRIBUTING.md",
+            "CHANGELOG.md",
+            "THIRD-PARTY.md",
             "docs/page",
             "deploy/unit")) {
       box.write(file, "");
@@ -280,5 +282,23 @@ final class LauncherTest {
     Files.delete(box.path("25/bin/javac"));
     assertThat(box.succeeds("cairn-1.2.3/cairn", "pd")).contains("/cairn-1.2.3/lib/");
     assertThat(box.fails("cairn-1.2.3/cairn", "test")).contains("needs the source code");
+  }
+
+  @Test
+  void aReleaseHasWhatItsPagesLinkTo() throws IOException, InterruptedException {
+    box.write("docs/a.md", "[a](../examples/go), [b](#here), [c](https://example.org/c)");
+    box.write("examples/go/README.md", "[d](../../notes.md#part) [e](../../pom.xml)");
+    box.write("examples/go/target/output", "");
+    box.write("notes.md", "");
+    unpackRelease();
+    for (var file :
+        List.of("CHANGELOG.md", "THIRD-PARTY.md", "examples/go/README.md", "notes.md")) {
+      assertThat(box.path("cairn-1.2.3/" + file)).exists();
+    }
+    assertThat(box.path("cairn-1.2.3/examples/go/target")).doesNotExist();
+    assertThat(box.succeeds("cairn-1.2.3/cairn")).contains("/cairn-1.2.3/lib/");
+
+    box.write("notes.md", "[f](missing.md)");
+    assertThat(box.fails("cairn", "release")).contains("links to ./missing.md, which does not");
   }
 }
