@@ -6,6 +6,7 @@ import dev.cairn.cli.backup.LogBackupCommand;
 import dev.cairn.cli.backup.RestoreCommand;
 import dev.cairn.cli.bench.BenchCommand;
 import dev.cairn.cli.ctl.CtlCommand;
+import dev.cairn.cli.ctl.CtlFlags;
 import dev.cairn.cli.drill.DrillCommand;
 import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.playground.PlaygroundCommand;
@@ -162,6 +163,7 @@ public final class Main implements Runnable {
     return line.setDefaultValueProvider(new InheritedOptionProvider())
         .setOut(console.out())
         .setErr(console.err())
+        .setExecutionStrategy(Main::execute)
         .setExecutionExceptionHandler((failure, command, parsed) -> {
           // Flush first, so that the error is the last line.
           LogSetup.flush();
@@ -173,6 +175,18 @@ public final class Main implements Runnable {
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setUsageHelpAutoWidth(false)
         .setUsageHelpWidth(100);
+  }
+
+  private static int execute(CommandLine.ParseResult parsed) {
+    try {
+      return new CommandLine.RunLast().execute(parsed);
+    } finally {
+      for (var mixin : parsed.asCommandLineList().getLast().getMixins().values()) {
+        if (mixin instanceof CtlFlags flags) {
+          flags.close();
+        }
+      }
+    }
   }
 
   /// Accepts the connection flags before the subcommand too; see [InheritedOptionProvider].

@@ -2,17 +2,13 @@ package dev.cairn.embedded;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRefusedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -34,7 +30,7 @@ record Keyspaces(RunningCluster cluster) {
 
   void create(String name) {
     var response = post(JsonNodeFactory.instance.objectNode().put("name", name).toString());
-    if (response.statusCode() != HttpURLConnection.HTTP_OK) {
+    if (response.statusCode() != 200) {
       throw new IllegalArgumentException(
           "cannot create the keyspace '" + name + "': " + response.body().strip());
     }
@@ -52,24 +48,11 @@ record Keyspaces(RunningCluster cluster) {
   }
 
   private HttpResponse<String> post(String body) {
-    var request =
-        HttpRequest.newBuilder(URI.create("http://" + cluster.pdAddress() + "/pd/api/v2/keyspaces"))
-            .version(HttpClient.Version.HTTP_1_1)
-            .timeout(TIMEOUT)
-            .POST(HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    // The default executor would keep threads after the client has closed.
-    try (var http =
-        HttpClient.newBuilder()
-            .proxy(HttpClient.Builder.NO_PROXY)
-            .executor(Thread::startVirtualThread)
-            .build()) {
-      return http.send(request, HttpResponse.BodyHandlers.ofString());
+    var pd = HostPort.parse(cluster.pdAddress(), "PD's address");
+    try (var http = JsonHttpClient.local(TIMEOUT)) {
+      return http.send("POST", http.uri(pd, "/pd/api/v2/keyspaces"), body);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot reach PD at " + cluster.pdAddress(), e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", e);
     }
   }
 }

@@ -32,6 +32,7 @@ final class RecoveryComponent implements AutoCloseable {
 
   private final ServerContext context;
   private final Dependencies dependencies;
+  private final RecoveryClient pd;
   private final SurveyReporter reporter;
   private final Loop loop;
   private final CompletableFuture<Void> closing = new CompletableFuture<>();
@@ -52,9 +53,8 @@ final class RecoveryComponent implements AutoCloseable {
     this.dependencies = dependencies;
     long store = dependencies.store().id();
     long cluster = dependencies.dataDir().owner().cluster();
-    reporter =
-        new SurveyReporter(
-            client(context, dependencies.cluster(), closing), cluster, store, this::survey);
+    pd = client(context, dependencies.cluster());
+    reporter = new SurveyReporter(pd, cluster, store, this::survey);
     loop = unwatched.open("store-" + store + "-pd-recovery", context.onFatal());
     loop.schedule(POLL_INTERVAL, this::tick);
   }
@@ -65,13 +65,10 @@ final class RecoveryComponent implements AutoCloseable {
     if (owner.cluster() == 0) {
       return;
     }
-    var reporter =
-        new SurveyReporter(
-            client(context, cluster, new CompletableFuture<>()),
-            owner.cluster(),
-            owner.store(),
-            () -> surveyBeforeStart(context, dataDir));
-    try {
+    try (var pd = client(context, cluster)) {
+      var reporter =
+          new SurveyReporter(
+              pd, owner.cluster(), owner.store(), () -> surveyBeforeStart(context, dataDir));
       new StartupWait(cluster.pd(), reporter, context.env().loops()).await();
     } catch (CairnException e) {
       if (e.code() == ErrorCode.CLUSTER_MISMATCH) {
@@ -91,10 +88,8 @@ final class RecoveryComponent implements AutoCloseable {
     }
   }
 
-  private static RecoveryClient client(
-      ServerContext context, ClusterConnections cluster, CompletableFuture<Void> closing) {
-    return new RecoveryClient(
-        context.config().pd().endpoints(), cluster.tls(), REQUEST_TIMEOUT, closing);
+  private static RecoveryClient client(ServerContext context, ClusterConnections cluster) {
+    return new RecoveryClient(context.config().pd().endpoints(), cluster.tls(), REQUEST_TIMEOUT);
   }
 
   private static Surveyor surveyor(
@@ -144,6 +139,7 @@ final class RecoveryComponent implements AutoCloseable {
   @Override
   public void close() {
     closing.complete(null);
+    pd.close();
     loop.close();
   }
 }

@@ -13,8 +13,8 @@ import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.placement.PdClient;
-import dev.cairn.tools.io.JsonHttpClient;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -85,14 +85,15 @@ final class RestoreFlags {
   int restore(
       Console console, Env env, ZoneId zone, Function<RestoreJob, RestoreSource> openSource) {
     var options = options();
-    var http = new PdHttpClient(cluster.pd(), new JsonHttpClient(cluster.timeout(), cluster.tls()));
     long startNanos = env.clock().monotonicNanos();
     RestoreJob.Result result;
-    try (var connection = cluster.connectForLoad();
+    try (var http = new JsonHttpClient(cluster.timeout(), cluster.tls());
+        var connection = cluster.connectForLoad();
         var progress = new ProgressBar(console)) {
       // A wrong address fails here, within --timeout, instead of being retried.
       var _ = PdClient.await(connection.pd().clusterId());
-      var job = new RestoreJob(connection, new HttpPdAdmin(http), env, options, progress);
+      var admin = new HttpPdAdmin(new PdHttpClient(cluster.pd(), http));
+      var job = new RestoreJob(connection, admin, env, options, progress);
       result = job.run(openSource.apply(job));
     }
     result.warnings().forEach(warning -> console.note("warning: " + warning));

@@ -103,7 +103,8 @@ public final class BenchPdCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
     }
-    try (var load = new PdWorkload(flags.address(), simulated)) {
+    try (var load = new PdWorkload(flags.address(), simulated);
+        var pages = dashboard ? new DashboardBenchmark(flags.address()) : null) {
       long startNanos = System.nanoTime();
       load.bootstrap();
       console.note(
@@ -115,7 +116,6 @@ public final class BenchPdCommand implements Callable<Integer> {
               (System.nanoTime() - startNanos) / 1e9));
       load.start(rate);
       load.startOverload(storm);
-      var pages = dashboard ? new DashboardBenchmark(flags.address()) : null;
       double seconds =
           ProgressTicker.runFor(
               measured,

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.tools.io.JsonHttpClient;
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.util.List;
@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The flags common to all `cairn ctl` commands.
-final class CtlFlags {
+/// The flags common to all `cairn ctl` commands, and the HTTP client that they configure.
+public final class CtlFlags {
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
 
   @Option(names = "--json", description = "Print the full response as JSON.")
   private boolean json;
+
+  private @Nullable JsonHttpClient client;
 
   ClusterFlags cluster() {
     return cluster;
@@ -28,18 +30,17 @@ final class CtlFlags {
   }
 
   PdHttpClient http() {
-    return new PdHttpClient(cluster.pd(), new JsonHttpClient(cluster.timeout(), cluster.tls()));
+    return new PdHttpClient(cluster.pd(), client());
   }
 
   /// A client of the PD member at `endpoint` only.
   PdHttpClient http(String endpoint) {
-    return new PdHttpClient(
-        List.of(endpoint), new JsonHttpClient(cluster.timeout(), cluster.tls()));
+    return new PdHttpClient(List.of(endpoint), client());
   }
 
   /// The store with this ID, or all stores if it is null.
   List<StoreStatusClient> stores(@Nullable Long id) {
-    return StoreStatusClient.of(http(), new JsonHttpClient(cluster.timeout(), cluster.tls()), id);
+    return StoreStatusClient.of(http(), client(), id);
   }
 
   int show(Console console, JsonNode response, TextTable table) {
@@ -49,5 +50,19 @@ final class CtlFlags {
       table.lines().forEach(console::say);
     }
     return Exit.OK;
+  }
+
+  private synchronized JsonHttpClient client() {
+    if (client == null) {
+      client = new JsonHttpClient(cluster.timeout(), cluster.tls());
+    }
+    return client;
+  }
+
+  /// Closes the HTTP client once the command has ended.
+  public synchronized void close() {
+    if (client != null) {
+      client.close();
+    }
   }
 }

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -56,10 +55,10 @@ final class MetadataCtl extends CommandGroup {
 
     @Override
     public Integer call() throws IOException {
-      var pd =
-          new RecoveryClient(
-              cluster.pd(), cluster.tls(), cluster.timeout(), new CompletableFuture<>());
-      var reply = pd.send("GET", RecoveryApi.METADATA, null, RecoveryApi.SavedMetadata.class);
+      RecoveryApi.SavedMetadata reply;
+      try (var pd = new RecoveryClient(cluster.pd(), cluster.tls(), cluster.timeout())) {
+        reply = pd.send("GET", RecoveryApi.METADATA, null, RecoveryApi.SavedMetadata.class);
+      }
       byte[] bytes = Base64.getDecoder().decode(reply.file());
       long id = MetadataFile.decode(bytes, "PD's response").cluster();
       ExportFile.write(file, overwrite, out -> out.write(bytes));

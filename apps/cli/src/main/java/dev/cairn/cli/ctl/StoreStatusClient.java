@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.HostPort;
-import dev.cairn.tools.io.JsonHttpClient;
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -72,11 +72,8 @@ record StoreStatusClient(long id, HostPort address, JsonHttpClient http) {
     } catch (IOException failed) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "store %d is unreachable at %s: %s".formatted(id, address, failed),
+          "store %d is unreachable at %s: %s".formatted(id, address, failed.getMessage()),
           failed);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", interrupted);
     }
   }
 }

@@ -6,7 +6,6 @@ import dev.cairn.net.tls.Tls;
 import dev.cairn.net.tls.TlsConfig;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Option;
 
 /// How `cairn pd-recover` reaches PD. Upstream's names work too, with one dash or two.
@@ -46,7 +45,6 @@ final class EndpointFlags {
     if (!config.isOn()) {
       ClusterFlags.refuseHttps(endpoints, "pass the CA certificate with --ca-path");
     }
-    return new RecoveryClient(
-        endpoints, Tls.once(config), REQUEST_TIMEOUT, new CompletableFuture<>());
+    return new RecoveryClient(endpoints, Tls.once(config), REQUEST_TIMEOUT);
   }
 }

@@ -79,16 +79,17 @@ public final class PdRecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     checkActionIsAlone();
-    var pd = endpoints.client();
-    if (status) {
-      show(send(pd, "GET", RecoveryApi.RECOVERY, null));
-    } else if (resume) {
-      var _ = send(pd, "DELETE", RecoveryApi.HOLD, null);
-      console.say("GC and replica scheduling are running.");
-    } else if (cancel) {
-      console.say(summary(send(pd, "DELETE", RecoveryApi.RECOVERY, null)));
-    } else {
-      recover(pd);
+    try (var pd = endpoints.client()) {
+      if (status) {
+        show(send(pd, "GET", RecoveryApi.RECOVERY, null));
+      } else if (resume) {
+        var _ = send(pd, "DELETE", RecoveryApi.HOLD, null);
+        console.say("GC and replica scheduling are running.");
+      } else if (cancel) {
+        console.say(summary(send(pd, "DELETE", RecoveryApi.RECOVERY, null)));
+      } else {
+        recover(pd);
+      }
     }
     return Exit.OK;
   }

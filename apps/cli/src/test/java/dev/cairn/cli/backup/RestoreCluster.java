@@ -19,13 +19,12 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
 import dev.cairn.server.StoreServer;
 import dev.cairn.server.config.StoreServerConfig;
-import dev.cairn.tools.io.JsonHttpClient;
 import dev.cairn.tools.io.PdHttpClient;
 import io.grpc.MethodDescriptor;
 import java.io.PrintWriter;
@@ -94,10 +93,11 @@ final class RestoreCluster implements AutoCloseable {
           @Override
           public void advance(long units, long movedBytes) {}
         };
-    var http = new PdHttpClient(List.of(pd.clientAddress()), new JsonHttpClient(TIMEOUT, Tls.NONE));
     var options = new RestoreJob.Options(Key.EMPTY, 1, TIMEOUT, false);
-    try (var storage = Storages.open(new StorageConfig(backup.toString(), ""), env)) {
-      return new RestoreJob(connection, new HttpPdAdmin(http), env, options, progress)
+    try (var storage = Storages.open(new StorageConfig(backup.toString(), ""), env);
+        var http = JsonHttpClient.local(TIMEOUT)) {
+      var admin = new HttpPdAdmin(new PdHttpClient(List.of(pd.clientAddress()), http));
+      return new RestoreJob(connection, admin, env, options, progress)
           .run(RestoreSource.full(storage));
     }
   }

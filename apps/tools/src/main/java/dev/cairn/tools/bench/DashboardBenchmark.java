@@ -1,18 +1,14 @@
 package dev.cairn.tools.bench;
 
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.HostPort;
-import dev.cairn.tools.io.JsonHttpClient;
-import java.io.IOException;
+import dev.cairn.net.http.JsonHttpClient;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /// Times the API calls that each page of PD's dashboard makes when it opens. The pages take turns,
 /// so that PD's short-lived caches have expired when a page is loaded again. Not thread-safe.
-public final class DashboardBenchmark {
+public final class DashboardBenchmark implements AutoCloseable {
   private static final String HISTORY_GAUGE = "cairn_pd_history_bytes ";
 
   private final List<Page> pages =
@@ -38,7 +34,7 @@ public final class DashboardBenchmark {
     long startNanos = System.nanoTime();
     for (var call : page.calls) {
       var path = "/dashboard/api/" + call;
-      if (members.stream().noneMatch(member -> get(member, path).isPresent())) {
+      if (members.stream().noneMatch(member -> http.get(member, path).isPresent())) {
         page.errors++;
         return;
       }
@@ -58,24 +54,16 @@ public final class DashboardBenchmark {
   /// The largest history of any member that responds.
   private OptionalLong historyBytes() {
     return members.stream()
-        .flatMap(member -> get(member, "/metrics").stream())
+        .flatMap(member -> http.get(member, "/metrics").stream())
         .flatMap(String::lines)
         .filter(line -> line.startsWith(HISTORY_GAUGE))
         .mapToLong(line -> (long) Double.parseDouble(line.substring(HISTORY_GAUGE.length())))
         .max();
   }
 
-  /// The body of a successful response.
-  private Optional<String> get(HostPort member, String path) {
-    try {
-      var response = http.send("GET", http.uri(member, path), null);
-      return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
-    } catch (IOException _) {
-      return Optional.empty();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", e);
-    }
+  @Override
+  public void close() {
+    http.close();
   }
 
   private static final class Page {

@@ -1,18 +1,17 @@
 package dev.cairn.tools.drill;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.tools.check.RegionCheck;
+import dev.cairn.tools.io.PdHttpClient;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
@@ -32,10 +31,17 @@ final class ClusterHealthWaiter {
 
   private final ServerProcessGroup fleet;
   private final ClusterConnection cluster;
+  private final JsonHttpClient http;
 
-  ClusterHealthWaiter(ServerProcessGroup fleet, ClusterConnection cluster) {
+  ClusterHealthWaiter(ServerProcessGroup fleet, ClusterConnection cluster, JsonHttpClient http) {
     this.fleet = fleet;
     this.cluster = cluster;
+    this.http = http;
+  }
+
+  /// The HTTP API of the cluster's PD.
+  PdHttpClient pd() {
+    return new PdHttpClient(fleet.pdAddresses(), http);
   }
 
   /// Waits until every server is serving and every Region has all its replicas caught up. With
@@ -64,17 +70,8 @@ final class ClusterHealthWaiter {
     addresses.forEach(address -> await(address + " is ready", () -> isReady(address)));
   }
 
-  private static boolean isReady(String address) {
-    try {
-      var url = URI.create("http://" + address + "/ready?level=full").toURL();
-      var call = (HttpURLConnection) url.openConnection();
-      call.setConnectTimeout(Math.toIntExact(CALL_MAX.toMillis()));
-      call.setReadTimeout(Math.toIntExact(CALL_MAX.toMillis()));
-      return call.getResponseCode() == HttpURLConnection.HTTP_OK;
-    } catch (IOException _) {
-      // Not listening yet.
-      return false;
-    }
+  private boolean isReady(String address) {
+    return http.get(HostPort.parse(address, "a server's address"), "/ready?level=full").isPresent();
   }
 
   /// Waits until every PD member knows the leader.
@@ -87,18 +84,24 @@ final class ClusterHealthWaiter {
     await(
         regions + " Regions hibernate",
         () ->
-            fleet.statusAddresses().stream().mapToInt(ClusterHealthWaiter::hibernatedPeers).sum()
+            fleet.statusAddresses().stream().mapToInt(this::hibernatedPeers).sum()
                 >= REPLICAS * regions);
   }
 
-  private static int hibernatedPeers(String statusAddress) {
+  private int hibernatedPeers(String statusAddress) {
     return metric(statusAddress, HIBERNATED);
   }
 
   /// The value of one sample of a store's metrics, given with its labels.
-  static int metric(String statusAddress, String sample) {
-    try (var metrics = URI.create("http://" + statusAddress + "/metrics").toURL().openStream()) {
-      return new String(metrics.readAllBytes(), UTF_8)
+  int metric(String statusAddress, String sample) {
+    var uri = http.uri(HostPort.parse(statusAddress, "a status address"), "/metrics");
+    try {
+      var response = http.send("GET", uri, null);
+      if (response.statusCode() != 200) {
+        throw new IOException("status " + response.statusCode());
+      }
+      return response
+          .body()
           .lines()
           .filter(line -> line.startsWith(sample))
           .mapToInt(line -> (int) Double.parseDouble(line.substring(sample.length())))

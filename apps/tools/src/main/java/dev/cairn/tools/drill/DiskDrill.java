@@ -5,9 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.tls.Tls;
 import dev.cairn.tools.bench.CheckedWorkload;
-import dev.cairn.tools.io.JsonHttpClient;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +26,7 @@ final class DiskDrill {
   private final DrillKind kind;
   private final DiskDrillConfig options;
   private final ServerProcessGroup processes;
+  private final ClusterHealthWaiter health;
   private final CheckedWorkload workload;
   private final Consumer<String> progress;
   private final PdHttpClient pd;
@@ -40,20 +39,19 @@ final class DiskDrill {
   DiskDrill(
       DrillKind kind,
       DiskDrillConfig options,
-      ServerProcessGroup processes,
+      DrillCluster cluster,
       CheckedWorkload workload,
       Consumer<String> progress) {
     this.kind = kind;
     this.options = options;
-    this.processes = processes;
+    this.processes = cluster.fleet();
+    this.health = cluster.health();
     this.workload = workload;
     this.progress = progress;
-    this.pd =
-        new PdHttpClient(
-            processes.pdAddresses(), new JsonHttpClient(DrillWorkload.TIMEOUT, Tls.NONE));
+    this.pd = health.pd();
   }
 
-  DiskDrillResult run(ClusterHealthWaiter health, int withinSeconds) throws InterruptedException {
+  DiskDrillResult run(int withinSeconds) throws InterruptedException {
     progress.accept("Preparing the workload: " + workload.unit());
     workload.start();
     int baselineSeconds = Math.min(BASELINE_SECONDS, options.warmUpSeconds());
@@ -69,7 +67,7 @@ final class DiskDrill {
 
     progress.accept("Checking the data");
     var problems = new ArrayList<>(workload.stopAndCheck());
-    int pending = ClusterHealthWaiter.metric(target.statusAddress(), EVICTED_WITH_CONF_CHANGE);
+    int pending = health.metric(target.statusAddress(), EVICTED_WITH_CONF_CHANGE);
     // On a slow disk the change is usually applied before the leader moves.
     if (options.pendingConfChange() && kind == DrillKind.IO_HANG && pending == 0) {
       problems.add(
@@ -175,7 +173,7 @@ final class DiskDrill {
               .formatted(
                   ThroughputChart.line(firstSecond + second, rate, scale),
                   target.id(),
-                  ClusterHealthWaiter.metric(target.statusAddress(), LEADERS)));
+                  health.metric(target.statusAddress(), LEADERS)));
     }
     return rates;
   }

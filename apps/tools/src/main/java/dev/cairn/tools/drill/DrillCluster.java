@@ -2,6 +2,7 @@ package dev.cairn.tools.drill;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.tools.io.TempDirectory;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ final class DrillCluster implements AutoCloseable {
   private final ServerProcessGroup fleet;
   private final ClusterConnection connection;
   private final ClusterHealthWaiter health;
+  private final JsonHttpClient http = JsonHttpClient.local(DrillWorkload.TIMEOUT);
   private final AtomicBoolean stopped = new AtomicBoolean();
 
   /// @param dataDir where to keep data and logs, null for a temporary directory
@@ -41,7 +43,7 @@ final class DrillCluster implements AutoCloseable {
     this.warn = warn;
     this.fleet = new ServerProcessGroup(launcher, directory, kind, stores, preload);
     this.connection = ClusterConnection.connect(fleet.pdAddresses(), DrillWorkload.TIMEOUT, 1);
-    this.health = new ClusterHealthWaiter(fleet, connection);
+    this.health = new ClusterHealthWaiter(fleet, connection, http);
   }
 
   /// Starts all processes, then splits at these keys and scatters the Regions.
@@ -86,6 +88,7 @@ final class DrillCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    http.close();
     connection.close();
     stop();
   }

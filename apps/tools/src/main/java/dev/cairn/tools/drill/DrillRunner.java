@@ -1,10 +1,10 @@
 package dev.cairn.tools.drill;
 
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.tools.bench.CheckedWorkload;
 import dev.cairn.tools.bench.TpccWorkload;
-import dev.cairn.tools.io.JsonHttpClient;
 import dev.cairn.tools.io.PdHttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,13 +55,14 @@ public final class DrillRunner {
 
   /// Runs `region-down`, the only drill that needs no control over processes or the network.
   public DrillReport runOnExistingCluster(List<String> pd, int repeat) {
-    return runRounds(
-        DrillKind.REGION_DOWN,
-        repeat,
-        pd,
-        DrillWorkload.prefixes(EXISTING_CLUSTER_WRITERS),
-        new TargetCluster.External(
-            new PdHttpClient(pd, new JsonHttpClient(DrillWorkload.TIMEOUT, Tls.NONE))));
+    try (var http = new JsonHttpClient(DrillWorkload.TIMEOUT, Tls.NONE)) {
+      return runRounds(
+          DrillKind.REGION_DOWN,
+          repeat,
+          pd,
+          DrillWorkload.prefixes(EXISTING_CLUSTER_WRITERS),
+          new TargetCluster.External(new PdHttpClient(pd, http)));
+    }
   }
 
   /// Starts a cluster and runs `repeat` rounds of a drill on it.
@@ -89,9 +90,7 @@ public final class DrillRunner {
               case TPCC -> new TpccWorkload(own.connection(), DrillWorkload.TIMEOUT);
             }) {
       own.start(workload.splitKeys(regions), progress);
-      var result =
-          new DiskDrill(kind, options, own.fleet(), workload, progress)
-              .run(own.health(), withinSeconds);
+      var result = new DiskDrill(kind, options, own, workload, progress).run(withinSeconds);
       report.accept(result);
       return result.passed();
     }

@@ -5,8 +5,6 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.tls.Tls;
-import dev.cairn.tools.io.JsonHttpClient;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,10 +59,7 @@ final class FaultInjector {
   /// Injects the fault into a cluster that the drill started.
   String inject(DrillKind kind, ServerProcessGroup fleet, ClusterHealthWaiter health) {
     return switch (kind) {
-      case REGION_DOWN ->
-          transferLeader(
-              new PdHttpClient(
-                  fleet.pdAddresses(), new JsonHttpClient(DrillWorkload.TIMEOUT, Tls.NONE)));
+      case REGION_DOWN -> transferLeader(health.pd());
       case STORE_DOWN -> {
         var victim = busiest(fleet);
         victim.server.kill();

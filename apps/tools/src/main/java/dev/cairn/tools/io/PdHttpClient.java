@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.http.JsonHttpClient;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ public final class PdHttpClient {
   private final List<String> endpoints;
   private final JsonHttpClient http;
 
-  /// Tries these PD members (`host:port`) in order.
+  /// Tries these PD members (`host:port`) in order. The caller closes `http`.
   public PdHttpClient(List<String> endpoints, JsonHttpClient http) {
     this.endpoints = List.copyOf(endpoints);
     this.http = http;
@@ -54,10 +55,7 @@ public final class PdHttpClient {
             ErrorCode.PD_UNREACHABLE, uri + " is not a PD: its response is not JSON", e);
       } catch (IOException failed) {
         failures.append(failures.isEmpty() ? "" : "; ").append(address).append(": ");
-        failures.append(failed.getMessage() == null ? "no connection" : failed.getMessage());
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", interrupted);
+        failures.append(failed.getMessage());
       }
     }
     throw new CairnException(ErrorCode.PD_UNREACHABLE, "PD is unreachable: " + failures);

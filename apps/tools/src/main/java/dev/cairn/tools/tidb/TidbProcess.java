@@ -2,10 +2,9 @@ package dev.cairn.tools.tidb;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.http.JsonHttpClient;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +21,7 @@ public final class TidbProcess implements AutoCloseable {
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-  private static final int PROBE_TIMEOUT_MILLIS = 2000;
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
   private final Config config;
   private final Process process;
@@ -128,31 +127,17 @@ public final class TidbProcess implements AutoCloseable {
   /// Waits until TiDB accepts connections. Throws REQUEST_FAILED if it exits or `timeout` passes.
   public void awaitReady(Duration timeout) {
     long started = System.nanoTime();
-    while (!isReady()) {
-      if (awaitExit(POLL_INTERVAL)) {
-        throw new CairnException(ErrorCode.REQUEST_FAILED, describeExit());
+    try (var http = JsonHttpClient.local(PROBE_TIMEOUT)) {
+      while (http.get(new HostPort(HOST, config.statusPort), "/status").isEmpty()) {
+        if (awaitExit(POLL_INTERVAL)) {
+          throw new CairnException(ErrorCode.REQUEST_FAILED, describeExit());
+        }
+        if (System.nanoTime() - started > timeout.toNanos()) {
+          throw new CairnException(
+              ErrorCode.REQUEST_FAILED,
+              "TiDB is not ready after %d s; see %s".formatted(timeout.toSeconds(), config.log));
+        }
       }
-      if (System.nanoTime() - started > timeout.toNanos()) {
-        throw new CairnException(
-            ErrorCode.REQUEST_FAILED,
-            "TiDB is not ready after %d s; see %s".formatted(timeout.toSeconds(), config.log));
-      }
-    }
-  }
-
-  private boolean isReady() {
-    try {
-      var url = URI.create("http://" + HOST + ":" + config.statusPort + "/status").toURL();
-      var connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
-      connection.setConnectTimeout(PROBE_TIMEOUT_MILLIS);
-      connection.setReadTimeout(PROBE_TIMEOUT_MILLIS);
-      try {
-        return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
-      } finally {
-        connection.disconnect();
-      }
-    } catch (IOException _) {
-      return false;
     }
   }
 

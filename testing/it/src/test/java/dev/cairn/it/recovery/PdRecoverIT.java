@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.tls.Tls;
-import dev.cairn.net.tls.TlsConfig;
-import dev.cairn.tools.io.JsonHttpClient;
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.tools.io.PdHttpClient;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -51,10 +49,11 @@ final class PdRecoverIT {
 
   private static void moveTimestampsAhead(LocalCluster cluster) {
     long ahead = (System.currentTimeMillis() + Duration.ofHours(2).toMillis()) << 18;
-    var http =
-        new JsonHttpClient(RealCluster.DEADLINE, Tls.once(new TlsConfig("", "", "", List.of())));
+
     var body = JsonNodeFactory.instance.objectNode().put("tso", Long.toString(ahead));
-    new PdHttpClient(List.of(cluster.pdAddresses()), http).send("POST", "/admin/reset-ts", body);
+    try (var http = JsonHttpClient.local(RealCluster.DEADLINE)) {
+      new PdHttpClient(List.of(cluster.pdAddresses()), http).send("POST", "/admin/reset-ts", body);
+    }
   }
 
   private static <T> T etcd(LocalCluster cluster, Function<KVGrpc.KVBlockingStub, T> call) {

@@ -72,6 +72,7 @@ final class EnvironmentAccessTest {
             // These talk to real clusters and never run in the simulator.
             root + ".tools..",
             root + ".embedded..",
+            root + ".net.http..",
             root + ".net.proxy..",
             root + ".client.internal..",
             root + ".it..",
