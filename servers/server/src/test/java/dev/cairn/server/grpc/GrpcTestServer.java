@@ -9,6 +9,7 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.TxnScheduler;
@@ -71,7 +72,7 @@ final class GrpcTestServer implements AutoCloseable {
   final ScriptedSplitter splitting = new ScriptedSplitter();
   final ScriptedDestroyer destroyer = new ScriptedDestroyer();
   final Env env = SystemEnv.create();
-  final SettableWallClock clock = new SettableWallClock(env.clock());
+  final ManualClock clock = new ManualClock();
   final MemoryQuota admission =
       new MemoryQuota("requests under way", IN_FLIGHT_BYTES_MAX, env.clock());
   final MemoryQuota responses = new MemoryQuota("answers", OUTGOING_BYTES_MAX, env.clock());

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.replicated.RawFormat;
+import java.time.Duration;
 import java.util.List;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.KeyRange;
@@ -90,7 +91,7 @@ final class RawTtlTest {
       put("c" + i, "for a while", 10);
     }
     put("d", "for ever", 0);
-    store.clock.advanceSeconds(10);
+    store.clock.shiftWallClock(Duration.ofSeconds(10));
     store.kv.holdWrites(true);
     assertThat(scan(false, 1, false)).hasSize(1);
     assertThat(scan(false, 1, false)).hasSize(1);
@@ -111,10 +112,10 @@ final class RawTtlTest {
       put("c" + i, "for a while", 2);
     }
     for (int ahead : new int[] {3, 86_400}) {
-      store.clock.advanceSeconds(ahead);
+      store.clock.shiftWallClock(Duration.ofSeconds(ahead));
       store.clockAheadMillis = ahead * 1_000L;
       assertThat(scan(false, 1, false)).isEmpty();
-      store.clock.advanceSeconds(-ahead);
+      store.clock.shiftWallClock(Duration.ofSeconds(-ahead));
       assertThat(scan(false, 1_000, true)).hasSize(300);
     }
   }
@@ -124,11 +125,11 @@ final class RawTtlTest {
     put("c", "for a while", 10);
     put("d", "for ever", 0);
     assertThat(ttl("c").getTtl()).isEqualTo(10);
-    store.clock.advanceSeconds(9);
+    store.clock.shiftWallClock(Duration.ofSeconds(9));
     assertThat(get("c"))
         .isEqualTo(RawGetResponse.newBuilder().setValue(bytes("for a while")).build());
     assertThat(ttl("c")).isEqualTo(RawGetKeyTTLResponse.newBuilder().setTtl(1).build());
-    store.clock.advanceSeconds(1);
+    store.clock.shiftWallClock(Duration.ofSeconds(1));
     assertThat(get("c")).isEqualTo(RawGetResponse.newBuilder().setNotFound(true).build());
     assertThat(ttl("c")).isEqualTo(RawGetKeyTTLResponse.newBuilder().setNotFound(true).build());
     assertThat(get("d").getValue()).isEqualTo(bytes("for ever"));
@@ -140,10 +141,10 @@ final class RawTtlTest {
   void aNewPutReplacesTheTtl() {
     put("c", "1", 10);
     put("c", "2", 0);
-    store.clock.advanceSeconds(100);
+    store.clock.shiftWallClock(Duration.ofSeconds(100));
     assertThat(get("c").getValue()).isEqualTo(bytes("2"));
     put("c", "3", 5);
-    store.clock.advanceSeconds(5);
+    store.clock.shiftWallClock(Duration.ofSeconds(5));
     assertThat(get("c").getNotFound()).isTrue();
   }
 
@@ -179,7 +180,7 @@ final class RawTtlTest {
     put("e", "3", 0);
     put("f", "4", 5);
     put("g", "5", 0);
-    store.clock.advanceSeconds(5);
+    store.clock.shiftWallClock(Duration.ofSeconds(5));
     var live = List.of(pair("c", "1"), pair("e", "3"), pair("g", "5"));
     assertThat(scan(false, 10, false)).isEqualTo(live);
     assertThat(scan(true, 10, false)).isEqualTo(live.reversed());
@@ -201,7 +202,7 @@ final class RawTtlTest {
     var before = checksum();
     put("d", "2", 5);
     assertThat(checksum().getTotalKvs()).isEqualTo(2);
-    store.clock.advanceSeconds(5);
+    store.clock.shiftWallClock(Duration.ofSeconds(5));
     assertThat(checksum()).isEqualTo(before);
     assertThat(before.getTotalBytes()).isEqualTo(2);
   }
@@ -225,7 +226,7 @@ final class RawTtlTest {
         .isEqualTo(RawCASResponse.newBuilder().setPreviousValue(bytes("1")).build());
     assertThat(swap(bytes("1"), "2", 5).getSucceed()).isTrue();
     assertThat(ttl("c").getTtl()).isEqualTo(5);
-    store.clock.advanceSeconds(5);
+    store.clock.shiftWallClock(Duration.ofSeconds(5));
     assertThat(swap(bytes("2"), "3", 0))
         .isEqualTo(RawCASResponse.newBuilder().setPreviousNotExist(true).build());
     assertThat(swap(ByteString.EMPTY, "3", 0).getSucceed()).isTrue();
@@ -236,7 +237,7 @@ final class RawTtlTest {
   void theStoredEncodingMatchesTikv() {
     put("c", "1", 10);
     assertThat(store.kv.stored(Key.of("c")))
-        .isEqualTo(RawFormat.V1TTL.encode(new byte[] {'1'}, store.clock.wallSeconds() + 10));
+        .isEqualTo(RawFormat.V1TTL.encode(new byte[] {'1'}, store.clock.wallMillis() / 1_000 + 10));
   }
 
   @Test

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.engine.replicated.RawFormat;
+import java.time.Duration;
 import java.util.List;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.Context;
@@ -91,7 +92,7 @@ final class RawV2Test {
     assertThat(scan(key(0, ""), key(1, ""), false)).isEqualTo(first);
     assertThat(scan(key(1, ""), key(0, ""), true)).isEqualTo(first.reversed());
     assertThat(scan(key(1, ""), key(2, ""), false)).containsExactly(pair(1, "b", "1b"));
-    store.clock.advanceSeconds(5);
+    store.clock.shiftWallClock(Duration.ofSeconds(5));
     assertThat(scan(key(0, ""), key(1, ""), false)).hasSize(2);
   }
 
