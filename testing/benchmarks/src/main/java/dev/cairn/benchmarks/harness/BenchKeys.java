@@ -28,8 +28,7 @@ public final class BenchKeys {
   }
 
   /// The number of Regions that hold at least one of the load's keys, according to PD.
-  public static int regionsWithKeys(CairnCluster cluster, int keys)
-      throws IOException, InterruptedException {
+  public static int regionsWithKeys(CairnCluster cluster, int keys) throws IOException {
     var hex = HexFormat.of().withUpperCase();
     var starts = new TreeSet<String>();
     for (var region : cluster.query("regions").path("regions")) {

@@ -163,11 +163,11 @@ public final class CairnCluster {
   }
 
   /// A GET from PD's HTTP API.
-  public JsonNode query(String path) throws IOException, InterruptedException {
+  public JsonNode query(String path) throws IOException {
     return JSON.readTree(pdEndpoints.getFirst().get("/pd/api/v1/" + path));
   }
 
-  public int regionCount() throws IOException, InterruptedException {
+  public int regionCount() throws IOException {
     return query("regions/count").required("count").asInt();
   }
 
@@ -197,7 +197,7 @@ public final class CairnCluster {
     }
   }
 
-  private boolean isSettled() throws IOException, InterruptedException {
+  private boolean isSettled() throws IOException {
     var regions = query("regions").path("regions");
     return !regions.isEmpty()
         && regions.valueStream().allMatch(CairnCluster::isReplicated)

@@ -1,8 +1,7 @@
 package dev.cairn.benchmarks.harness;
 
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.port.FreePorts;
-import dev.cairn.net.tls.Tls;
-import dev.cairn.tools.io.JsonHttpClient;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -11,7 +10,7 @@ import java.util.stream.Stream;
 
 /// A server's port on loopback.
 public record Endpoint(int port) {
-  private static final JsonHttpClient HTTP = new JsonHttpClient(Duration.ofSeconds(30), Tls.NONE);
+  private static final JsonHttpClient HTTP = JsonHttpClient.local(Duration.ofSeconds(30));
 
   public static Endpoint free() {
     return new Endpoint(FreePorts.next());
@@ -27,7 +26,7 @@ public record Endpoint(int port) {
   }
 
   /// Returns the body of a GET, and throws unless its status is 200.
-  public String get(String path) throws IOException, InterruptedException {
+  public String get(String path) throws IOException {
     var uri = URI.create("http://" + this + path);
     var response = HTTP.send("GET", uri, null);
     if (response.statusCode() != 200) {
@@ -42,9 +41,6 @@ public record Endpoint(int port) {
       get(path);
       return true;
     } catch (IOException _) {
-      return false;
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
       return false;
     }
   }

@@ -76,7 +76,7 @@ public final class PdBenchmark extends Benchmark {
     }
   }
 
-  private void awaitRegistered(CairnCluster cluster, Program load) throws InterruptedException {
+  private void awaitRegistered(CairnCluster cluster, Program load) {
     while (!load.exitsWithin(Duration.ofSeconds(1))) {
       try {
         if (cluster.regionCount() >= regions) {

@@ -62,7 +62,7 @@ public final class ReadyBenchmark extends Benchmark {
         command("h2load", "--h1 -D %d %s http://%s/ready".formatted(seconds, flags, store)));
   }
 
-  private static double cpuSeconds(Endpoint store) throws IOException, InterruptedException {
+  private static double cpuSeconds(Endpoint store) throws IOException {
     return Endpoint.metric(store.get("/metrics"), "process_cpu_seconds_total");
   }
 

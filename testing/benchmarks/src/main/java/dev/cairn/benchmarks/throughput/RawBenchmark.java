@@ -56,8 +56,7 @@ public final class RawBenchmark extends Comparison {
     results.relate(SPREAD_PUT, BATCHED_PUT);
   }
 
-  private void expectRegions(CairnCluster cluster, int expected)
-      throws IOException, InterruptedException {
+  private void expectRegions(CairnCluster cluster, int expected) throws IOException {
     int regions = BenchKeys.regionsWithKeys(cluster, settings.keys());
     if (regions != expected) {
       throw new IOException(
