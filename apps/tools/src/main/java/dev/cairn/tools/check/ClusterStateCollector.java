@@ -2,8 +2,8 @@ package dev.cairn.tools.check;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.net.placement.PdClient;
-import dev.cairn.store.region.RegionCodec;
 import dev.cairn.tools.check.ClusterView.PdRegion;
 import dev.cairn.tools.check.ClusterView.PeerView;
 import dev.cairn.tools.check.ClusterView.StoreView;

@@ -1,7 +1,7 @@
 package dev.cairn.tools.check;
 
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.server.region.PeerProperties;
-import dev.cairn.store.region.RegionCodec;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

@@ -1,22 +1,16 @@
 package dev.cairn.pd.cluster;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.engine.replicated.Epoch;
-import dev.cairn.engine.replicated.Peer;
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.Region;
 import kvproto.metapb.NodeState;
-import kvproto.metapb.PeerRole;
-import kvproto.metapb.RegionEpoch;
 import kvproto.metapb.StoreLabel;
 import kvproto.metapb.StoreState;
 
-/// Converts stores and Regions to and from `metapb` messages, for RPCs and for PD metadata.
+/// Converts stores to and from `metapb` messages, and stores and Regions to and from PD metadata.
 public final class MetapbCodec {
   private MetapbCodec() {}
 
@@ -82,70 +76,11 @@ public final class MetapbCodec {
         store.getLastHeartbeat() / 1_000_000);
   }
 
-  /// Converts a Region to protobuf.
-  public static kvproto.metapb.Region toProto(Region region) {
-    var out =
-        kvproto.metapb.Region.newBuilder()
-            .setId(region.id())
-            .setStartKey(bytes(region.range().start()))
-            .setEndKey(bytes(region.range().end()))
-            .setRegionEpoch(toProto(region.epoch()));
-    for (Peer peer : region.peers()) {
-      out.addPeers(toProto(peer));
-    }
-    return out.build();
-  }
-
-  /// Converts a Region from protobuf. Throws [IllegalArgumentException] if its range is inverted.
-  public static Region fromProto(kvproto.metapb.Region region) {
-    return new Region(
-        region.getId(),
-        new KeyRange(key(region.getStartKey()), key(region.getEndKey())),
-        new Epoch(region.getRegionEpoch().getConfVer(), region.getRegionEpoch().getVersion()),
-        region.getPeersList().stream().map(MetapbCodec::fromProto).toList());
-  }
-
-  /// Converts an epoch to protobuf.
-  public static RegionEpoch toProto(Epoch epoch) {
-    return RegionEpoch.newBuilder().setConfVer(epoch.confVer()).setVersion(epoch.version()).build();
-  }
-
-  /// Converts a peer to protobuf.
-  public static kvproto.metapb.Peer toProto(Peer peer) {
-    var role =
-        switch (peer.role()) {
-          case VOTER -> PeerRole.Voter;
-          case LEARNER -> PeerRole.Learner;
-          case INCOMING_VOTER -> PeerRole.IncomingVoter;
-          case DEMOTING_VOTER -> PeerRole.DemotingVoter;
-        };
-    return kvproto.metapb.Peer.newBuilder()
-        .setId(peer.id())
-        .setStoreId(peer.store())
-        .setRole(role)
-        .build();
-  }
-
-  /// Converts a peer from protobuf.
-  public static Peer fromProto(kvproto.metapb.Peer peer) {
-    var role =
-        switch (peer.getRole()) {
-          case Voter, UNRECOGNIZED -> Peer.Role.VOTER;
-          case Learner -> Peer.Role.LEARNER;
-          case IncomingVoter -> Peer.Role.INCOMING_VOTER;
-          case DemotingVoter -> Peer.Role.DEMOTING_VOTER;
-        };
-    return new Peer(peer.getId(), peer.getStoreId(), role);
-  }
-
-  /// Wraps a key without copying its bytes.
-  public static ByteString bytes(Key key) {
-    return UnsafeByteOperations.unsafeWrap(key.bytes());
-  }
-
-  /// Copies protobuf bytes into a key.
-  public static Key key(ByteString bytes) {
-    return Key.of(bytes.toByteArray());
+  /// Converts a Region from protobuf, without its flashback state, which only stores keep. Throws
+  /// [IllegalArgumentException] if its range is inverted.
+  public static Region fromProto(kvproto.metapb.Region proto) {
+    var region = RegionCodec.fromProto(proto);
+    return new Region(region.id(), region.range(), region.epoch(), region.peers());
   }
 
   /// Serializes a store for PD metadata.
@@ -155,7 +90,7 @@ public final class MetapbCodec {
 
   /// Serializes a Region for PD metadata.
   public static byte[] encode(Region region) {
-    return toProto(region).toByteArray();
+    return RegionCodec.toBytes(region);
   }
 
   /// Parses a store from PD metadata. The key is only used in the error message.

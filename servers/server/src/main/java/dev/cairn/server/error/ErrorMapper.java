@@ -1,8 +1,8 @@
 package dev.cairn.server.error;
 
 import com.google.protobuf.UnsafeByteOperations;
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.RegionError;
-import dev.cairn.store.region.RegionCodec;
 import kvproto.errorpb.DataIsNotReady;
 import kvproto.errorpb.DiskFull;
 import kvproto.errorpb.EpochNotMatch;

@@ -1,8 +1,8 @@
 package dev.cairn.server.pd;
 
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.store.pd.LocalRecoveryPlan;
 import dev.cairn.store.pd.PeerReport;
-import dev.cairn.store.region.RegionCodec;
 import java.util.List;
 import java.util.Set;
 import kvproto.eraftpb.HardState;

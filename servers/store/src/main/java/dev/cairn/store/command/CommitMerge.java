@@ -2,12 +2,12 @@ package dev.cairn.store.command;
 
 import dev.cairn.base.bytes.FieldReader;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
 import dev.cairn.store.region.LocalPeerState;
-import dev.cairn.store.region.RegionCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

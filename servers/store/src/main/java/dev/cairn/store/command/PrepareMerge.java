@@ -2,12 +2,12 @@ package dev.cairn.store.command;
 
 import dev.cairn.base.bytes.FieldReader;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.MergeState;
-import dev.cairn.store.region.RegionCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeSet;

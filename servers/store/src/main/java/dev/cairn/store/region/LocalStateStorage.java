@@ -7,6 +7,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.WriteBatch;
+import dev.cairn.engine.metapb.RegionCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

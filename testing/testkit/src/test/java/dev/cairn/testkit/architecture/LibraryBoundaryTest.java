@@ -34,6 +34,7 @@ final class LibraryBoundaryTest {
                 root,
                 "protobuf types",
                 PROTOBUF,
+                "engine.metapb..",
                 "net..",
                 "multiraft.transport.grpc..",
                 "mvcc..",

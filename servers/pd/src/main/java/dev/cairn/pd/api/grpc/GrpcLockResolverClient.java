@@ -3,8 +3,8 @@ package dev.cairn.pd.api.grpc;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.net.channel.ChannelPool;
-import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.gc.LockResolverClient;
 import io.grpc.StatusRuntimeException;
@@ -127,11 +127,11 @@ final class GrpcLockResolverClient implements LockResolverClient {
     var context =
         Context.newBuilder()
             .setRegionId(region.id())
-            .setRegionEpoch(MetapbCodec.toProto(region.epoch()))
+            .setRegionEpoch(RegionCodec.toProto(region.epoch()))
             .setApiVersion(apiVersion);
     var leader = location.region().leader();
     if (leader != null) {
-      context.setPeer(MetapbCodec.toProto(leader));
+      context.setPeer(RegionCodec.toProto(leader));
     }
     return context.build();
   }

@@ -1,6 +1,7 @@
 package dev.cairn.pd.api.grpc;
 
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.Buckets;
 import dev.cairn.pd.cluster.MetapbCodec;
@@ -62,18 +63,18 @@ final class PdpbCodec {
   }
 
   static Region toProto(RegionInfo info) {
-    var out = Region.newBuilder().setRegion(MetapbCodec.toProto(info.region()));
+    var out = Region.newBuilder().setRegion(RegionCodec.toProto(info.region()));
     var leader = info.leader();
     if (leader != null) {
-      out.setLeader(MetapbCodec.toProto(leader));
+      out.setLeader(RegionCodec.toProto(leader));
     }
     for (Peer peer : info.pendingPeers()) {
-      out.addPendingPeers(MetapbCodec.toProto(peer));
+      out.addPendingPeers(RegionCodec.toProto(peer));
     }
     for (RegionInfo.DownPeer down : info.downPeers()) {
       out.addDownPeers(
           PeerStats.newBuilder()
-              .setPeer(MetapbCodec.toProto(down.peer()))
+              .setPeer(RegionCodec.toProto(down.peer()))
               .setDownSeconds(down.seconds()));
     }
     return out.build();
@@ -84,13 +85,13 @@ final class PdpbCodec {
     var leader = report.hasLeader() && report.getLeader().getId() != 0 ? report.getLeader() : null;
     return new RegionInfo(
         MetapbCodec.fromProto(report.getRegion()),
-        leader == null ? null : MetapbCodec.fromProto(leader),
+        leader == null ? null : RegionCodec.fromProto(leader),
         report.getTerm(),
-        report.getPendingPeersList().stream().map(MetapbCodec::fromProto).toList(),
+        report.getPendingPeersList().stream().map(RegionCodec::fromProto).toList(),
         report.getDownPeersList().stream()
             .map(down ->
                 new RegionInfo.DownPeer(
-                    MetapbCodec.fromProto(down.getPeer()), down.getDownSeconds()))
+                    RegionCodec.fromProto(down.getPeer()), down.getDownSeconds()))
             .toList(),
         new RegionInfo.Traffic(
             report.getBytesWritten(),
@@ -105,7 +106,7 @@ final class PdpbCodec {
     return kvproto.metapb.Buckets.newBuilder()
         .setRegionId(buckets.region())
         .setVersion(buckets.version())
-        .addAllKeys(buckets.keys().stream().map(MetapbCodec::bytes).toList())
+        .addAllKeys(buckets.keys().stream().map(RegionCodec::bytes).toList())
         .build();
   }
 
@@ -113,7 +114,7 @@ final class PdpbCodec {
     return new Buckets(
         buckets.getRegionId(),
         buckets.getVersion(),
-        buckets.getKeysList().stream().map(MetapbCodec::key).toList());
+        buckets.getKeysList().stream().map(RegionCodec::key).toList());
   }
 
   static StoreStats fromProto(kvproto.pdpb.StoreStats stats) {
@@ -165,8 +166,8 @@ final class PdpbCodec {
         RegionHeartbeatResponse.newBuilder()
             .setHeader(header)
             .setRegionId(command.regionId())
-            .setRegionEpoch(MetapbCodec.toProto(command.epoch()))
-            .setTargetPeer(MetapbCodec.toProto(command.leader()));
+            .setRegionEpoch(RegionCodec.toProto(command.epoch()))
+            .setTargetPeer(RegionCodec.toProto(command.leader()));
     switch (command.action()) {
       case ScheduleCommand.Action.AddLearner add ->
           out.setChangePeer(changePeer(ConfChangeType.AddLearnerNode, add.peer()));
@@ -180,16 +181,16 @@ final class PdpbCodec {
       case ScheduleCommand.Action.RemovePeer remove ->
           out.setChangePeer(changePeer(ConfChangeType.RemoveNode, remove.peer()));
       case ScheduleCommand.Action.Merge merge ->
-          out.setMerge(Merge.newBuilder().setTarget(MetapbCodec.toProto(merge.target())));
+          out.setMerge(Merge.newBuilder().setTarget(RegionCodec.toProto(merge.target())));
       case ScheduleCommand.Action.TransferLeader transfer -> {
-        var peer = MetapbCodec.toProto(transfer.peer());
+        var peer = RegionCodec.toProto(transfer.peer());
         out.setTransferLeader(TransferLeader.newBuilder().setPeer(peer).addPeers(peer));
       }
       case ScheduleCommand.Action.Split split ->
           out.setSplitRegion(
               SplitRegion.newBuilder()
                   .setPolicy(toProto(split.policy()))
-                  .addAllKeys(split.keys().stream().map(MetapbCodec::bytes).toList()));
+                  .addAllKeys(split.keys().stream().map(RegionCodec::bytes).toList()));
     }
     return out.build();
   }
@@ -203,6 +204,6 @@ final class PdpbCodec {
   }
 
   private static ChangePeer changePeer(ConfChangeType type, Peer peer) {
-    return ChangePeer.newBuilder().setChangeType(type).setPeer(MetapbCodec.toProto(peer)).build();
+    return ChangePeer.newBuilder().setChangeType(type).setPeer(RegionCodec.toProto(peer)).build();
   }
 }

@@ -1,6 +1,6 @@
 package dev.cairn.pd.api.grpc;
 
-import dev.cairn.pd.cluster.MetapbCodec;
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import io.grpc.Status;
@@ -50,10 +50,10 @@ final class QueryRegionHandler {
     }
     boolean needBuckets = request.getNeedBuckets();
     for (var key : request.getKeysList()) {
-      out.addKeyIdMap(add(out, driver.regionOf(MetapbCodec.key(key)), needBuckets));
+      out.addKeyIdMap(add(out, driver.regionOf(RegionCodec.key(key)), needBuckets));
     }
     for (var key : request.getPrevKeysList()) {
-      out.addPrevKeyIdMap(add(out, driver.regionBefore(MetapbCodec.key(key)), needBuckets));
+      out.addPrevKeyIdMap(add(out, driver.regionBefore(RegionCodec.key(key)), needBuckets));
     }
     for (long id : request.getIdsList()) {
       var _ = add(out, driver.region(id), needBuckets);

@@ -1,5 +1,6 @@
 package dev.cairn.pd.api.grpc;
 
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.schedule.unsaferecovery.StoreRecoveryPlan;
 import dev.cairn.pd.schedule.unsaferecovery.SurvivingPeerReport;
@@ -30,7 +31,7 @@ final class RecoveryPlanCodec {
             ForceLeader.newBuilder()
                 .addAllFailedStores(plan.failedStores())
                 .addAllEnterForceLeaders(plan.forceLeaderRegions()))
-        .addAllCreates(plan.emptyRegions().stream().map(MetapbCodec::toProto).toList())
+        .addAllCreates(plan.emptyRegions().stream().map(RegionCodec::toProto).toList())
         .build();
   }
 }

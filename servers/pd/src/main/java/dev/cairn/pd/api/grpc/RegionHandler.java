@@ -3,6 +3,7 @@ package dev.cairn.pd.api.grpc;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.extension.HeartbeatListener;
@@ -45,12 +46,12 @@ final class RegionHandler {
 
   GetRegionResponse get(GetRegionRequest request) {
     return toResponse(
-        driver.regionOf(MetapbCodec.key(request.getRegionKey())), request.getNeedBuckets());
+        driver.regionOf(RegionCodec.key(request.getRegionKey())), request.getNeedBuckets());
   }
 
   GetRegionResponse getPrev(GetRegionRequest request) {
     return toResponse(
-        driver.regionBefore(MetapbCodec.key(request.getRegionKey())), request.getNeedBuckets());
+        driver.regionBefore(RegionCodec.key(request.getRegionKey())), request.getNeedBuckets());
   }
 
   GetRegionResponse getById(GetRegionByIDRequest request) {
@@ -222,6 +223,6 @@ final class RegionHandler {
   }
 
   private static KeyRange range(ByteString start, ByteString end) {
-    return new KeyRange(MetapbCodec.key(start), MetapbCodec.key(end));
+    return new KeyRange(RegionCodec.key(start), RegionCodec.key(end));
   }
 }

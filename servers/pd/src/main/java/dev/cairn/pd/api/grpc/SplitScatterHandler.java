@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.cluster.MetapbCodec;
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.pd.schedule.driver.OperatorRequestResult;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.driver.RegionJob;
@@ -248,7 +248,7 @@ final class SplitScatterHandler {
   }
 
   private static List<Key> keys(List<ByteString> keys) {
-    return keys.stream().map(MetapbCodec::key).toList();
+    return keys.stream().map(RegionCodec::key).toList();
   }
 
   private static boolean isGone(StreamObserver<?> out) {

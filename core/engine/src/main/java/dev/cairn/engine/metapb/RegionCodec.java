@@ -1,4 +1,4 @@
-package dev.cairn.store.region;
+package dev.cairn.engine.metapb;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -105,11 +105,13 @@ public final class RegionCodec {
     return new Peer(proto.getId(), proto.getStoreId(), role);
   }
 
-  private static ByteString bytes(Key key) {
+  /// Wraps a key without copying its bytes.
+  public static ByteString bytes(Key key) {
     return UnsafeByteOperations.unsafeWrap(key.bytes());
   }
 
-  private static Key key(ByteString bytes) {
+  /// Copies protobuf bytes into a key.
+  public static Key key(ByteString bytes) {
     return Key.of(bytes.toByteArray());
   }
 }
