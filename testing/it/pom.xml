@@ -6,7 +6,9 @@
   <artifactId>cairn-it</artifactId>
   <properties>
     <!-- How many test classes of the full tier run at the same time. -->
-    <it.forks>2</it.forks>
+    <it.forks>3</it.forks>
+    <!-- The directory of the child JVMs' AOT cache, which pays off only over many starts. -->
+    <it.startup-cache/>
   </properties>
   <dependencies>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
@@ -17,6 +19,7 @@
     <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.tikv</groupId><artifactId>tikv-client-java</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
@@ -33,8 +36,9 @@
       <!-- Classes named ...IT start processes; they run in `verify`. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <!-- TransactionsIT, which splits the shared cluster and so ends its reuse, comes last in this order. -->
-        <configuration><runOrder>alphabetical</runOrder></configuration>
+        <configuration>
+          <systemPropertyVariables><it.startup-cache>${it.startup-cache}</it.startup-cache></systemPropertyVariables>
+        </configuration>
         <executions>
           <!-- The default execution runs one class at a time. The full tier adds this one, whose classes overlap. -->
           <execution>
@@ -45,13 +49,18 @@
               <groups>(!smoke | full) &amp; !(soak | tidb)</groups>
               <forkCount>${it.forks}</forkCount>
               <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-remaining.xml</summaryFile>
-              <systemPropertyVariables>
-                <it.startup-cache>${project.build.directory}/startup-cache</it.startup-cache>
-              </systemPropertyVariables>
+              <!-- Only for speed: most long classes are early in this order. -->
+              <runOrder>alphabetical</runOrder>
             </configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties><it.startup-cache>${project.build.directory}/startup-cache</it.startup-cache></properties>
+    </profile>
+  </profiles>
 </project>

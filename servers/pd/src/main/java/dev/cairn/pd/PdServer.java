@@ -116,10 +116,16 @@ public final class PdServer implements AutoCloseable {
 
   /// Starts a PD member that also serves the given status routes.
   public static PdServer start(Env env, PdConfig config, List<StatusRoute> extraRoutes) {
+    return start(env, config, extraRoutes, RaftTimingConfig.DEFAULT);
+  }
+
+  /// Starts a PD member with other Raft timing, for tests that must not see an election.
+  public static PdServer start(
+      Env env, PdConfig config, List<StatusRoute> extraRoutes, RaftTimingConfig timing) {
     var resources = new CloseStack();
     boolean started = false;
     try {
-      var server = start(env, config, extraRoutes, resources);
+      var server = start(env, config, extraRoutes, timing, resources);
       started = true;
       return server;
     } catch (IOException e) {
@@ -133,7 +139,11 @@ public final class PdServer implements AutoCloseable {
   }
 
   private static PdServer start(
-      Env unwatched, PdConfig config, List<StatusRoute> extraRoutes, CloseStack resources)
+      Env unwatched,
+      PdConfig config,
+      List<StatusRoute> extraRoutes,
+      RaftTimingConfig timing,
+      CloseStack resources)
       throws IOException {
     var threads = new WatchedLoops(unwatched.loops(), unwatched.clock());
     var env = new Env(unwatched.clock(), unwatched.dice(), unwatched.disk(), threads);
@@ -149,7 +159,7 @@ public final class PdServer implements AutoCloseable {
     resources.add(commitPool::close);
     var slowQueryPool = SlowQueryExecutor.open(env.loops(), env.clock(), onFatal);
     resources.add(slowQueryPool::close);
-    var local = openReplica(env, config, tls, directory, onFatal, resources);
+    var local = openReplica(env, config, timing, tls, directory, onFatal, resources);
     var membership = local.membership();
     var leaderServicesRef = new AtomicReference<@Nullable PdLeaderServices>();
     var checks = readinessChecks(failure, local, leaderServicesRef::get, threads);
@@ -353,6 +363,7 @@ public final class PdServer implements AutoCloseable {
   private static LocalReplica openReplica(
       Env env,
       PdConfig config,
+      RaftTimingConfig timing,
       PdTls tls,
       DataDirectory directory,
       Consumer<Throwable> onFatal,
@@ -373,7 +384,7 @@ public final class PdServer implements AutoCloseable {
     var identity = admission.admit();
     var dependencies =
         new MetaReplica.Dependencies(env, engine, raftLog, links.transport(), snapshots, onFatal);
-    var replica = new MetaReplica(dependencies, identity, RaftTimingConfig.DEFAULT);
+    var replica = new MetaReplica(dependencies, identity, timing);
     resources.add(replica::close);
     var membership =
         new Membership(replica.view(), identity.self(), replica::leader, admission.peerAddresses());

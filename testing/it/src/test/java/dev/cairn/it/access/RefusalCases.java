@@ -3,18 +3,17 @@ package dev.cairn.it.access;
 import static dev.cairn.it.access.RefusalForms.assertRefusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.Message;
 import dev.cairn.it.access.DeadWriters.Stage;
 import dev.cairn.it.cluster.ExternalProgram;
+import dev.cairn.it.cluster.GoExamples;
 import dev.cairn.it.cluster.RealCluster;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +36,6 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 /// [RolesIT].
 abstract class RefusalCases {
   private static final String DENIED = "permission denied for";
-  private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(20);
 
   /// A reader that backs off stays far below this in the 3 s for which it is watched.
   private static final int BLOCKED_REQUESTS_MAX = 150;
@@ -189,22 +187,11 @@ abstract class RefusalCases {
 
   /// Runs operations of `src/test/go/reader.go` in the keyspace `one`, and returns their results.
   private Map<String, String> readWithGo(String name, List<String> operations) {
-    assumeTrue(ExternalProgram.isInstalled("go"), "Go is not installed");
-    var program = cluster().file("go-reader");
+
+    var program = cluster().file("reader");
     if (!Files.exists(Path.of(program))) {
       var source = Path.of("src/test/go/reader.go").toAbsolutePath().toString();
-      try (var build =
-          ExternalProgram.start(
-              "go",
-              "-C",
-              "../../clients/examples/go",
-              "build",
-              "-buildvcs=false",
-              "-o",
-              program,
-              source)) {
-        build.awaitSuccess(BUILD_TIMEOUT);
-      }
+      GoExamples.build(source, Path.of(cluster().file("")));
     }
     var pd = cluster().leader().clientAddress();
     var line = new ArrayList<>(List.of(program, pd, cluster().file(""), name, "one"));

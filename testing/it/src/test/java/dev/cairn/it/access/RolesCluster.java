@@ -24,6 +24,7 @@ import dev.cairn.net.tls.TlsConfig;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdPeers;
 import dev.cairn.pd.PdServer;
+import dev.cairn.pd.metadata.raft.RaftTimingConfig;
 import dev.cairn.server.StoreServer;
 import dev.cairn.server.config.StoreServerConfig;
 import io.grpc.Channel;
@@ -55,6 +56,15 @@ final class RolesCluster implements AutoCloseable {
   static final String ANONYMOUS = "";
 
   static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  /// No call is retried here, so a pause of a few seconds must not end the PD leader's lease.
+  private static final RaftTimingConfig STABLE_LEADER =
+      new RaftTimingConfig(
+          Duration.ofMillis(100),
+          /* electionTicks= */ 60,
+          /* lease= */ Duration.ofMillis(5_500),
+          /* diskTimeoutTicks= */ 600,
+          RaftTimingConfig.DEFAULT.stableTicks());
 
   private static final String ROLES =
       """
@@ -89,7 +99,7 @@ final class RolesCluster implements AutoCloseable {
     for (int i = 0; i < peers.size(); i++) {
       var members = "pd0=" + peers.get(0) + ",pd1=" + peers.get(1);
       var config = pdConfig("pd" + i, new PdPeers(peers.get(i), "", members, ""));
-      pds.add(PdServer.start(env, config));
+      pds.add(PdServer.start(env, config, List.of(), STABLE_LEADER));
     }
     store = StoreServer.start(env, storeConfig());
     for (var name : List.of("one", "two")) {
@@ -143,6 +153,11 @@ final class RolesCluster implements AutoCloseable {
         [storage]
         api-version = 2
         enable-ttl = true
+        [raftstore]
+        read-timeout = "1m"
+        [disk]
+        slow-threshold = "30s"
+        hang-threshold = "2m"
         [raft-engine]
         target-file-size = "1MiB"
         [security]

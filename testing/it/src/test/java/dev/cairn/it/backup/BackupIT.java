@@ -48,7 +48,7 @@ final class BackupIT {
   }
 
   private static void run(Destination destination) throws IOException {
-    try (var cluster = new RealCluster(3, List.of(), NO_BALANCING)) {
+    try (var cluster = new RealCluster(3, RealCluster.STABLE_LEADERS, NO_BALANCING)) {
       try {
         cluster.start();
         var commands = new BackupCommands(cluster, destination);

@@ -11,6 +11,7 @@ import dev.cairn.client.policy.BreakerState;
 import dev.cairn.client.policy.ReadMode;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.PauseMonitor;
 import dev.cairn.it.cluster.RealCluster;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -34,12 +35,16 @@ final class CircuitBreakerIT {
   @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
 
   private final MeterRegistry meters = new SimpleMeterRegistry();
-  private final CairnClient client =
-      CairnClient.builder(CLUSTER.cluster().pdAddresses())
-          .timeout(RealCluster.DEADLINE)
-          .metrics(meters)
-          .connect();
+  private final CairnClient client = connect(meters);
   private int rounds;
+
+  private static CairnClient connect(MeterRegistry meters) {
+    return CairnClient.builder(CLUSTER.cluster().pdAddresses())
+        .timeout(RealCluster.DEADLINE)
+        .connectTimeout(RealCluster.DEADLINE)
+        .metrics(meters)
+        .connect();
+  }
 
   @AfterEach
   void disconnect() {
@@ -57,13 +62,20 @@ final class CircuitBreakerIT {
   }
 
   @Test
-  void lockWaitsDoNotOpenIt() {
+  void lockWaitsDoNotOpenIt() throws Throwable {
+    // A pause lets the lock expire, or is a reason to open the breaker.
+    PauseMonitor.repeatIfDisturbed(CLUSTER.cluster(), CircuitBreakerIT::waitForAHeldLock);
+  }
+
+  private static void waitForAHeldLock() {
+    var meters = new SimpleMeterRegistry();
     var builder =
         CairnClient.builder(CLUSTER.cluster().pdAddresses())
             .timeout(Duration.ofSeconds(4))
             .name("waiter")
             .metrics(meters);
-    try (var holder = client.txn().beginPessimistic();
+    try (var client = connect(meters);
+        var holder = client.txn().beginPessimistic();
         var waiter = builder.connect()) {
       holder.put("held", "1");
       var waits =
@@ -84,8 +96,7 @@ final class CircuitBreakerIT {
     cluster.awaitReplicated();
     var victim = cluster.awaitLeader(KEY);
     long id = cluster.replica(victim, KEY).peer().getStoreId();
-    increment(prefix);
-    assertThat(isIn(id, BreakerState.CLOSED)).isTrue();
+    awaitClosed(id, prefix);
 
     fault.accept(victim.process());
     try {
@@ -113,17 +124,22 @@ final class CircuitBreakerIT {
       repair.accept(victim.process());
     }
     cluster.awaitServing(victim, RealCluster.DEADLINE);
-    RealCluster.awaiting("a closed breaker")
-        .until(() -> {
-          increment(prefix);
-          return isIn(id, BreakerState.CLOSED);
-        });
+    awaitClosed(id, prefix);
 
     assertThat(transitions(id, "half_open")).isGreaterThanOrEqualTo(2);
     assertThat(transitions(id, "closed")).isPositive();
     assertThat(client.txn().snapshot().scan(Range.prefix(prefix)))
         .hasSize(CALLERS)
         .allMatch(pair -> pair.valueString().equals(Integer.toString(rounds)));
+  }
+
+  /// A store has no gauge until it has got a request.
+  private void awaitClosed(long store, String prefix) {
+    RealCluster.awaiting("a closed breaker")
+        .until(() -> {
+          increment(prefix);
+          return client.breakerStates().containsKey(store) && isIn(store, BreakerState.CLOSED);
+        });
   }
 
   /// Increments a counter for each caller, and reads it at a follower so that every store gets

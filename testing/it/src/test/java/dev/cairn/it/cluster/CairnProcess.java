@@ -95,11 +95,12 @@ public final class CairnProcess extends ChildProcess {
     line.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     line.add("-XX:ActiveProcessorCount=2");
     line.add("-Dio.netty.jfr.enabled=false");
-    // A process with its own temporary directory starts without the cache: it is the training run,
-    // or its test checks that the library that RocksDB unpacks there is removed.
-    if (classPath.equals(classPath())
-        && jvmOptions.stream().noneMatch(option -> option.startsWith("-Djava.io.tmpdir="))) {
-      line.addAll(StartupCache.jvmOptions(classPath));
+    // Below this size, loading classes causes no full collections.
+    line.add("-XX:MetaspaceSize=128m");
+
+    if (classPath.equals(classPath()) && !hasJvmOption("-XX:AOTCacheOutput=")) {
+      // A test that sets the temporary directory checks that RocksDB's library is removed from it.
+      line.addAll(StartupCache.jvmOptions(classPath, !hasJvmOption("-Djava.io.tmpdir=")));
     }
     line.addAll(jvmOptions);
     line.addAll(List.of("-cp", classPath, MAIN_CLASS));
@@ -109,6 +110,10 @@ public final class CairnProcess extends ChildProcess {
       line.addAll(line.size() - arguments.size() + 1, busyMachineSettings());
     }
     return line;
+  }
+
+  private boolean hasJvmOption(String prefix) {
+    return jvmOptions.stream().anyMatch(option -> option.startsWith(prefix));
   }
 
   /// On a busy machine, a store's calls to PD would time out, or it would take its disk for slow

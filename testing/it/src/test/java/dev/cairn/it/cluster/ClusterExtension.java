@@ -49,6 +49,10 @@ public final class ClusterExtension
 
   @Override
   public void beforeAll(ExtensionContext context) throws Exception {
+    if (!reusable) {
+      // Idle servers soon cost more processor time than starting new ones.
+      SharedCluster.of(context).close();
+    }
     cluster = factory.apply(context);
     try {
       cluster.start();

@@ -18,7 +18,7 @@ public final class GoExamples {
 
   private GoExamples() {}
 
-  /// Builds the packages that match `pattern` into `directory`, or skips the test.
+  /// Builds a file, or the packages that match `pattern`, into `directory`, or skips the test.
   public static void build(String pattern, Path directory) {
     assumeTrue(ExternalProgram.isInstalled("go"), "Go is not installed");
     try (var build =
@@ -28,6 +28,9 @@ public final class GoExamples {
             SOURCES.toString(),
             "build",
             "-buildvcs=false",
+            // Optimization and debug information take much of the time of a first build.
+            "-gcflags=all=-N -l -dwarf=false",
+            "-ldflags=-s -w",
             "-o",
             directory + "/",
             pattern)) {

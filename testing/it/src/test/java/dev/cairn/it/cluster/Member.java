@@ -108,11 +108,7 @@ public record Member(
   }
 
   /// An unstarted copy with different JVM options.
-  public Member withJvm(String... options) {
-    return withJvm(List.of(options));
-  }
-
-  Member withJvm(List<String> options) {
+  public Member withJvm(List<String> options) {
     return new Member(process.withJvm(options), address, statusAddress, peerAddress, dataDir);
   }
 

@@ -26,7 +26,7 @@ public record OfficialClient(TiSession session, RawKVClient raw) implements Auto
 
   /// The client's default RPC timeout is 200 ms, which a small, loaded machine exceeds without any
   /// fault.
-  private static final int RPC_TIMEOUT_MILLIS = 3_000;
+  private static final int RPC_TIMEOUT_MILLIS = 6_000;
 
   private static final int OPERATION_TIMEOUT_MILLIS = 20_000;
   private static final int SHORT_TIMEOUT_MILLIS = 4_000;
@@ -103,7 +103,7 @@ public record OfficialClient(TiSession session, RawKVClient raw) implements Auto
 
   private static TiConfiguration configuration(String address, int operationMillisMax) {
     var configuration = TiConfiguration.createRawDefault(address);
-    configuration.setTimeout(RPC_TIMEOUT_MILLIS);
+    configuration.setTimeout(Math.min(RPC_TIMEOUT_MILLIS, operationMillisMax * 3 / 4));
     configuration.setRawKVReadTimeoutInMS(operationMillisMax);
     configuration.setRawKVWriteTimeoutInMS(operationMillisMax);
     configuration.setRawKVBatchReadTimeoutInMS(operationMillisMax);

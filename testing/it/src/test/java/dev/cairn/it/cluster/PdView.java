@@ -3,6 +3,7 @@ package dev.cairn.it.cluster;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -27,6 +28,9 @@ public final class PdView {
   private final ChannelCache channels;
   private final Supplier<List<String>> members;
 
+  /// Asked first, since a paused member costs a whole deadline.
+  private volatile String lastResponder = "";
+
   PdView(ChannelCache channels, Supplier<List<String>> members) {
     this.channels = channels;
     this.members = members;
@@ -35,13 +39,19 @@ public final class PdView {
   /// The `host:port` of the PD leader, according to the first member that knows one.
   public String leader() {
     @Nullable StatusRuntimeException last = null;
-    for (var address : members.get()) {
+    var addresses = new ArrayList<>(members.get());
+    var preferred = lastResponder;
+    if (addresses.remove(preferred)) {
+      addresses.addFirst(preferred);
+    }
+    for (var address : addresses) {
       try {
         var response =
             PDGrpc.newBlockingStub(channels.to(address))
                 .withDeadlineAfter(SECONDS_PER_CALL, TimeUnit.SECONDS)
                 .getMembers(GetMembersRequest.getDefaultInstance());
         if (response.getLeader().getClientUrlsCount() > 0) {
+          lastResponder = address;
           return response.getLeader().getClientUrls(0).substring("http://".length());
         }
       } catch (StatusRuntimeException e) {

@@ -43,6 +43,11 @@ public final class RealCluster implements AutoCloseable {
   public static final Duration DEADLINE =
       Duration.ofSeconds(Long.getLong("it.deadline", 300).longValue());
 
+  /// Store arguments for a test in which a pause of a few seconds must not move a Region's leader.
+  public static final List<String> STABLE_LEADERS =
+      List.of("--set", "raftstore.raft-election-timeout-ticks=20");
+
+  private static final Duration POLL_INTERVAL_STEP = Duration.ofMillis(50);
   private static final int REPLICAS = 3;
   private static final int LOG_LINES = 60;
   private static final long SECONDS_PER_CALL = 5;
@@ -277,7 +282,10 @@ public final class RealCluster implements AutoCloseable {
 
   /// A new official client, which the caller must close.
   public OfficialClient client() {
-    return OfficialClient.connect(pdAddresses());
+    // The client gives up at once while PD has no leader.
+    return awaiting("a session of the official client")
+        .ignoreExceptionsInstanceOf(RuntimeException.class)
+        .until(() -> OfficialClient.connect(pdAddresses()), _ -> true);
   }
 
   /// Waits for a condition, ignoring gRPC errors from processes that are down.
@@ -286,7 +294,7 @@ public final class RealCluster implements AutoCloseable {
         .atMost(DEADLINE)
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofMillis(100))
+        .pollInterval((polls, _) -> POLL_INTERVAL_STEP.multipliedBy(Math.min(polls, 6)))
         .ignoreException(StatusRuntimeException.class);
   }
 
@@ -319,9 +327,13 @@ public final class RealCluster implements AutoCloseable {
   /// Splits Regions at these keys and waits until they are scattered.
   public void splitAndScatter(List<String> keys) {
     var request =
-        SplitAndScatterRegionsRequest.newBuilder().setHeader(pdView.header()).setRetryLimit(20);
+        SplitAndScatterRegionsRequest.newBuilder()
+            .setHeader(retrying("the cluster id", pdView::header))
+            .setRetryLimit(20);
     keys.forEach(key -> request.addSplitKeys(ByteString.copyFromUtf8(key)));
-    var response = pdView.longDeadlineStub().splitAndScatterRegions(request.build());
+    var response =
+        retrying(
+            "the splits", () -> pdView.longDeadlineStub().splitAndScatterRegions(request.build()));
     if (response.getSplitFinishedPercentage() != 100) {
       throw new AssertionError("not all Regions were split: " + response);
     }

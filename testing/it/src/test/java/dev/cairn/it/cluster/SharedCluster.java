@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /// Keeps a running cluster of three stores between test classes, and stops it when the run ends.
-/// Every class gets one empty Region, so the order of classes affects only the time they take.
+/// Every class gets one empty Region, so the order of classes does not matter.
 final class SharedCluster implements AutoCloseable {
   private @Nullable RealCluster idle;
 
@@ -22,32 +22,45 @@ final class SharedCluster implements AutoCloseable {
         .computeIfAbsent(SharedCluster.class, _ -> new SharedCluster(), SharedCluster.class);
   }
 
-  /// The cluster that the previous class released, or a new one that is not started yet.
+  /// The cluster that the previous class released, merged and emptied, or a new one that is not
+  /// started yet.
   RealCluster acquire() {
-    var cluster = idle == null ? new RealCluster(3) : idle;
+    var cluster = idle;
+    if (cluster == null) {
+      return new RealCluster(3);
+    }
     idle = null;
-    return cluster;
-  }
-
-  /// Empties the cluster for the next class, or stops it if it was split or has lost a process.
-  void release(RealCluster cluster) {
     try {
-      if (cluster.members().stream().allMatch(member -> member.process().isAlive())) {
-        for (var columnFamily : List.of("default", "write", "lock")) {
-          RealCluster.awaiting("an empty column family " + columnFamily)
-              .until(() -> isSplit(cluster) || clear(cluster, columnFamily));
-        }
-        idle = isSplit(cluster) ? null : cluster;
+      cluster.start();
+      for (var columnFamily : List.of("default", "write", "lock")) {
+        RealCluster.awaiting("one Region with an empty column family " + columnFamily)
+            .until(() -> merge(cluster) && clear(cluster, columnFamily));
       }
-    } finally {
-      if (idle == null) {
-        cluster.close();
-      }
+      return cluster;
+    } catch (AssertionError | RuntimeException failure) {
+      cluster.close();
+      throw failure;
     }
   }
 
-  private static boolean isSplit(RealCluster cluster) {
-    return cluster.pdView().regions().size() != 1;
+  /// Keeps the cluster for the next class.
+  void release(RealCluster cluster) {
+    idle = cluster;
+  }
+
+  /// Asks for the merge of the first two Regions, which PD refuses while either has an operator.
+  /// Returns whether one Region is left.
+  private static boolean merge(RealCluster cluster) {
+    var ids =
+        cluster.pdView().regions().stream().map(region -> "" + region.getRegion().getId()).toList();
+    if (cluster.pdView().hasRunningOperators()) {
+      return false;
+    }
+    if (ids.size() > 1) {
+      var _ = Ctl.run(cluster, "operator", "add", "merge-region", ids.get(0), ids.get(1));
+    }
+    var first = cluster.pdView().region(ByteString.EMPTY).getRegion();
+    return ids.size() == 1 && first.getId() != 0 && first.getEndKey().isEmpty();
   }
 
   /// Returns false after a Region error, which calls for a retry.
@@ -60,10 +73,12 @@ final class SharedCluster implements AutoCloseable {
     return !response.hasRegionError();
   }
 
+  /// Stops the released cluster, if there is one.
   @Override
   public void close() {
     if (idle != null) {
       idle.close();
+      idle = null;
     }
   }
 }

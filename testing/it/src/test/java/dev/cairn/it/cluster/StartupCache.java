@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,24 +19,33 @@ import org.jspecify.annotations.Nullable;
 /// them. The training run pays off only over many starts, so the build enables it for the full
 /// tier, with `-Dit.startup-cache=DIRECTORY`. Concurrent test JVMs share the directory.
 final class StartupCache {
-  private static @Nullable List<String> options;
+  private static @Nullable Path prepared;
 
   private StartupCache() {}
 
   /// The JVM options that use the cache, which the first call creates; none if it is not enabled.
-  static synchronized List<String> jvmOptions(String classPath) {
-    if (options == null) {
-      var directory = System.getProperty("it.startup-cache");
+  static synchronized List<String> jvmOptions(String classPath, boolean withLibrary) {
+    var directory = System.getProperty("it.startup-cache", "");
+    if (directory.isEmpty()) {
+      return List.of();
+    }
+    if (prepared == null) {
       try {
-        options = directory == null ? List.of() : prepare(Path.of(directory), classPath);
+        prepared = prepare(Path.of(directory), classPath);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
     }
+    // A JVM whose options do not fit the cache runs without it, and must not print that.
+    var options =
+        new ArrayList<>(List.of("-XX:AOTCache=" + prepared, "-Xlog:aot=off", "-Xlog:cds=off"));
+    if (withLibrary) {
+      options.add("-Djava.library.path=" + prepared.getParent());
+    }
     return options;
   }
 
-  private static List<String> prepare(Path directory, String classPath) throws IOException {
+  private static Path prepare(Path directory, String classPath) throws IOException {
     Files.createDirectories(directory);
     var files = directory.resolve("files");
     var cache = files.resolve("cairn.aot");
@@ -46,12 +56,13 @@ final class StartupCache {
       if (!Files.exists(stamp) || !Files.readString(stamp).equals(inputs)) {
         Member.deleteTree(files);
         train(files, cache);
+        // The servers of a drill or a playground look for caches with these names.
+        Files.createLink(files.resolve("pd.aot"), cache);
+        Files.createLink(files.resolve("store.aot"), cache);
         Files.writeString(stamp, inputs);
       }
     }
-    // A JVM whose options do not fit the cache runs without it, and must not print that.
-    return List.of(
-        "-XX:AOTCache=" + cache, "-Xlog:aot=off", "-Xlog:cds=off", "-Djava.library.path=" + files);
+    return cache;
   }
 
   private static String inputs(String classPath) {

@@ -2,6 +2,7 @@ package dev.cairn.it.combined;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.KvSnapshot;
 import dev.cairn.client.Range;
 import dev.cairn.client.policy.ReadMode;
@@ -22,8 +23,6 @@ final class Bank {
 
   /// The bank of [AbandonedLocks].
   static final Bank ABANDONED = new Bank("abandoned/", 2);
-
-  private static final int LOGICAL_BITS = 18;
 
   /// Beyond the GC safe point, so that some reads must be refused.
   private static final int PAST_MILLIS_MAX = 40_000;
@@ -105,7 +104,7 @@ final class Bank {
         return;
       }
       var age = Duration.ofMillis((long) Math.pow(PAST_MILLIS_MAX, user.random().nextDouble()));
-      long ts = Math.max(openedTs, snapshot.timestamp() - (age.toMillis() << LOGICAL_BITS));
+      long ts = Math.max(openedTs, snapshot.timestamp() - Timestamps.ofMillis(age.toMillis()));
       if (ts < snapshot.timestamp()) {
         var mode = user.pick(List.of(ReadMode.values()));
         audit(user, transactions.snapshotAt(ts).withReadMode(mode));

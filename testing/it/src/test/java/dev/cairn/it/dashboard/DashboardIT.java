@@ -15,22 +15,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Uses the dashboard of three PDs and three stores in Chromium. Every test fails on an error in
 /// the browser's console. Screenshots go to `target/dashboard`.
-///
-/// The store is killed first and PD last, so that the other tests see some history.
 @EnabledIf(
     value = "dev.cairn.it.dashboard.Browser#isInstalled",
     disabledReason = "Chromium is not installed: apt-get install chromium chromium-driver")
-@TestMethodOrder(OrderAnnotation.class)
 final class DashboardIT {
   private static final List<String> PAGES =
       List.of("overview", "topology", "regions", "keys", "events", "backup");
@@ -88,6 +82,12 @@ final class DashboardIT {
   @BeforeEach
   void startWhatAnEarlierTestKilled() {
     cluster.start();
+    awaiting("every PD serves the dashboard")
+        .until(() ->
+            cluster.pds().stream()
+                .allMatch(pd ->
+                    pd.status("/ready?level=full") == 200
+                        && pd.status("/dashboard/api/overview") == 200));
   }
 
   @AfterEach
@@ -99,8 +99,14 @@ final class DashboardIT {
   }
 
   @Test
-  @Order(1)
-  void aKilledStoreTurnsUnhealthyAndRecovers() {
+  void aStoresFailureAndRecoveryAreShownAndSurviveAPdFailover() {
+    assertAKilledStoreTurnsUnhealthyAndRecovers();
+    browser.open("about:blank");
+    assertThat(browser.takeErrors()).isEmpty();
+    assertThePageKeepsItsHistoryWhenItsPdLeaderDies();
+  }
+
+  private void assertAKilledStoreTurnsUnhealthyAndRecovers() {
     open(follower(), "topology");
     browser.await("#verdict[data-verdict=healthy]");
     var key = ByteString.copyFromUtf8(WRITTEN_KEY);
@@ -243,13 +249,11 @@ final class DashboardIT {
     return browser.run(script, property).asInt();
   }
 
-  @Test
-  @Order(Order.DEFAULT + 1)
-  void thePageContinuesWithItsHistoryWhenTheLeaderThatServedItDies() {
+  private void assertThePageKeepsItsHistoryWhenItsPdLeaderDies() {
     var leader = retrying("a PD leader", cluster::pdLeader);
     open(leader, "events");
     var failures = browser.texts("[data-event-kind=store-failed]");
-    assertThat(failures).as("the events of the first test").isNotEmpty();
+    assertThat(failures).as("the events of the killed store").isNotEmpty();
     int elections = browser.texts("[data-event-kind=pd-leader]").size();
 
     leader.process().kill();
@@ -269,7 +273,6 @@ final class DashboardIT {
   }
 
   @Test
-  @Order(Order.DEFAULT + 2)
   void thePageSaysThatItsDataIsStaleWhilePdHasNoQuorum() {
     var survivor = follower();
     open(survivor, "topology");

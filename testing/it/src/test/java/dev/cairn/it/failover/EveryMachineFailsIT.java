@@ -43,6 +43,9 @@ final class EveryMachineFailsIT {
         var load = new RecordedLoad(client.raw(), seed, THREADS)) {
       load.start();
       for (var member : cluster.members()) {
+        long before = load.completedCalls();
+        RealCluster.awaiting("calls before the kill")
+            .until(() -> load.completedCalls() > before + THREADS);
         member.process().kill();
         awaitProgress(member.name() + " is killed", load, timestamps);
         cluster.start();

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class LeaderKillIT {
   @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
 
-  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(10);
+  /// Leaves room for a pause and the second election that it causes. The actual outage is reported.
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(20);
 
   @RepeatedTest(3)
   void nothingIsLostOrStaleAndWritesResume(RepetitionInfo repetition, TestReporter reporter) {

@@ -99,6 +99,7 @@ final class LinearizabilityIT {
           case ANY_STORE -> cluster.stores().get(random.nextInt(cluster.stores().size()));
           case PD -> cluster.pd();
         };
+    awaitMoreCalls(load, 50);
     inject(cluster, faultCase.fault(), victim);
     awaitMoreCalls(load, 100 + random.nextInt(3_000));
     heal(cluster, faultCase.fault(), victim);

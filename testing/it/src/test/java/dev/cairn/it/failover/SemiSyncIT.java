@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.tikv.shade.com.google.protobuf.ByteString;
@@ -19,15 +20,18 @@ final class SemiSyncIT {
       new ClusterExtension(() ->
           RealCluster.inZones(
               List.of("a", "a", "b"),
-              List.of(
-                  "--set",
-                  "replication.mode=semi-sync",
-                  "--set",
-                  "replication.semi-sync-timeout=4s",
-                  "--set",
-                  "replication.max-bandwidth=2MiB",
-                  "--set",
-                  "raft-engine.memory-limit=1MiB")));
+              Stream.concat(
+                      RealCluster.STABLE_LEADERS.stream(),
+                      Stream.of(
+                          "--set",
+                          "replication.mode=semi-sync",
+                          "--set",
+                          "replication.semi-sync-timeout=4s",
+                          "--set",
+                          "replication.max-bandwidth=2MiB",
+                          "--set",
+                          "raft-engine.memory-limit=1MiB"))
+                  .toList()));
 
   private static void awaitNoFallback() {
     RealCluster.awaiting("no Region in fallback")

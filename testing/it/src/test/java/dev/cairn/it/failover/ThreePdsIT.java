@@ -74,6 +74,9 @@ final class ThreePdsIT {
           leader.process().resume();
         }
         cluster.start();
+        // The next round needs this member for its quorum.
+        RealCluster.awaiting(leader.name() + " has caught up")
+            .until(() -> leader.status("/ready?level=full") == 200);
         timestamps.check();
       }
       load.stop();

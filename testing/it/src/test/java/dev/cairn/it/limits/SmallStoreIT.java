@@ -3,10 +3,12 @@ package dev.cairn.it.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.cairn.base.config.ByteSize;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.StandalonePd;
+import dev.cairn.server.memory.JvmMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,13 +35,11 @@ final class SmallStoreIT {
     assumeTrue(Files.isDirectory(PROC), "no /proc to read a process's peak memory from");
     try (var pd = new StandalonePd()) {
       // The JVM options that the launcher derives from this limit.
+      var options = new ArrayList<>(JvmMemory.of(ByteSize.ofGib(1)).options());
+      options.add("-XX:+UseTransparentHugePages");
       var store =
           Member.store(home, "store", pd.address(), List.of("--set", "memory-usage-limit=1GiB"))
-              .withJvm(
-                  "-Xms96m",
-                  "-Xmx384m",
-                  "-XX:MaxDirectMemorySize=128m",
-                  "-XX:+UseTransparentHugePages");
+              .withJvm(options);
       try (var process = store.process()) {
         process.start();
         var view = pd.view();

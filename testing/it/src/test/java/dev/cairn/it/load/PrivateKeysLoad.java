@@ -28,6 +28,7 @@ public final class PrivateKeysLoad implements AutoCloseable {
   private final AtomicLong completed = new AtomicLong();
   private final Queue<String> errors = new ConcurrentLinkedQueue<>();
   private final Thread thread;
+  private final Throttle throttle = new Throttle();
   private volatile boolean stopping;
 
   private PrivateKeysLoad(RawKVClient client, int user) {
@@ -51,6 +52,7 @@ public final class PrivateKeysLoad implements AutoCloseable {
 
   /// The number of completed calls.
   public long completedCalls() {
+    throttle.onProgressQuery();
     return completed.get();
   }
 
@@ -61,6 +63,7 @@ public final class PrivateKeysLoad implements AutoCloseable {
 
   private void work() {
     while (!stopping) {
+      throttle.pause();
       try {
         switch (random.nextInt(6)) {
           case 0 -> put();

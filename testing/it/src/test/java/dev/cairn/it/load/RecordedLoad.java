@@ -38,6 +38,7 @@ public final class RecordedLoad implements AutoCloseable {
   private final List<String> writtenOnce = new CopyOnWriteArrayList<>();
   private final Queue<RegisterOperation> operations = new ConcurrentLinkedQueue<>();
   private final AtomicLong completed = new AtomicLong();
+  private final Throttle throttle = new Throttle();
   private volatile boolean stopping;
   private volatile @Nullable RuntimeException lastFailure;
 
@@ -60,6 +61,7 @@ public final class RecordedLoad implements AutoCloseable {
 
   /// The number of completed operations.
   public long completedCalls() {
+    throttle.onProgressQuery();
     return completed.get();
   }
 
@@ -129,6 +131,7 @@ public final class RecordedLoad implements AutoCloseable {
     @Override
     public void run() {
       while (!stopping) {
+        throttle.pause();
         var shared = "shared/" + random.nextInt(SHARED_REGISTERS);
         int choice = random.nextInt(100);
         if (choice < 40) {

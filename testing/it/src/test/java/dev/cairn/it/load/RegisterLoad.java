@@ -28,6 +28,7 @@ public final class RegisterLoad implements AutoCloseable {
   private final AtomicLong acknowledged = new AtomicLong();
   private final AtomicLong reads = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
+  private final Throttle throttle = new Throttle();
   private volatile boolean stopping;
   private volatile @Nullable RuntimeException lastFailure;
 
@@ -57,11 +58,13 @@ public final class RegisterLoad implements AutoCloseable {
 
   /// Whether every writer has begun a write after `nanoTime` that was acknowledged.
   public boolean hasProgressedSince(long nanoTime) {
+    throttle.onProgressQuery();
     return writers.stream().allMatch(writer -> writer.hasProgressedSince(nanoTime));
   }
 
   /// How many writes were acknowledged so far.
   public long acknowledged() {
+    throttle.onProgressQuery();
     return acknowledged.get();
   }
 
@@ -116,6 +119,7 @@ public final class RegisterLoad implements AutoCloseable {
 
   private void read(SplittableRandom random) {
     while (!stopping) {
+      throttle.pause();
       int count = registers.size();
       if (count == 0) {
         Thread.onSpinWait();
@@ -155,6 +159,7 @@ public final class RegisterLoad implements AutoCloseable {
     public void run() {
       @Nullable Register[] mine = new @Nullable Register[REGISTERS_PER_WRITER];
       for (int i = 0; !stopping; i = (i + 1) % mine.length) {
+        throttle.pause();
         var register = mine[i];
         if (register == null) {
           register = new Register("%s/%d/%d".formatted(name, number, created++));

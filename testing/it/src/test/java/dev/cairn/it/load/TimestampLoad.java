@@ -2,6 +2,7 @@ package dev.cairn.it.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.it.cluster.ChannelCache;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import kvproto.pdpb.GetMembersRequest;
 import kvproto.pdpb.PDGrpc;
@@ -20,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// Continuously requests timestamps from every PD in turn, leader or not, and checks that they
 /// strictly increase.
 public final class TimestampLoad implements AutoCloseable {
-  private static final int LOGICAL_BITS = 18;
-  private static final long RPC_TIMEOUT_MILLIS = 500;
+
+  private static final long RPC_TIMEOUT_MILLIS = 2_000;
+  private static final Duration PAUSE = Duration.ofMillis(50);
 
   private final ChannelCache channels;
   private final Supplier<List<String>> addresses;
@@ -48,6 +51,7 @@ public final class TimestampLoad implements AutoCloseable {
 
   private void run() {
     while (!stopping) {
+      LockSupport.parkNanos(PAUSE.toNanos());
       for (var address : addresses.get()) {
         long requestNanos = System.nanoTime();
         try {
@@ -74,7 +78,7 @@ public final class TimestampLoad implements AutoCloseable {
         ClientCalls.blockingUnaryCall(
                 stub.getChannel(), PDGrpc.getTsoMethod(), stub.getCallOptions(), request)
             .getTimestamp();
-    return (timestamp.getPhysical() << LOGICAL_BITS) + timestamp.getLogical();
+    return Timestamps.of(timestamp.getPhysical(), timestamp.getLogical());
   }
 
   private void onTimestamp(String address, long timestamp, long requestNanos) {

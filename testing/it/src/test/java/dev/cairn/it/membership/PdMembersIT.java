@@ -6,6 +6,7 @@ import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.Etcdctl;
 import dev.cairn.it.cluster.Member;
+import dev.cairn.it.cluster.PauseMonitor;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.TimestampLoad;
 import java.time.Duration;
@@ -23,7 +24,7 @@ final class PdMembersIT {
   private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
 
   @Test
-  void allThreeMembersAreReplacedWithoutDisruption(TestReporter reporter) {
+  void allThreeMembersAreReplacedWithoutDisruption(TestReporter reporter) throws Throwable {
     var cluster = CLUSTER.cluster();
     var first = cluster.pds();
     try (var timestamps =
@@ -46,7 +47,7 @@ final class PdMembersIT {
     // The stores were started with only the removed members' addresses.
     cluster.awaitReplicated();
     assertThat(cluster.pds()).doesNotContainAnyElementsOf(first);
-    transferLeaderWithEtcdctl();
+    PauseMonitor.repeatIfDisturbed(cluster, PdMembersIT::transferLeaderWithEtcdctl);
   }
 
   private static Member anyOf(List<Member> some) {
@@ -58,6 +59,7 @@ final class PdMembersIT {
 
   private static void awaitVoter(Member pd) {
     RealCluster.awaiting(pd.name() + " to vote")
+        .pollInterval(Duration.ofSeconds(1))
         .failFast(pd.name() + " is dead", () -> !pd.process().isAlive())
         .until(() ->
             Ctl.run(CLUSTER.cluster(), "member")

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.RepeatIfDisturbed;
 import dev.cairn.it.cluster.Replica;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -32,7 +33,6 @@ import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.TikvGrpc;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -46,10 +46,12 @@ final class RawWireIT {
   private static final int KEY_BYTES_MAX = 8 << 10;
   private static final int ENTRY_BYTES_MAX = 8 << 20;
 
+  @RegisterExtension
+  final RepeatIfDisturbed repeat = new RepeatIfDisturbed(CLUSTER, this::findTheLeader);
+
   private Replica leader;
 
-  @BeforeEach
-  void findTheLeader() {
+  private void findTheLeader() {
     var cluster = CLUSTER.cluster();
     leader = cluster.replica(cluster.awaitLeader(ByteString.EMPTY), ByteString.EMPTY);
   }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
@@ -120,15 +121,13 @@ final class TransactionsIT {
     var left = transaction(Map.of("d/left", "after", "j/left", "after"), SHORT_MILLIS);
     left.prewrite();
     RealCluster.awaiting("the lock's TTL expires")
-        .until(() -> millis(connection.timestamp()) > millis(left.startTs()) + SHORT_MILLIS);
+        .until(() ->
+            Timestamps.physicalMillis(connection.timestamp())
+                > Timestamps.physicalMillis(left.startTs()) + SHORT_MILLIS);
     assertThat(reader.get(bytes("j/left"), connection.timestamp())).isEqualTo(bytes("before"));
     assertThatThrownBy(() -> left.commitPrimary(connection.timestamp()))
         .hasStackTraceContaining("Key exception");
     assertThat(reader.get(bytes("d/left"), connection.timestamp())).isEqualTo(bytes("before"));
-  }
-
-  private static long millis(long timestamp) {
-    return timestamp >>> 18;
   }
 
   @Test

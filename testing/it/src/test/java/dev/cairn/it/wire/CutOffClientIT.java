@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.RepeatIfDisturbed;
 import dev.cairn.it.cluster.Replica;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -27,7 +29,6 @@ import kvproto.pdpb.TsoResponse;
 import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.TikvGrpc;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -39,10 +40,9 @@ final class CutOffClientIT {
 
   private static final ByteString KEY = ByteString.copyFromUtf8("cut-off");
 
-  @BeforeAll
-  static void start() {
-    CLUSTER.cluster().start();
-  }
+  @RegisterExtension
+  static final RepeatIfDisturbed REPEAT =
+      new RepeatIfDisturbed(CLUSTER, () -> CLUSTER.cluster().awaitReplicated());
 
   private static Channel through(Member member, String header, String address) {
     var headers = new Metadata();
@@ -77,26 +77,9 @@ final class CutOffClientIT {
   }
 
   @Test
-  void aPdFollowerForwardsToTheLeader() {
+  void aPdFollowerForwardsToTheLeader() throws InterruptedException {
     var cluster = CLUSTER.cluster();
-    RealCluster.awaiting("forwarded calls without a PD leader change")
-        .until(() -> {
-          var leader = cluster.pdLeader();
-          try {
-            callThroughFollower(leader);
-            return true;
-          } catch (AssertionError | StatusRuntimeException failed) {
-            if (cluster.pdLeader().equals(leader)) {
-              throw new AssertionError(
-                  "failed although " + leader.name() + " stayed leader", failed);
-            }
-            return false;
-          }
-        });
-  }
-
-  private static void callThroughFollower(Member leader) throws InterruptedException {
-    var cluster = CLUSTER.cluster();
+    var leader = cluster.pdLeader();
     var other = cluster.pds().stream().filter(pd -> !pd.equals(leader)).findFirst().orElseThrow();
     var channel = through(other, "pd-forwarded-host", "http://" + leader.address());
     var header = cluster.pdView().header();
@@ -111,7 +94,7 @@ final class CutOffClientIT {
     for (int i = 0; i < 3; i++) {
       requests.onNext(TsoRequest.newBuilder().setHeader(header).setCount(1).build());
       var given = responses.next().getTimestamp();
-      long timestamp = (given.getPhysical() << 18) + given.getLogical();
+      long timestamp = Timestamps.of(given.getPhysical(), given.getLogical());
       assertThat(timestamp).isGreaterThan(last);
       last = timestamp;
     }

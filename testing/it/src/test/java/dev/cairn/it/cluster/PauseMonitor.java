@@ -1,0 +1,93 @@
+package dev.cairn.it.cluster;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.function.Executable;
+
+/// Notices an election in a cluster, and a pause of one of its servers or of this JVM.
+public final class PauseMonitor implements AutoCloseable {
+  private static final int ATTEMPTS = 3;
+  private static final Duration PROBE_INTERVAL = Duration.ofMillis(100);
+
+  /// The shortest lease, which is that of PD's leader.
+  private static final Duration PAUSE_MIN = Duration.ofMillis(700);
+
+  private static final List<String> ELECTION_MESSAGES =
+      List.of("raft role, term or leader changed", "PD leader stepped down");
+
+  private final RealCluster cluster;
+  private final long electionsBefore;
+  private final Thread prober;
+  private volatile boolean hasPaused;
+  private volatile boolean isClosed;
+
+  private PauseMonitor(RealCluster cluster) {
+    this.cluster = cluster;
+    this.electionsBefore = electionLines();
+    this.prober = Thread.ofPlatform().name("pause-monitor").daemon().start(this::probe);
+  }
+
+  /// Runs steps that assume stable leaders and prompt responses, and that are safe to repeat. They
+  /// are repeated only if they fail while that assumption does not hold.
+  public static void repeatIfDisturbed(RealCluster cluster, Executable steps) throws Throwable {
+    for (int attempt = 1; ; attempt++) {
+      try (var monitor = new PauseMonitor(cluster)) {
+        try {
+          steps.execute();
+          return;
+        } catch (AssertionError | RuntimeException failure) {
+          if (attempt == ATTEMPTS || !monitor.wasDisturbed()) {
+            throw failure;
+          }
+        }
+      }
+    }
+  }
+
+  private void probe() {
+    while (!isClosed) {
+      long startNanos = System.nanoTime();
+      LockSupport.parkNanos(PROBE_INTERVAL.toNanos());
+      for (var member : cluster.members()) {
+        try {
+          var _ =
+              HealthGrpc.newBlockingStub(cluster.channels().to(member.address()))
+                  .withDeadlineAfter(PAUSE_MIN)
+                  .check(HealthCheckRequest.getDefaultInstance());
+        } catch (StatusRuntimeException _) {
+          // Only the time matters.
+        }
+      }
+      if (System.nanoTime() - startNanos > PAUSE_MIN.toNanos()) {
+        hasPaused = true;
+      }
+    }
+  }
+
+  private boolean wasDisturbed() throws InterruptedException {
+    close();
+    prober.join();
+    if (!cluster.members().stream().allMatch(member -> member.process().isAlive())) {
+      return false;
+    }
+    // An election that is under way is in the logs after this.
+    cluster.awaitReplicated();
+    return hasPaused || electionLines() > electionsBefore;
+  }
+
+  private long electionLines() {
+    return cluster.members().stream()
+        .flatMap(member -> member.process().output().lines())
+        .filter(line -> ELECTION_MESSAGES.stream().anyMatch(line::contains))
+        .count();
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+  }
+}
