@@ -8,13 +8,10 @@ import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class RegionJobRunnerTest {
-  private static final Duration SECOND = Duration.ofSeconds(1);
-
   private final ManualLoop loop = new ManualLoop();
   private boolean ended;
 
@@ -62,11 +59,10 @@ final class RegionJobRunnerTest {
   void theJobRetriesEverySecondUntilTheExponentialBackoffTimeout() {
     scatterUnknownRegion(6);
     // 100 ms, 200, 400, 800, 1600, 3200: 6.3 s.
-    for (int looks = 0; looks < 8; looks++) {
-      assertThat(ended).as("after %d looks", looks).isFalse();
-      loop.advance(SECOND);
+    for (int millis : List.of(100, 200, 400, 800, 1_000, 1_000, 1_000, 1_000, 1_000)) {
+      assertThat(ended).isFalse();
+      assertThat(loop.runTimer()).hasMillis(millis);
     }
-    loop.advance(SECOND);
     assertThat(ended).isTrue();
   }
 }
