@@ -142,12 +142,20 @@ public final class Fiber {
 
   /// Sleeps in virtual time. Called by the fiber itself.
   public void sleep(long nanos) {
+    sleep(nanos, () -> false);
+  }
+
+  /// Sleeps, and then stays parked until woken if `staysParked` says so. That saves a switch to a
+  /// fiber that would only park again. `staysParked` runs at most once, on the simulation thread.
+  void sleep(long nanos, BooleanSupplier staysParked) {
     sleepElapsed = false;
     process.after(
         nanos,
         () -> {
           sleepElapsed = true;
-          wakeAndStep();
+          if (continuation != null || !staysParked.getAsBoolean()) {
+            wakeAndStep();
+          }
         });
     while (!sleepElapsed) {
       await();

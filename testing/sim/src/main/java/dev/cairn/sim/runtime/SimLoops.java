@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,11 +52,13 @@ final class SimLoops implements Loops {
 
     private void work() {
       var self = process.machine().world().fiber();
+      BooleanSupplier becomesIdle = () -> tasks.isEmpty() && !closed && idle.add(self);
       while (true) {
         var task = tasks.poll();
         if (task != null) {
           run(task);
-          self.sleep(process.machine().taskNanos());
+          self.sleep(process.machine().taskNanos(), becomesIdle);
+          idle.remove(self);
         } else if (closed) {
           break;
         } else {

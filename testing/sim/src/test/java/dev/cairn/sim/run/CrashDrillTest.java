@@ -6,12 +6,15 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.sim.fault.CrashDrill;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A store dies in the middle of a change of a Region or a commit. The seed selects the store and
 /// the step; `cairn sim --swarm --crash-in` goes through all of them.
 @ExtendWith(QuietLogsExtension.class)
+@Execution(ExecutionMode.SAME_THREAD) // A swarm has its own threads.
 final class CrashDrillTest {
   private static final int THREADS = 2;
 

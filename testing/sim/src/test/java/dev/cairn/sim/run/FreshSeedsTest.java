@@ -7,6 +7,8 @@ import dev.cairn.sim.workload.WorkloadKind;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.Logger;
@@ -16,6 +18,7 @@ import org.slf4j.LoggerFactory;
 /// each workload.
 @ExtendWith(QuietLogsExtension.class)
 @Tag("soak")
+@Execution(ExecutionMode.SAME_THREAD) // A swarm has its own threads.
 final class FreshSeedsTest {
   private static final Logger log = LoggerFactory.getLogger(FreshSeedsTest.class);
   private static final int THREADS = 2;
