@@ -8,6 +8,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.schedule.operator.Operator;
 import dev.cairn.pd.schedule.operator.ScheduleCommand;
+import dev.cairn.raft.Message;
 import dev.cairn.sim.trace.TraceEvent.Kind;
 import dev.cairn.store.inspect.RegionChecksum;
 import dev.cairn.store.region.ApplyState;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Checks global invariants by inspecting all machines directly: one leader per term, log matching
 /// and state machine safety (Raft paper, figure 3), disjoint leases, equal data at equal applied
@@ -36,6 +38,11 @@ public final class InvariantMonitor {
 
   /// Regions whose peers have all reported the same checksum at some point.
   private final Set<Long> compared = new HashSet<>();
+
+  /// By machine name, as of the last check.
+  private final Map<String, StoredRegions> storedRegions = new TreeMap<>();
+
+  private record StoredRegions(MemoryEngine engine, Set<Long> ids) {}
 
   private record Applied(long term, long digest, String node) {}
 
@@ -70,6 +77,22 @@ public final class InvariantMonitor {
           "one leader per term",
           "term %d of region %d has two leaders: peer %d, and peer %d on %s"
               .formatted(term, region, known, peer, node));
+    }
+  }
+
+  /// Runs when a vote is granted. A vote that a restart would forget rarely leads to two leaders,
+  /// so it is checked directly. By now the peer may be in a later term, or destroyed.
+  void checkVote(long region, Message.VoteReply vote, StoreNode voter) {
+    var log = voter.log();
+    if (log == null) {
+      return;
+    }
+    var stored = log.hardState(region);
+    if (stored.term() == vote.term() && stored.vote() != vote.to()) {
+      cluster.reportViolation(
+          "a granted vote is in the Raft log",
+          "%s voted for peer %d of region %d, but stored %s"
+              .formatted(voter.machine().name(), vote.to(), region, stored));
     }
   }
 
@@ -113,7 +136,9 @@ public final class InvariantMonitor {
   /// Checks every store's engine and Raft log, and PD's operators.
   public void checkInvariants() {
     for (var node : cluster.stores()) {
-      for (var state : LocalStateStorage.allPeers(node.memory())) {
+      var states = LocalStateStorage.allPeers(node.memory());
+      checkTombstones(node, states);
+      for (var state : states) {
         if (state.phase() == LocalPeerState.Phase.NORMAL) {
           checkInvariants(node, state);
         }
@@ -237,6 +262,24 @@ public final class InvariantMonitor {
       digest = digest * 31 + engine.digest(family, range);
     }
     return digest;
+  }
+
+  /// Without a tombstone, a late message could recreate a peer that has forgotten its votes and its
+  /// log. A crash may lose unflushed states, so only those of one process are compared.
+  private void checkTombstones(StoreNode node, List<LocalPeerState> states) {
+    if (node.store() == null) {
+      return;
+    }
+    var regions = new TreeSet<Long>();
+    states.forEach(state -> regions.add(state.region().id()));
+    var before =
+        storedRegions.put(node.machine().name(), new StoredRegions(node.memory(), regions));
+    if (before != null && before.engine() == node.memory() && !regions.containsAll(before.ids())) {
+      cluster.reportViolation(
+          "a destroyed peer leaves a tombstone",
+          "%s had states of regions %s, and now of %s"
+              .formatted(node.machine().name(), before.ids(), regions));
+    }
   }
 
   private void compareLogs() {

@@ -48,7 +48,7 @@ final class SimTransport implements Transport {
     }
     observe(message);
     var target = endpoints.apply(message.to().store());
-    if (target == null) {
+    if (target == null || cluster.drops(message)) {
       return;
     }
     var sent = node.timers().outgoing(message);
@@ -72,10 +72,14 @@ final class SimTransport implements Transport {
         case Message.Heartbeat heartbeat -> onLeaderMessage(raft, heartbeat.term());
         case Message.InstallSnapshot snapshot -> onLeaderMessage(raft, snapshot.term());
         case Message.TimeoutNow timeout -> onLeaderMessage(raft, timeout.term());
+        case Message.VoteReply vote -> {
+          if (node instanceof StoreNode voter && !vote.pre() && !vote.rejected()) {
+            cluster.monitor().checkVote(raft.group(), vote, voter);
+          }
+        }
         case Message.AppendReply _,
             Message.HeartbeatReply _,
             Message.VoteRequest _,
-            Message.VoteReply _,
             Message.ReadIndexRequest _,
             Message.ReadIndexReply _ -> {}
       }

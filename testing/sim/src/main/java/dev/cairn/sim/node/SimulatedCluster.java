@@ -4,6 +4,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.multiraft.MultiRaftConfig;
+import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.SimMachine;
@@ -32,6 +33,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated cluster: PD members, stores, client machines and their network.
@@ -58,6 +60,7 @@ public final class SimulatedCluster {
   private final Set<String> diskErrorsExpected = new TreeSet<>();
   private final InvariantMonitor monitor = new InvariantMonitor(this);
   private final MultiRaftConfig multiRaft;
+  private Predicate<GroupMessage> dropped = _ -> false;
   private final TimerSource timerSource;
   private final boolean semiSync;
   private @Nullable Violation violation;
@@ -329,6 +332,15 @@ public final class SimulatedCluster {
       case RegionScheduleCommand.ConfChange(_, _, var changes) -> changes.toString();
       case RegionScheduleCommand.Split(_, _, var keys) -> "split at " + keys;
     };
+  }
+
+  /// Drops matching Raft messages from now on, except snapshots. Replaces the previous filter.
+  public void dropMessages(Predicate<GroupMessage> filter) {
+    dropped = filter;
+  }
+
+  boolean drops(GroupMessage message) {
+    return dropped.test(message);
   }
 
   /// From now on, a fatal disk error on this node is expected and not a violation.

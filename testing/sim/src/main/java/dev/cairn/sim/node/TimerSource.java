@@ -32,8 +32,9 @@ final class TimerSource {
   TimerSource(Duration tick, Mutant mutant) {
     this.tick = tick;
     this.mutant = mutant;
-    // The mutant needs a quorum of older voters and a long lease, which few draws give.
-    this.onlyFirstStoreUpgraded = mutant == Mutant.PROMISE_ASSUMED;
+    // These mutants need a quorum of older voters and a long lease, which few draws give.
+    this.onlyFirstStoreUpgraded =
+        mutant == Mutant.PROMISE_ASSUMED || mutant == Mutant.OWN_TIMEOUT_ONLY;
   }
 
   void mix(SeededRandom source) {

@@ -2,12 +2,15 @@ package dev.cairn.sim.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.base.env.SystemEnv;
 import dev.cairn.sim.fault.FaultKind;
+import dev.cairn.sim.node.ClusterTopology;
 import dev.cairn.sim.node.Mutant;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +25,12 @@ import org.slf4j.LoggerFactory;
 @ExtendWith(QuietLogsExtension.class)
 final class MutantsTest {
   private static final Logger log = LoggerFactory.getLogger(MutantsTest.class);
-  private static final int THREADS = 2;
+
+  /// The runs without a mutant that have passed. Many mutants share one.
+  private static final Set<SimulationSettings> cleanRuns = ConcurrentHashMap.newKeySet();
+
+  /// Enough for a mutant that needs no coincidence of faults.
+  private static final Duration SHORT_RUN = Duration.ofSeconds(20);
 
   /// The mutants of the default tier, which the first few seeds detect. The full tier has the rest.
   static final Set<Mutant> QUICK =
@@ -33,15 +41,9 @@ final class MutantsTest {
           Mutant.PENDING_HIDDEN,
           Mutant.LOCK_SKIPPED);
 
-  /// The seeds within which a mutant must be detected, and the faults that expose it.
-  ///
-  /// @param first the first seed; for rare mutants, shortly before a seed known to detect them, to
-  ///   keep the test fast
-  private record Bound(long first, int seeds, Set<FaultKind> faults) {
-    Bound(int seeds, Set<FaultKind> faults) {
-      this(1, seeds, faults);
-    }
-  }
+  /// The number of seeds, from seed 1, within which a mutant must be detected, and the faults that
+  /// expose it. If few seeds detect a mutant, change its scenario or add an invariant.
+  private record Bound(int seeds, Set<FaultKind> faults) {}
 
   private static Bound bound(Mutant mutant) {
     return switch (mutant) {
@@ -50,20 +52,12 @@ final class MutantsTest {
       case LEASE_TOO_LONG ->
           new Bound(10, Set.of(FaultKind.PARTITION, FaultKind.TRANSFER, FaultKind.PAUSE));
       case LEASE_NOT_AWAITED -> new Bound(10, Set.of(FaultKind.RESET));
-      case OWN_TIMEOUT_ONLY -> new Bound(7, 100, Set.of(FaultKind.PARTITION, FaultKind.TRANSFER));
-      case PROMISE_ASSUMED -> new Bound(20, Set.of(FaultKind.PARTITION, FaultKind.TRANSFER));
-      case VOTE_NOT_PERSISTED ->
+      case OWN_TIMEOUT_ONLY ->
           new Bound(
-              50,
-              200,
-              Set.of(
-                  FaultKind.KILL,
-                  FaultKind.POWER,
-                  FaultKind.RESTART,
-                  FaultKind.SLOW_LINK,
-                  FaultKind.ONE_WAY,
-                  FaultKind.LOSS,
-                  FaultKind.PARTIAL));
+              60,
+              Set.of(FaultKind.PARTITION, FaultKind.ONE_WAY, FaultKind.RESET, FaultKind.TRANSFER));
+      case PROMISE_ASSUMED -> new Bound(20, Set.of(FaultKind.PARTITION, FaultKind.TRANSFER));
+      case VOTE_NOT_PERSISTED -> new Bound(10, Set.of(FaultKind.KILL));
       case APPLIED_AHEAD_OF_DATA -> new Bound(10, Set.of(FaultKind.POWER, FaultKind.KILL));
       case SNAPSHOT_WITHOUT_TAIL -> new Bound(10, Set.of(FaultKind.WIPE, FaultKind.MEMBERSHIP));
       case STALE_READ_AFTER_TRANSFER -> new Bound(10, Set.of(FaultKind.TRANSFER));
@@ -71,10 +65,10 @@ final class MutantsTest {
           new Bound(10, Set.of(FaultKind.SPLIT, FaultKind.KILL, FaultKind.POWER));
       case MERGE_WITHOUT_TAIL -> new Bound(10, Set.of(FaultKind.MERGE, FaultKind.SPLIT));
       case EPOCH_NOT_CHECKED ->
-          new Bound(70, 120, Set.of(FaultKind.SPLIT, FaultKind.TRANSFER, FaultKind.STALL));
-      case TOMBSTONE_FORGOTTEN ->
-          new Bound(50, 200, Set.of(FaultKind.MEMBERSHIP, FaultKind.PARTITION, FaultKind.PARTIAL));
-      case NEVER_WAKES -> new Bound(12, 30, Set.of(FaultKind.WIPE));
+          new Bound(
+              30, Set.of(FaultKind.SPLIT, FaultKind.MERGE, FaultKind.SLOW_DISK, FaultKind.KILL));
+      case TOMBSTONE_FORGOTTEN -> new Bound(10, Set.of(FaultKind.MEMBERSHIP));
+      case NEVER_WAKES -> new Bound(50, Set.of(FaultKind.WIPE));
       case TSO_RESET -> new Bound(10, Set.of(FaultKind.PD_KILL, FaultKind.WALL_CLOCK));
       case ETCD_WITHOUT_LEASE -> new Bound(30, Set.of(FaultKind.PD_CUT, FaultKind.PAUSE));
       case ETCD_BEFORE_QUORUM -> new Bound(30, Set.of(FaultKind.PD_KILL, FaultKind.PD_CUT));
@@ -99,6 +93,21 @@ final class MutantsTest {
     };
   }
 
+  private static SimulationSettings scenario(Mutant mutant) {
+    var settings = SimulationSettings.of(1).with(mutant);
+    if (mutant == Mutant.NEVER_WAKES) {
+      // More Regions than the clients have keys, so that some hibernate.
+      return settings
+          .with(ClusterTopology.withDefaults(3, ClusterTopology.REGIONS_MAX))
+          .withLength(SHORT_RUN);
+    }
+    if (mutant == Mutant.EPOCH_NOT_CHECKED) {
+      // All keys start in one Region, so that its splits overlap many writes.
+      return settings.with(ClusterTopology.withDefaults(3, 1)).withLength(Duration.ofSeconds(30));
+    }
+    return bound(mutant).faults().isEmpty() ? settings.withLength(SHORT_RUN) : settings;
+  }
+
   static Stream<Mutant> remaining() {
     return Arrays.stream(Mutant.values())
         .filter(mutant -> mutant != Mutant.NONE && !QUICK.contains(mutant));
@@ -119,12 +128,13 @@ final class MutantsTest {
 
   private static void assertDetected(Mutant mutant) {
     var bound = bound(mutant);
-    var settings = SimulationSettings.of(bound.first()).with(mutant).with(bound.faults());
-    var limit = new Swarm.Limit(bound.seeds(), Long.MAX_VALUE / 2);
-    var failed = new Swarm(SystemEnv.create(), settings, limit, _ -> {}).run(THREADS).failed();
-    assertThat(failed)
-        .as("%s within %d seeds from %d", mutant, bound.seeds(), bound.first())
-        .isPresent();
+    var settings = scenario(mutant).with(bound.faults());
+    var failed =
+        LongStream.rangeClosed(1, bound.seeds())
+            .mapToObj(seed -> Simulation.run(settings.with(seed), null))
+            .filter(run -> run.violation().isPresent())
+            .findFirst();
+    assertThat(failed).as("%s within %d seeds", mutant, bound.seeds()).isPresent();
     var result = failed.get();
     log.info(
         "{} is detected by seed {}: {}",
@@ -132,8 +142,11 @@ final class MutantsTest {
         result.settings().seed(),
         result.violation().orElseThrow().invariant());
     // The same seed must pass without the mutant.
-    SimulationAssertions.assertNoViolation(
-        Simulation.run(result.settings().with(Mutant.NONE), null));
+    var control = result.settings().with(Mutant.NONE);
+    if (!cleanRuns.contains(control)) {
+      SimulationAssertions.assertNoViolation(Simulation.run(control, null));
+      cleanRuns.add(control);
+    }
   }
 
   @Test
