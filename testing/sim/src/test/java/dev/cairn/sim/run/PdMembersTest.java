@@ -113,6 +113,36 @@ final class PdMembersTest {
         .contains("this member's data directory was wiped or restored from an old copy");
   }
 
+  /// It requests a vote under the old id of a member that has since rejoined with a new one.
+  @Test
+  void aRemovedMemberIsNotifiedAlthoughItReachesOnlyAReplacedMember() {
+    var members = cluster.pd().members();
+    var leader = members.stream().filter(PdNode::holdsLease).findFirst().orElseThrow();
+    var followers = members.stream().filter(pd -> !pd.equals(leader)).toList();
+    var removed = followers.getFirst();
+    removed.kill();
+    for (var follower : followers) {
+      cluster
+          .pd()
+          .call(
+              cluster.clients().getFirst(),
+              services -> services.replaceMember(follower.machine().name()),
+              _ -> {});
+      advanceSeconds(20);
+    }
+    assertThat(wasNotified(followers.getLast())).isTrue();
+    cluster.network().link(removed.machine().number(), leader.machine().number()).cut();
+    removed.start();
+    advanceSeconds(10);
+    assertThat(wasNotified(removed)).isTrue();
+  }
+
+  private boolean wasNotified(PdNode member) {
+    return cluster.trace().majorEvents().stream()
+        .anyMatch(event ->
+            event.node().equals(member.machine().name()) && event.text().startsWith("was removed"));
+  }
+
   /// The followers of a silent leader campaign after one to two seconds.
   @Test
   void aLeaderThatCannotReceiveIsReplacedAsSoonAsASilentOne() {

@@ -417,6 +417,19 @@ final class PlacementDriverTest {
   }
 
   @Test
+  void aLeaderTransferIsCancelledWhenItsTargetStoreIsLost() {
+    long lost = threeStores()[2];
+    var request = new AdminOperatorRequest.TransferLeader(lost);
+    long region = cluster.region().id();
+    cluster.driver().withCoordinator(one -> one.startOperator(region, request));
+    assertThat(cluster.driver().takeOffline(lost, true)).isTrue();
+    cluster.kill(lost).report();
+    var status = cluster.driver().operator(region);
+    assertThat(status.state()).isEqualTo(OperatorStatus.State.CANCEL);
+    assertThat(status.reason()).contains("store " + lost + " is down or being removed");
+  }
+
+  @Test
   void aSplitReportWithNonAdjacentRegionsIsRejected() {
     threeStores();
     var whole = cluster.region();
