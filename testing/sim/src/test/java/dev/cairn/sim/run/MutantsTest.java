@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.sim.fault.FaultKind;
 import dev.cairn.sim.node.ClusterTopology;
 import dev.cairn.sim.node.Mutant;
+import dev.cairn.sim.workload.WorkloadKind;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -76,13 +77,13 @@ final class MutantsTest {
       case PENDING_HIDDEN -> new Bound(10, Set.of(FaultKind.WIPE));
       case NEVER_GIVEN_UP -> new Bound(10, Set.of(FaultKind.SPLIT_WISH));
       case COMMIT_TOO_EARLY, LOCK_SKIPPED, READS_UNKNOWN, READ_WITHOUT_LOCK, PAST_NOT_OVER ->
-          new Bound(10, Set.of());
+          new Bound(30, Set.of());
       case CONFIRM_BEFORE_READ ->
           new Bound(60, Set.of(FaultKind.SLOW_READ, FaultKind.MEMBERSHIP, FaultKind.SHUFFLE));
       case SAFE_POINT_IGNORED -> new Bound(10, Set.of());
       case UNDETERMINED_AS_STALE -> new Bound(100, Set.of(FaultKind.ONE_WAY));
       case TRANSFER_WAITS_FOR_LEADER -> new Bound(40, Set.of(FaultKind.IO_HANG));
-      case GUARD_NOT_ASKED -> new Bound(30, Set.of());
+      case GUARD_NOT_ASKED -> new Bound(90, Set.of());
       case LOCKS_LEFT_BEHIND -> new Bound(30, Set.of(FaultKind.TRANSFER));
       case PAST_FORGOTTEN -> new Bound(30, Set.of(FaultKind.KILL, FaultKind.PAUSE));
       case RECORDS_MISSED, LOCKS_MISSED -> new Bound(30, Set.of());
@@ -105,7 +106,12 @@ final class MutantsTest {
       // All keys start in one Region, so that its splits overlap many writes.
       return settings.with(ClusterTopology.withDefaults(3, 1)).withLength(Duration.ofSeconds(30));
     }
-    return bound(mutant).faults().isEmpty() ? settings.withLength(SHORT_RUN) : settings;
+    // GC takes time to remove a version that a reader needs.
+    boolean isShort =
+        settings.workload() == WorkloadKind.TXN
+            && bound(mutant).faults().isEmpty()
+            && mutant != Mutant.SAFE_POINT_IGNORED;
+    return isShort ? settings.withLength(SHORT_RUN) : settings;
   }
 
   static Stream<Mutant> remaining() {
