@@ -10,6 +10,7 @@ import dev.cairn.sim.node.SimulatedCluster;
 import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.World;
 import dev.cairn.sim.trace.Trace;
+import java.util.ArrayList;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,16 +121,21 @@ final class PdMembersTest {
     var leader = members.stream().filter(PdNode::holdsLease).findFirst().orElseThrow();
     var followers = members.stream().filter(pd -> !pd.equals(leader)).toList();
     var removed = followers.getFirst();
+    // Lets the client find the leader, since a call to a dead member is not repeated.
+    setPriority(leaderName(), 0);
+    advanceSeconds(1);
     removed.kill();
+    var outcomes = new ArrayList<String>();
     for (var follower : followers) {
       cluster
           .pd()
           .call(
               cluster.clients().getFirst(),
               services -> services.replaceMember(follower.machine().name()),
-              _ -> {});
+              outcomes::add);
       advanceSeconds(20);
     }
+    assertThat(outcomes).hasSize(2).allMatch(outcome -> outcome.endsWith(" is removed"));
     assertThat(wasNotified(followers.getLast())).isTrue();
     cluster.network().link(removed.machine().number(), leader.machine().number()).cut();
     removed.start();
