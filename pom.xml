@@ -49,6 +49,7 @@
     <it.remaining.phase>none</it.remaining.phase>
     <test.seed>1</test.seed>
     <docs.phase>none</docs.phase>
+    <test-jar.phase>package</test-jar.phase>
     <!-- The S3 server of the tests. The module backup fetches it, except in the default and soak tiers. -->
     <s3proxy.phase>none</s3proxy.phase>
     <s3proxy.directory>${maven.multiModuleProjectDirectory}/servers/backup/target/s3proxy</s3proxy.directory>
@@ -293,6 +294,7 @@
     <profile>
       <id>quick</id>
       <activation><property><name>quick</name></property></activation>
+      <properties><test-jar.phase>none</test-jar.phase></properties>
       <build>
         <directory>${project.basedir}/target/quick</directory>
         <!-- Unbound rather than skipped: Maven downloads and loads a plugin in order to skip it. -->

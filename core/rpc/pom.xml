@@ -32,10 +32,10 @@
         <executions>
           <execution>
             <id>fakes</id>
+            <phase>${test-jar.phase}</phase>
             <goals><goal>test-jar</goal></goals>
             <configuration>
               <includes><include>**/testing/*</include></includes>
-              <skipIfEmpty>true</skipIfEmpty>
             </configuration>
           </execution>
         </executions>

@@ -61,10 +61,10 @@
         <executions>
           <execution>
             <id>s3-server</id>
+            <phase>${test-jar.phase}</phase>
             <goals><goal>test-jar</goal></goals>
             <configuration>
               <includes><include>**/S3Server.class</include></includes>
-              <skipIfEmpty>true</skipIfEmpty>
             </configuration>
           </execution>
         </executions>

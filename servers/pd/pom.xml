@@ -31,8 +31,8 @@
         <executions>
           <execution>
             <id>fixtures</id>
+            <phase>${test-jar.phase}</phase>
             <goals><goal>test-jar</goal></goals>
-            <configuration><skipIfEmpty>true</skipIfEmpty></configuration>
           </execution>
         </executions>
       </plugin>
