@@ -119,7 +119,8 @@ public final class PdServer implements AutoCloseable {
     return start(env, config, extraRoutes, RaftTimingConfig.DEFAULT);
   }
 
-  /// Starts a PD member with other Raft timing, for tests that must not see an election.
+  /// Not a public API. Starts a PD member with other Raft timing, for tests that must not see an
+  /// election.
   public static PdServer start(
       Env env, PdConfig config, List<StatusRoute> extraRoutes, RaftTimingConfig timing) {
     var resources = new CloseStack();

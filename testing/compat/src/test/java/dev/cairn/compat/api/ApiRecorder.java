@@ -43,6 +43,7 @@ final class ApiRecorder {
   private static final Pattern INTERNAL =
       Pattern.compile(
           "dev\\.cairn\\.(.*\\.internal\\..*|client\\.routing\\..*|client\\.txn\\.ScanOverlay"
+              + "|pd\\.metadata\\.raft\\.RaftTimingConfig"
               + "|(server|pd)\\.config\\.\\w+Extension(\\$.*)?)");
 
   private static final Pattern KEEPS_NAME = Pattern.compile("dev\\.cairn\\.(base|engine|net)\\..*");

@@ -161,6 +161,10 @@ public final class RealCluster implements AutoCloseable {
   public void start() {
     var started = members().stream().filter(member -> !member.process().isAlive()).toList();
     started.forEach(member -> member.process().start());
+    LoadThrottle.during(() -> awaitStarted(started));
+  }
+
+  private void awaitStarted(List<Member> started) {
     awaitReplicated();
     // PD's persisted Region metadata does not show whether a process is still starting.
     for (var member : started) {
@@ -343,17 +347,19 @@ public final class RealCluster implements AutoCloseable {
 
   /// Waits until a started store passes its health check.
   public void awaitServing(Member store, Duration atMost) {
-    awaiting(store.name() + " serves")
-        .atMost(atMost)
-        .failFast(store.name() + " is dead", () -> !isAlive(store))
-        .until(() -> {
-          channels.retryNow();
-          var health =
-              HealthGrpc.newBlockingStub(channels.to(store.address()))
-                  .withDeadlineAfter(SECONDS_PER_CALL, TimeUnit.SECONDS);
-          return health.check(HealthCheckRequest.getDefaultInstance()).getStatus()
-              == ServingStatus.SERVING;
-        });
+    LoadThrottle.during(() -> {
+      awaiting(store.name() + " serves")
+          .atMost(atMost)
+          .failFast(store.name() + " is dead", () -> !isAlive(store))
+          .until(() -> {
+            channels.retryNow();
+            var health =
+                HealthGrpc.newBlockingStub(channels.to(store.address()))
+                    .withDeadlineAfter(SECONDS_PER_CALL, TimeUnit.SECONDS);
+            return health.check(HealthCheckRequest.getDefaultInstance()).getStatus()
+                == ServingStatus.SERVING;
+          });
+    });
   }
 
   private boolean isAlive(Member member) {

@@ -9,6 +9,9 @@ import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.Replica;
 import dev.cairn.it.load.RegisterLoad;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +25,16 @@ final class LeaderKillIT {
 
   /// Leaves room for a pause and the second election that it causes. The actual outage is reported.
   private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(20);
+
+  /// The bound without a pause, which at least one round must keep.
+  private static final Duration OUTAGE_MAX = Duration.ofSeconds(10);
+
+  private static final List<Duration> OUTAGES = new ArrayList<>();
+
+  @AfterAll
+  static void anUndisturbedFailoverIsShort() {
+    assertThat(OUTAGES).anyMatch(outage -> outage.compareTo(OUTAGE_MAX) < 0);
+  }
 
   @RepeatedTest(3)
   void nothingIsLostOrStaleAndWritesResume(RepetitionInfo repetition, TestReporter reporter) {
@@ -40,6 +53,7 @@ final class LeaderKillIT {
           .atMost(RECOVERY_TIMEOUT)
           .until(() -> load.hasProgressedSince(killed));
       var outage = Duration.ofNanos(System.nanoTime() - killed);
+      OUTAGES.add(outage);
       load.check();
 
       leader.process().start();

@@ -2,6 +2,7 @@ package dev.cairn.it.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.it.cluster.LoadThrottle;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import java.util.List;
@@ -33,7 +34,6 @@ public final class OfficialBank implements AutoCloseable {
   private final KVClient reader;
   private final List<String> accounts;
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final Throttle throttle = new Throttle();
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final AtomicInteger transfers = new AtomicInteger();
   private final AtomicInteger sums = new AtomicInteger();
@@ -67,7 +67,7 @@ public final class OfficialBank implements AutoCloseable {
   private Future<?> repeat(Runnable work) {
     return threads.submit(() -> {
       while (!stopping.get()) {
-        throttle.pause();
+        LoadThrottle.pauseIfThrottled();
         try {
           work.run();
         } catch (RuntimeException failure) {
@@ -120,10 +120,7 @@ public final class OfficialBank implements AutoCloseable {
     int moved = transfers.get();
     int added = sums.get();
     RealCluster.awaiting("more transfers and checks of the total")
-        .until(() -> {
-          throttle.onProgressQuery();
-          return transfers.get() > moved + TRANSFER_THREADS && sums.get() > added + 1;
-        });
+        .until(() -> transfers.get() > moved + TRANSFER_THREADS && sums.get() > added + 1);
   }
 
   /// Stops the workload and asserts that the total never changed.

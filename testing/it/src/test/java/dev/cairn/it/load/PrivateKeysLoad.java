@@ -1,5 +1,6 @@
 package dev.cairn.it.load;
 
+import dev.cairn.it.cluster.LoadThrottle;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +29,6 @@ public final class PrivateKeysLoad implements AutoCloseable {
   private final AtomicLong completed = new AtomicLong();
   private final Queue<String> errors = new ConcurrentLinkedQueue<>();
   private final Thread thread;
-  private final Throttle throttle = new Throttle();
   private volatile boolean stopping;
 
   private PrivateKeysLoad(RawKVClient client, int user) {
@@ -52,7 +52,6 @@ public final class PrivateKeysLoad implements AutoCloseable {
 
   /// The number of completed calls.
   public long completedCalls() {
-    throttle.onProgressQuery();
     return completed.get();
   }
 
@@ -63,7 +62,7 @@ public final class PrivateKeysLoad implements AutoCloseable {
 
   private void work() {
     while (!stopping) {
-      throttle.pause();
+      LoadThrottle.pauseIfThrottled();
       try {
         switch (random.nextInt(6)) {
           case 0 -> put();

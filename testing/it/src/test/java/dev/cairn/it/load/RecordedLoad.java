@@ -2,6 +2,7 @@ package dev.cairn.it.load;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.cairn.it.cluster.LoadThrottle;
 import dev.cairn.sim.history.RegisterCall;
 import dev.cairn.sim.history.RegisterOperation;
 import dev.cairn.sim.history.RegisterOutcome;
@@ -38,7 +39,6 @@ public final class RecordedLoad implements AutoCloseable {
   private final List<String> writtenOnce = new CopyOnWriteArrayList<>();
   private final Queue<RegisterOperation> operations = new ConcurrentLinkedQueue<>();
   private final AtomicLong completed = new AtomicLong();
-  private final Throttle throttle = new Throttle();
   private volatile boolean stopping;
   private volatile @Nullable RuntimeException lastFailure;
 
@@ -61,7 +61,6 @@ public final class RecordedLoad implements AutoCloseable {
 
   /// The number of completed operations.
   public long completedCalls() {
-    throttle.onProgressQuery();
     return completed.get();
   }
 
@@ -131,7 +130,7 @@ public final class RecordedLoad implements AutoCloseable {
     @Override
     public void run() {
       while (!stopping) {
-        throttle.pause();
+        LoadThrottle.pauseIfThrottled();
         var shared = "shared/" + random.nextInt(SHARED_REGISTERS);
         int choice = random.nextInt(100);
         if (choice < 40) {

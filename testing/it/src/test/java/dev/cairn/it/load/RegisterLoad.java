@@ -2,6 +2,7 @@ package dev.cairn.it.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.it.cluster.LoadThrottle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,6 @@ public final class RegisterLoad implements AutoCloseable {
   private final AtomicLong acknowledged = new AtomicLong();
   private final AtomicLong reads = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
-  private final Throttle throttle = new Throttle();
   private volatile boolean stopping;
   private volatile @Nullable RuntimeException lastFailure;
 
@@ -58,13 +58,11 @@ public final class RegisterLoad implements AutoCloseable {
 
   /// Whether every writer has begun a write after `nanoTime` that was acknowledged.
   public boolean hasProgressedSince(long nanoTime) {
-    throttle.onProgressQuery();
     return writers.stream().allMatch(writer -> writer.hasProgressedSince(nanoTime));
   }
 
   /// How many writes were acknowledged so far.
   public long acknowledged() {
-    throttle.onProgressQuery();
     return acknowledged.get();
   }
 
@@ -119,7 +117,7 @@ public final class RegisterLoad implements AutoCloseable {
 
   private void read(SplittableRandom random) {
     while (!stopping) {
-      throttle.pause();
+      LoadThrottle.pauseIfThrottled();
       int count = registers.size();
       if (count == 0) {
         Thread.onSpinWait();
@@ -159,7 +157,7 @@ public final class RegisterLoad implements AutoCloseable {
     public void run() {
       @Nullable Register[] mine = new @Nullable Register[REGISTERS_PER_WRITER];
       for (int i = 0; !stopping; i = (i + 1) % mine.length) {
-        throttle.pause();
+        LoadThrottle.pauseIfThrottled();
         var register = mine[i];
         if (register == null) {
           register = new Register("%s/%d/%d".formatted(name, number, created++));
