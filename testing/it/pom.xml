@@ -6,7 +6,7 @@
   <artifactId>cairn-it</artifactId>
   <properties>
     <!-- How many test classes of the full tier run at the same time. -->
-    <it.forks>3</it.forks>
+    <it.forks>2</it.forks>
     <!-- The directory of the child JVMs' AOT cache, which pays off only over many starts. -->
     <it.startup-cache/>
   </properties>

@@ -90,7 +90,10 @@ public final class OfficialBank implements AutoCloseable {
     var after =
         Map.of(
             accounts.get(from), "" + (source - amount), accounts.get(to), "" + (target + amount));
-    new OfficialTransaction(client, startTs, after, LOCK_TTL_MILLIS).prewrite().commit();
+    new OfficialTransaction(client, startTs, after, LOCK_TTL_MILLIS)
+        .withShortBackoff()
+        .prewrite()
+        .commit();
     transfers.incrementAndGet();
   }
 

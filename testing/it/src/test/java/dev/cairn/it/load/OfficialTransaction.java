@@ -24,6 +24,7 @@ public final class OfficialTransaction {
   private final TreeMap<String, String> pairs;
   private final byte[] primary;
   private final long ttlMillis;
+  private int backoffMillis = BACKOFF_MILLIS;
 
   /// A transaction that starts at `startTs` and puts `pairs`, with a lock TTL of `ttlMillis`.
   public OfficialTransaction(
@@ -33,6 +34,13 @@ public final class OfficialTransaction {
     this.pairs = new TreeMap<>(pairs);
     this.primary = utf8(this.pairs.firstKey());
     this.ttlMillis = ttlMillis;
+  }
+
+  /// For a transaction that may fail. The client repeats even a request that has lost a conflict
+  /// until its backoff budget is spent.
+  OfficialTransaction withShortBackoff() {
+    backoffMillis = SHORT_BACKOFF_MILLIS;
+    return this;
   }
 
   /// Each committer has a thread pool that lives until it is closed.
@@ -68,19 +76,24 @@ public final class OfficialTransaction {
   /// Prewrites all keys.
   public OfficialTransaction prewrite() {
     run(committer ->
-        committer.prewritePrimaryKey(backOffer(), primary, utf8(pairs.firstEntry().getValue())));
+        committer.prewritePrimaryKey(
+            ConcreteBackOffer.newCustomBackOff(backoffMillis),
+            primary,
+            utf8(pairs.firstEntry().getValue())));
     var others =
         secondaries().stream()
             .map(key -> new BytePairWrapper(utf8(key), utf8(pairs.getOrDefault(key, ""))))
             .iterator();
-    run(committer -> committer.prewriteSecondaryKeys(primary, others, BACKOFF_MILLIS));
+    run(committer -> committer.prewriteSecondaryKeys(primary, others, backoffMillis));
     return this;
   }
 
   /// Commits the primary key, which commits the transaction, and returns the commit timestamp.
   public long commitPrimary() {
     long commitTs = client.timestamp();
-    run(committer -> committer.commitPrimaryKey(backOffer(), primary, commitTs));
+    run(committer ->
+        committer.commitPrimaryKey(
+            ConcreteBackOffer.newCustomBackOff(backoffMillis), primary, commitTs));
     return commitTs;
   }
 
