@@ -164,7 +164,7 @@ public final class RestoreCommand extends CommandGroup {
     public Integer call() {
       try (var connection = cluster.connect(1)) {
         console.say(
-            RestoreJob.abort(connection, SystemEnv.create(), cluster.timeout())
+            RestoreJob.abort(connection, cluster.timeout())
                 ? "The restore is aborted; the keys that it has written are still in the cluster"
                 : "There is no unfinished restore");
       }

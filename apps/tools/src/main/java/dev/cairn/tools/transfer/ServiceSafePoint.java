@@ -2,25 +2,21 @@ package dev.cairn.tools.transfer;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.placement.PdCall;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.tools.io.ErrorLine;
-import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import kvproto.pdpb.GetMembersResponse;
 import kvproto.pdpb.PDGrpc;
-import kvproto.pdpb.RequestHeader;
-import kvproto.pdpb.ResponseHeader;
 import kvproto.pdpb.UpdateServiceGCSafePointRequest;
+import kvproto.pdpb.UpdateServiceGCSafePointResponse;
 import kvproto.pdpb.UpdateServiceSafePointV2Request;
+import kvproto.pdpb.UpdateServiceSafePointV2Response;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps garbage collection from passing a timestamp until it is closed. It uses a service safe
@@ -75,50 +71,37 @@ public final class ServiceSafePoint implements AutoCloseable {
 
   /// A TTL of zero removes the safe point.
   private void update(Duration ttl) {
-    var members = PdClient.await(cluster.pd().members());
-    var header = RequestHeader.newBuilder().setClusterId(members.getHeader().getClusterId());
     var meta = keyspace == null ? null : PdClient.await(cluster.pd().keyspace(keyspace));
     if (meta != null
         && (meta.getConfigOrDefault("gc_management_type", "").equals("keyspace_level")
             || meta.getConfigOrDefault("safe_point_version", "").equals("v2"))) {
       var request =
           UpdateServiceSafePointV2Request.newBuilder()
-              .setHeader(header)
               .setKeyspaceId(meta.getId())
               .setServiceId(id)
               .setSafePoint(timestamp)
               .setTtl(ttl.toSeconds());
-      check(call(members, PDGrpc.getUpdateServiceSafePointV2Method(), request.build()).getHeader());
+      call(
+          new PdCall<>(
+              PDGrpc.getUpdateServiceSafePointV2Method(),
+              header -> request.setHeader(header).build(),
+              UpdateServiceSafePointV2Response::getHeader));
     } else {
       var request =
           UpdateServiceGCSafePointRequest.newBuilder()
-              .setHeader(header)
               .setServiceId(id)
               .setSafePoint(timestamp)
               .setTTL(ttl.toSeconds());
-      check(call(members, PDGrpc.getUpdateServiceGCSafePointMethod(), request.build()).getHeader());
+      call(
+          new PdCall<>(
+              PDGrpc.getUpdateServiceGCSafePointMethod(),
+              header -> request.setHeader(header).build(),
+              UpdateServiceGCSafePointResponse::getHeader));
     }
   }
 
-  private static void check(ResponseHeader header) {
-    if (header.hasError()) {
-      throw new CairnException(ErrorCode.REQUEST_FAILED, header.getError().getMessage());
-    }
-  }
-
-  private <Q, R> R call(GetMembersResponse members, MethodDescriptor<Q, R> method, Q request) {
-    if (members.getLeader().getClientUrlsCount() == 0) {
-      throw new CairnException(ErrorCode.PD_UNREACHABLE, "PD has no leader");
-    }
-    var leader = HostPort.parse(members.getLeader().getClientUrls(0), "PD's leader");
-    try {
-      return cluster.call(leader.toString(), method, request, cluster.timeout()).get();
-    } catch (ExecutionException e) {
-      throw new CairnException(ErrorCode.REQUEST_FAILED, ErrorLine.of(e), e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", e);
-    }
+  private void call(PdCall<?, ?> call) {
+    var _ = PdClient.await(cluster.pd().call(call));
   }
 
   @Override

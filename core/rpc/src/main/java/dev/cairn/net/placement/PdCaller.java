@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// Retries a unary call until the PD leader responds or the call times out.
 ///
 /// It retries when no leader is reachable, an attempt times out, the member is not the leader, or
-/// PD is rate limiting; every PD call is safe to repeat. Any other failure ends the call.
+/// PD is rate limiting; every PD call is safe to repeat. Any other failure ends the call, unless
+/// its [PdRetries] list it.
 final class PdCaller {
   private static final String RATE_LIMITED = "rate limit exceeded";
   private static final List<String> NOT_LEADER =
@@ -54,7 +55,11 @@ final class PdCaller {
   }
 
   <Q, R> CompletableFuture<R> call(PdCall<Q, R> call) {
-    var pending = new PendingCall<>(call);
+    return call(call, new PdRetries(config.callTimeout(), config.attemptTimeout(), Set.of()));
+  }
+
+  <Q, R> CompletableFuture<R> call(PdCall<Q, R> call, PdRetries retries) {
+    var pending = new PendingCall<>(call, retries);
     loop.execute(pending::start);
     if (closed) {
       // The loop may have dropped the task. Completing the future twice is harmless.
@@ -109,12 +114,15 @@ final class PdCaller {
   private final class PendingCall<Q, R> {
     private final PdCall<Q, R> call;
     private final CompletableFuture<R> future = new CompletableFuture<>();
-    private final Deadline deadline = Deadline.in(config.callTimeout(), clock);
+    private final PdRetries retries;
+    private final Deadline deadline;
     private final Backoff backoff = new Backoff(config.backoffFirst(), config.backoffMax(), dice);
     private String lastFailure = "no response yet";
 
-    PendingCall(PdCall<Q, R> call) {
+    PendingCall(PdCall<Q, R> call, PdRetries retries) {
       this.call = call;
+      this.retries = retries;
+      this.deadline = Deadline.in(retries.timeout(), clock);
     }
 
     void start() {
@@ -140,7 +148,7 @@ final class PdCaller {
                     + " did not answer "
                     + call.name()
                     + " within "
-                    + config.callTimeout().toMillis()
+                    + retries.timeout().toMillis()
                     + " ms: "
                     + lastFailure));
         return;
@@ -164,7 +172,7 @@ final class PdCaller {
           channels.channel(address),
           call.method(),
           call.request().apply(header),
-          deadline.remainingAtMost(config.attemptTimeout()),
+          deadline.remainingAtMost(retries.attemptTimeout()),
           (status, response) -> loop.execute(() -> onResponse(address, status, response)));
     }
 
@@ -173,7 +181,7 @@ final class PdCaller {
         complete(response);
       } else if (isRateLimited(status)) {
         scheduleRetry(address + ": " + StatusText.of(status));
-      } else if (isTransient(status)) {
+      } else if (isTransient(status) || retries.extraCodes().contains(status.getCode())) {
         discovery.invalidateLeader(address);
         scheduleRetry(address + ": " + StatusText.of(status));
       } else {

@@ -159,6 +159,16 @@ public final class PdClient implements AutoCloseable {
     return discovery.deniesAccess();
   }
 
+  /// Sends the leader a call for which this class has no method. It must be safe to repeat.
+  public <Q, R> CompletableFuture<R> call(PdCall<Q, R> call) {
+    return caller.call(call);
+  }
+
+  /// The same, with other retries than the client's.
+  public <Q, R> CompletableFuture<R> call(PdCall<Q, R> call, PdRetries retries) {
+    return caller.call(call, retries);
+  }
+
   /// PD's members and their leader.
   public CompletableFuture<GetMembersResponse> members() {
     return caller.call(

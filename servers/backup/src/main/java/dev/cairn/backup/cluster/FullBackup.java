@@ -18,11 +18,17 @@ import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.channel.Backoff;
 import dev.cairn.net.channel.Deadline;
+import dev.cairn.net.placement.PdCall;
 import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.placement.PdRetries;
 import java.time.Duration;
 import java.util.List;
+import java.util.TreeMap;
 import kvproto.backup.BackupRequest;
 import kvproto.backup.CairnBackupOptions;
+import kvproto.keyspacepb.GetAllKeyspacesRequest;
+import kvproto.keyspacepb.GetAllKeyspacesResponse;
+import kvproto.keyspacepb.KeyspaceGrpc;
 
 /// Takes or resumes a full backup of a cluster.
 ///
@@ -33,6 +39,8 @@ public final class FullBackup {
   private static final Duration SAVE_INTERVAL = Duration.ofSeconds(2);
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(20);
   private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
+  private static final Duration PD_TIMEOUT_MIN = Duration.ofSeconds(15);
+  private static final Duration PD_ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
   private static final int GAPS_PER_ROUND = 1024;
 
   /// How to take the backup.
@@ -97,25 +105,24 @@ public final class FullBackup {
           earlier == null || kept.isEmpty()
               ? new ProgressFile(clusterId, run, run, RawFormat.V1, kept)
               : new ProgressFile(clusterId, run, earlier.backupTs(), earlier.rawFormat(), kept);
-      var pd = new PdLeaderCalls(cluster, env);
-      var gcHold = new GcHold(pd, env.clock(), run, start.backupTs());
+      var gcHold = new GcHold(cluster.pd(), pdRetries(cluster), env.clock(), run, start.backupTs());
       gcHold.acquire(storage.location());
       if (earlier != null) {
         gcHold.releaseOf(earlier.run());
       }
       var state = new BackupState(start, progress, env.clock());
       var backup = new FullBackup(cluster, env, options, progress, location, gcHold, state);
-      return new Result(backup.complete(pd), !kept.isEmpty());
+      return new Result(backup.complete(), !kept.isEmpty());
     }
   }
 
-  private FullManifest complete(PdLeaderCalls pd) {
+  private FullManifest complete() {
     try {
       location.claim(state.snapshot());
       progress.begin("backup", uncoveredRegions());
       coverKeySpace();
       var done = state.snapshot();
-      var keyspaces = done.rawFormat() == RawFormat.V2 ? pd.keyspaces() : List.<Keyspace>of();
+      var keyspaces = done.rawFormat() == RawFormat.V2 ? keyspaces() : List.<Keyspace>of();
       long finishedTs = PdClient.await(cluster.pd().timestamp());
       var manifest =
           new FullManifest(
@@ -131,6 +138,29 @@ public final class FullBackup {
     } catch (CairnException e) {
       throw abandon(e);
     }
+  }
+
+  private static PdRetries pdRetries(ClusterConnection cluster) {
+    var timeout = cluster.timeout();
+    return PdRetries.forJob(
+        timeout.compareTo(PD_TIMEOUT_MIN) > 0 ? timeout : PD_TIMEOUT_MIN, PD_ATTEMPT_TIMEOUT);
+  }
+
+  /// All keyspace definitions, by id.
+  private List<Keyspace> keyspaces() {
+    var call =
+        new PdCall<>(
+            KeyspaceGrpc.getGetAllKeyspacesMethod(),
+            header -> GetAllKeyspacesRequest.newBuilder().setHeader(header).build(),
+            GetAllKeyspacesResponse::getHeader);
+    return PdClient.await(cluster.pd().call(call, pdRetries(cluster))).getKeyspacesList().stream()
+        .map(meta ->
+            new Keyspace(
+                meta.getId(),
+                meta.getName(),
+                meta.getState().name(),
+                new TreeMap<>(meta.getConfigMap())))
+        .toList();
   }
 
   /// Saves the progress and lets the GC barrier expire by itself, so that the backup can resume.

@@ -4,7 +4,16 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.Deadline;
+import dev.cairn.net.placement.PdCall;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.placement.PdRefusedException;
+import dev.cairn.net.placement.PdRetries;
 import java.time.Duration;
+import kvproto.pdpb.DeleteGlobalGCBarrierRequest;
+import kvproto.pdpb.DeleteGlobalGCBarrierResponse;
+import kvproto.pdpb.PDGrpc;
+import kvproto.pdpb.SetGlobalGCBarrierRequest;
+import kvproto.pdpb.SetGlobalGCBarrierResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,14 +28,16 @@ final class GcHold {
 
   private static final Duration RENEW_INTERVAL = Duration.ofMinutes(1);
 
-  private final PdLeaderCalls pd;
+  private final PdClient pd;
+  private final PdRetries retries;
   private final Clock clock;
   private final long run;
   private final long backupTs;
   private Deadline nextRenewal;
 
-  GcHold(PdLeaderCalls pd, Clock clock, long run, long backupTs) {
+  GcHold(PdClient pd, PdRetries retries, Clock clock, long run, long backupTs) {
     this.pd = pd;
+    this.retries = retries;
     this.clock = clock;
     this.run = run;
     this.backupTs = backupTs;
@@ -35,14 +46,16 @@ final class GcHold {
 
   /// Throws [CairnException] if GC has passed the timestamp.
   void acquire(String location) {
-    var refusal = pd.setGcBarrier(id(run), backupTs, TTL);
-    if (refusal != null) {
+    try {
+      setBarrier();
+    } catch (PdRefusedException e) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
           run == backupTs
-              ? "cannot hold back GC for the backup: " + refusal
+              ? "cannot hold back GC for the backup: " + e.reason()
               : "cannot resume the backup in %s, because GC has passed its timestamp (%s); delete it or use another location"
-                  .formatted(location, refusal));
+                  .formatted(location, e.reason()),
+          e);
     }
   }
 
@@ -50,10 +63,7 @@ final class GcHold {
   void renewIfDue() {
     if (nextRenewal.expired()) {
       try {
-        var refusal = pd.setGcBarrier(id(run), backupTs, TTL);
-        if (refusal != null) {
-          warn("renew", refusal);
-        }
+        setBarrier();
       } catch (CairnException e) {
         warn("renew", e.getMessage());
       }
@@ -67,11 +77,33 @@ final class GcHold {
 
   /// Removes the barrier of a run. After a failure it expires by itself.
   void releaseOf(long owner) {
+    var request = DeleteGlobalGCBarrierRequest.newBuilder().setBarrierId(id(owner));
     try {
-      pd.deleteGcBarrier(id(owner));
+      call(
+          new PdCall<>(
+              PDGrpc.getDeleteGlobalGCBarrierMethod(),
+              header -> request.setHeader(header).build(),
+              DeleteGlobalGCBarrierResponse::getHeader));
     } catch (CairnException e) {
       warn("remove", e.getMessage());
     }
+  }
+
+  private void setBarrier() {
+    var request =
+        SetGlobalGCBarrierRequest.newBuilder()
+            .setBarrierId(id(run))
+            .setBarrierTs(backupTs)
+            .setTtlSeconds(TTL.toSeconds());
+    call(
+        new PdCall<>(
+            PDGrpc.getSetGlobalGCBarrierMethod(),
+            header -> request.setHeader(header).build(),
+            SetGlobalGCBarrierResponse::getHeader));
+  }
+
+  private void call(PdCall<?, ?> call) {
+    var _ = PdClient.await(pd.call(call, retries));
   }
 
   private static void warn(String action, @Nullable String reason) {

@@ -11,6 +11,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.placement.PdRetries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// the cluster is changed only after it and all other checks have passed. From then on PD holds the
 /// restore's state, so that a rerun continues after a failure.
 public final class RestoreJob {
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(30);
+
   /// The size of a write request.
   private static final long BATCH_BYTES = 1 << 20;
 
@@ -71,19 +74,22 @@ public final class RestoreJob {
 
   public RestoreJob(
       ClusterConnection cluster, PdAdmin admin, Env env, Options options, Progress progress) {
-    var retries = new RestoreRetries(env, options.retryTimeout());
     this.cluster = cluster;
     this.admin = admin;
     this.env = env;
     this.options = options;
     this.progress = progress;
-    this.target = new RestoreTarget(cluster, retries);
-    this.journal = new RestoreJournal(cluster, retries);
+    this.target = new RestoreTarget(cluster, options.retryTimeout(), ATTEMPT_TIMEOUT);
+    this.journal = journal(cluster, options.retryTimeout());
   }
 
   /// Forgets the cluster's unfinished restore, whose data stays. Returns whether there was one.
-  public static boolean abort(ClusterConnection cluster, Env env, Duration retryTimeout) {
-    return new RestoreJournal(cluster, new RestoreRetries(env, retryTimeout)).clear();
+  public static boolean abort(ClusterConnection cluster, Duration retryTimeout) {
+    return journal(cluster, retryTimeout).clear();
+  }
+
+  private static RestoreJournal journal(ClusterConnection cluster, Duration retryTimeout) {
+    return new RestoreJournal(cluster.pd(), PdRetries.forJob(retryTimeout, ATTEMPT_TIMEOUT));
   }
 
   /// The cluster's unfinished restore, or null.

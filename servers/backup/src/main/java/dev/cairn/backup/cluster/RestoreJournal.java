@@ -6,8 +6,10 @@ import com.google.protobuf.ByteString;
 import dev.cairn.backup.restore.RestoreSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.routing.PrefixRange;
+import dev.cairn.net.placement.PdCall;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.placement.PdRetries;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// /cairn/restore/task            a RestoreTask as JSON
 /// /cairn/restore/part/<hash>     a key range of the backup that is completely written
 /// ```
-record RestoreJournal(ClusterConnection cluster, RestoreRetries retries) {
+record RestoreJournal(PdClient pd, PdRetries retries) {
   private static final ByteString ROOT = ByteString.copyFromUtf8("/cairn/restore/");
   private static final ByteString TASK = ROOT.concat(ByteString.copyFromUtf8("task"));
   private static final ByteString PARTS = ROOT.concat(ByteString.copyFromUtf8("part/"));
@@ -147,15 +149,6 @@ record RestoreJournal(ClusterConnection cluster, RestoreRetries retries) {
   }
 
   private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-    return retries.run(
-        "accessing the restore's state in PD",
-        () -> {
-          var urls = RestoreRetries.fromPd(cluster.pd().members()).getLeader().getClientUrlsList();
-          if (urls.isEmpty()) {
-            throw new RestoreRetries.TransientException("PD has no leader", null);
-          }
-          var address = urls.getFirst().replaceFirst("^https?://", "");
-          return RestoreRetries.send(cluster, address, method, request);
-        });
+    return PdClient.await(pd.call(PdCall.etcd(method, request), retries));
   }
 }

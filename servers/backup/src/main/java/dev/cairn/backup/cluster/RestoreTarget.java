@@ -1,18 +1,27 @@
 package dev.cairn.backup.cluster;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.backup.cluster.RestoreRetries.TransientException;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.RegionRoute;
+import dev.cairn.client.internal.raw.RawCall;
+import dev.cairn.client.internal.raw.RawCommand;
+import dev.cairn.client.internal.raw.RawExecutor;
+import dev.cairn.client.internal.raw.RawOptions;
+import dev.cairn.client.internal.raw.RawRpc;
+import dev.cairn.client.internal.raw.RawSender;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RawFormat;
-import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import kvproto.cairnpb.RestoreChecksumRequest;
@@ -21,62 +30,67 @@ import kvproto.cairnpb.RestoreDescribeRequest;
 import kvproto.cairnpb.RestoreDescribeResponse;
 import kvproto.cairnpb.RestoreGrpc;
 import kvproto.cairnpb.RestoreWriteRequest;
+import kvproto.cairnpb.RestoreWriteResponse;
 import kvproto.errorpb.Error;
-import org.jspecify.annotations.Nullable;
+import kvproto.kvrpcpb.Context;
 
 /// The stores that a restore writes to. Blocking and thread-safe.
-record RestoreTarget(ClusterConnection cluster, RestoreRetries retries) {
+final class RestoreTarget {
   /// The column families that hold data.
   static final List<ColumnFamily> FAMILIES =
       List.of(ColumnFamily.DEFAULT, ColumnFamily.LOCK, ColumnFamily.WRITE);
 
-  /// Asks the leader of the first Region; the other stores check each write themselves.
+  private static final RawRpc<RestoreDescribeRequest, RestoreDescribeResponse> DESCRIBE =
+      new RawRpc<>(
+          RestoreGrpc.getDescribeMethod(),
+          false,
+          _ -> false,
+          _ -> Error.getDefaultInstance(),
+          _ -> "");
+
+  /// Retried like a read, because writing the same pairs again changes nothing.
+  private static final RawRpc<RestoreWriteRequest, RestoreWriteResponse> WRITE =
+      new RawRpc<>(
+          RestoreGrpc.getWriteMethod(),
+          false,
+          RestoreWriteResponse::hasRegionError,
+          RestoreWriteResponse::getRegionError,
+          RestoreWriteResponse::getError);
+
+  private static final RawRpc<RestoreChecksumRequest, RestoreChecksumResponse> CHECKSUM =
+      new RawRpc<>(
+          RestoreGrpc.getChecksumMethod(),
+          false,
+          RestoreChecksumResponse::hasRegionError,
+          RestoreChecksumResponse::getRegionError,
+          RestoreChecksumResponse::getError);
+
+  private final RawSender sender;
+  private final RawExecutor executor;
+
+  /// Each request is retried for `timeout` through leader changes, splits and lost connections.
+  RestoreTarget(ClusterConnection cluster, Duration timeout, Duration attemptTimeout) {
+    // A restore works on stored keys, which this codec leaves unchanged.
+    this.sender = new RawSender(cluster, KeyCodec.RAW);
+    this.executor =
+        new RawExecutor(cluster.router(), new RawOptions(timeout, attemptTimeout, true));
+  }
+
+  /// Asks a store of the first Region; the other stores check each write themselves.
   RestoreDescribeResponse describe() {
     var request = RestoreDescribeRequest.getDefaultInstance();
-    return atLeader(
+    return await(
         "asking a store for its raw format",
-        Key.EMPTY,
-        route -> send(route, RestoreGrpc.getDescribeMethod(), request));
+        call -> sender.send(call, DESCRIBE, ByteString.EMPTY, _ -> request));
   }
 
   /// Writes pairs, which are in key order, with one request for each Region.
   void write(List<RestorePair> pairs, RawFormat format, long commitTs) {
     for (int written = 0; written < pairs.size(); ) {
-      var rest = pairs.subList(written, pairs.size());
-      var first = rest.getFirst().key();
-      written +=
-          atLeader(
-              "writing restored keys",
-              first,
-              route -> {
-                var end = Key.of(route.region().getEndKey().toByteArray());
-                var range = new KeyRange(first, end);
-                var inRegion = rest.stream().takeWhile(pair -> range.contains(pair.key())).toList();
-                return write(route, inRegion, format, commitTs);
-              });
+      var batch = new Batch(pairs.subList(written, pairs.size()), format, commitTs);
+      var _ = await("writing restored keys", call -> sender.send(call, WRITE, batch));
+      written += batch.pairs.size();
     }
-  }
-
-  /// Returns how many of the pairs were written.
-  private int write(RegionRoute route, List<RestorePair> pairs, RawFormat format, long commitTs) {
-    var request =
-        RestoreWriteRequest.newBuilder()
-            .setContext(route.context())
-            .setRawFormat(format.name())
-            .setCommitTs(commitTs);
-    pairs.forEach(pair -> request.addRecords(pair.toProto()));
-    var response = send(route, RestoreGrpc.getWriteMethod(), request.build());
-    if (response.getRegionError().hasRaftEntryTooLarge()) {
-      if (pairs.size() == 1) {
-        throw new CairnException(
-            ErrorCode.REQUEST_FAILED,
-            "a pair of %d bytes exceeds the raftstore.raft-entry-max-size of %s"
-                .formatted(pairs.getFirst().size(), route.address()));
-      }
-      return write(route, pairs.subList(0, pairs.size() / 2), format, commitTs);
-    }
-    check(route, response.hasRegionError() ? response.getRegionError() : null, response.getError());
-    return pairs.size();
   }
 
   /// Throws if any column family has a pair in `range` that is live at `nowSeconds`.
@@ -125,47 +139,72 @@ record RestoreTarget(ClusterConnection cluster, RestoreRetries retries) {
       RestoreChecksumRequest.Builder request, Consumer<RestoreChecksumResponse> pages) {
     do {
       var page =
-          atLeader(
+          await(
               "reading the target",
-              Key.of(request.getStartKey().toByteArray()),
-              route -> readPage(route, request.setContext(route.context()).build()));
+              call ->
+                  sender.send(
+                      call,
+                      CHECKSUM,
+                      request.getStartKey(),
+                      context -> request.setContext(context).build()));
       pages.accept(page);
       request.setStartKey(page.getNextKey());
     } while (!request.getStartKey().isEmpty());
   }
 
-  private RestoreChecksumResponse readPage(RegionRoute route, RestoreChecksumRequest request) {
-    var page = send(route, RestoreGrpc.getChecksumMethod(), request);
-    check(route, page.hasRegionError() ? page.getRegionError() : null, page.getError());
-    return page;
-  }
-
-  private <T> T atLeader(String what, Key key, Function<RegionRoute, T> attempt) {
-    var wire = ByteString.copyFrom(key.bytes());
-    return retries.run(
-        what, () -> attempt.apply(RestoreRetries.fromPd(cluster.regions().locate(wire))));
-  }
-
-  private <Q, R> R send(RegionRoute route, MethodDescriptor<Q, R> method, Q request) {
+  private <T> T await(String what, Function<RawCall, CompletableFuture<T>> request) {
     try {
-      return RestoreRetries.send(cluster, route.address(), method, request);
-    } catch (TransientException lost) {
-      cluster.regions().invalidate(route, null);
-      cluster.channels().retryNow(route.address());
-      throw lost;
+      return executor.await(new RawCommand<>(what, request));
+    } catch (RejectedException e) {
+      if (String.valueOf(e.getMessage()).contains(Status.Code.UNIMPLEMENTED.name())) {
+        throw new RejectedException(
+            e.getMessage() + "; it does not support restore, so upgrade it", e);
+      }
+      throw e;
     }
   }
 
-  private void check(RegionRoute route, @Nullable Error regionError, String error) {
-    if (regionError != null) {
-      if (!regionError.hasServerIsBusy()) {
-        var notLeader = regionError.getNotLeader();
-        cluster.regions().invalidate(route, notLeader.hasLeader() ? notLeader.getLeader() : null);
-      }
-      throw new TransientException(route.address() + ": " + regionError.getMessage(), null);
+  /// The pairs of one write. Drops pairs from its end until it fits one Region and one Raft entry.
+  private static final class Batch implements RawSender.RequestSource<RestoreWriteRequest> {
+    private final RawFormat format;
+    private final long commitTs;
+    private List<RestorePair> pairs;
+    private long store;
+
+    Batch(List<RestorePair> pairs, RawFormat format, long commitTs) {
+      this.pairs = pairs;
+      this.format = format;
+      this.commitTs = commitTs;
     }
-    if (!error.isEmpty()) {
-      throw new CairnException(ErrorCode.REQUEST_FAILED, route.address() + ": " + error);
+
+    @Override
+    public Key lookupKey() {
+      return pairs.getFirst().key();
+    }
+
+    @Override
+    public RestoreWriteRequest build(RegionLocation location, Context.Builder context) {
+      pairs = pairs.stream().takeWhile(pair -> location.range().contains(pair.key())).toList();
+      store = context.getPeer().getStoreId();
+      var request =
+          RestoreWriteRequest.newBuilder()
+              .setContext(context)
+              .setRawFormat(format.name())
+              .setCommitTs(commitTs);
+      pairs.forEach(pair -> request.addRecords(pair.toProto()));
+      return request.build();
+    }
+
+    @Override
+    public boolean shrink() {
+      if (pairs.size() == 1) {
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED,
+            "a pair of %d bytes exceeds the raftstore.raft-entry-max-size of store %d"
+                .formatted(pairs.getFirst().size(), store));
+      }
+      pairs = pairs.subList(0, pairs.size() / 2);
+      return true;
     }
   }
 }

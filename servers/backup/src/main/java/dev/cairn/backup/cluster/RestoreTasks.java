@@ -61,7 +61,7 @@ final class RestoreTasks implements AutoCloseable {
   }
 
   /// Blocks for a result, and rethrows an unchecked failure as it is.
-  static <T> T await(Future<T> future) {
+  private static <T> T await(Future<T> future) {
     try {
       return future.get();
     } catch (InterruptedException e) {
@@ -75,7 +75,7 @@ final class RestoreTasks implements AutoCloseable {
     }
   }
 
-  static CairnException interrupted(InterruptedException cause) {
+  private static CairnException interrupted(InterruptedException cause) {
     Thread.currentThread().interrupt();
     return new CairnException(ErrorCode.REQUEST_FAILED, "the restore was interrupted", cause);
   }

@@ -31,10 +31,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A raw RPC method, and where its responses carry errors.
 ///
+/// @param isWrite false if the request is always safe to repeat after a lost response
 /// @param error extracts the error that is no Region error; empty for none
 /// @param <Q> the request type
 /// @param <R> the response type
-record RawRpc<Q, R>(
+public record RawRpc<Q, R>(
     MethodDescriptor<Q, R> method,
     boolean isWrite,
     Predicate<R> hasRegionError,

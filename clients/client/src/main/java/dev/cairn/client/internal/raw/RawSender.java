@@ -26,19 +26,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A request is retried while it certainly had no effect. A read is also retried after a lost
 /// response; a write then fails with [UndeterminedException].
-final class RawSender {
+public final class RawSender {
   private final ClusterConnection cluster;
   private final Router router;
   private final KeyCodec codec;
 
-  RawSender(ClusterConnection cluster, KeyCodec codec) {
+  /// Creates a sender whose requests have the context and the key encoding of `codec`.
+  public RawSender(ClusterConnection cluster, KeyCodec codec) {
     this.cluster = cluster;
     this.router = cluster.router();
     this.codec = codec;
   }
 
   /// Builds the request for each attempt. The attempts of one request never overlap.
-  interface RequestSource<Q> {
+  public interface RequestSource<Q> {
     /// The stored key whose Region gets the request.
     Key lookupKey();
 
@@ -56,10 +57,10 @@ final class RawSender {
   }
 
   /// A response, and the Region that served it.
-  record Served<R>(RegionLocation location, R response) {}
+  public record Served<R>(RegionLocation location, R response) {}
 
   /// Sends a request for one wire key.
-  <Q, R> CompletableFuture<R> send(
+  public <Q, R> CompletableFuture<R> send(
       RawCall call, RawRpc<Q, R> rpc, ByteString key, Function<Context.Builder, Q> request) {
     var stored = codec.toStored(key);
     var source =
@@ -77,7 +78,8 @@ final class RawSender {
     return send(call, rpc, source).thenApply(Served::response);
   }
 
-  <Q, R> CompletableFuture<Served<R>> send(
+  /// Sends a request that depends on the Region that gets it.
+  public <Q, R> CompletableFuture<Served<R>> send(
       RawCall call, RawRpc<Q, R> rpc, RequestSource<Q> source) {
     var request = new Request<>(call, rpc, source);
     request.step(request::attempt);
