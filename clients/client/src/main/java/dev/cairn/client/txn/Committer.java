@@ -15,6 +15,8 @@ import dev.cairn.client.txn.CommitOutcome.Unknown;
 import dev.cairn.client.txn.RegionGroups.Next;
 import dev.cairn.client.txn.RegionGroups.RequestBuilder;
 import dev.cairn.client.txn.TimestampedRequests.RegionAttempt;
+import dev.cairn.net.txn.LockInfos;
+import dev.cairn.net.txn.TxnStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -356,7 +358,7 @@ final class Committer {
       }
     }
     for (var error : response.getErrorsList()) {
-      for (var lock : LockResolver.holders(error.getLocked())) {
+      for (var lock : LockInfos.holders(error.getLocked())) {
         if (mustYield(lock, resolver.resolve(lock, 0, deadline))) {
           return fail(error);
         }
@@ -378,11 +380,11 @@ final class Committer {
   /// Prewrites have no deadlock detection, so only the younger of two transactions waits for the
   /// other. The holder of a pessimistic lock may be waiting for another key of this one, whatever
   /// its age. After a lost response it always waits: that request may still commit it.
-  private boolean mustYield(LockInfo lock, LockResolver.TxnStatus status) {
+  private boolean mustYield(LockInfo lock, TxnStatus status) {
     boolean mayDeadlock =
         lock.getLockVersion() > plan.startTs()
-            || (LockResolver.isPessimistic(lock) && plan.mutations().size() > 1);
-    return status instanceof LockResolver.TxnStatus.Alive && mayDeadlock && !hasLostResponse;
+            || (LockInfos.isPessimistic(lock) && plan.mutations().size() > 1);
+    return status instanceof TxnStatus.Alive && mayDeadlock && !hasLostResponse;
   }
 
   private Next fail(KeyError error) {

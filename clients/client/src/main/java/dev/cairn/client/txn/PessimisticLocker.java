@@ -6,6 +6,7 @@ import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.client.txn.RegionGroups.Next;
 import dev.cairn.client.txn.RegionGroups.RegionAction;
+import dev.cairn.net.txn.LockInfos;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -148,7 +149,7 @@ final class PessimisticLocker {
   private Next onKeyError(
       KeyError error, AtomicReference<@Nullable CairnException> failure, CallDeadline deadline) {
     if (error.hasLocked()) {
-      for (var lock : LockResolver.holders(error.getLocked())) {
+      for (var lock : LockInfos.holders(error.getLocked())) {
         var unused = resolver.resolve(lock, 0, deadline);
       }
       return Next.RETRY;

@@ -4,6 +4,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Dice;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
+import dev.cairn.net.txn.TxnStatus;
 import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -29,11 +30,9 @@ public final class ReadLockResolver {
   ///   empty if the reader must wait for it
   public OptionalLong resolve(LockInfo lock, long readTs, Duration timeout) {
     var status = resolver.resolve(lock, readTs, sender.deadlineIn(timeout));
-    if (status instanceof LockResolver.TxnStatus.Decided decided) {
+    if (status instanceof TxnStatus.Decided decided) {
       return OptionalLong.of(decided.isVisibleAt(readTs) ? decided.commitTs() : 0);
     }
-    return status instanceof LockResolver.TxnStatus.Alive
-        ? OptionalLong.empty()
-        : OptionalLong.of(0);
+    return status instanceof TxnStatus.Alive ? OptionalLong.empty() : OptionalLong.of(0);
   }
 }

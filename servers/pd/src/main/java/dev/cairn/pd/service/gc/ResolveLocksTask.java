@@ -3,16 +3,17 @@ package dev.cairn.pd.service.gc;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.net.txn.LockInfos;
+import dev.cairn.net.txn.TxnStatus;
+import dev.cairn.net.txn.TxnStatusResolver;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
-import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.ResolveLockRequest;
 import kvproto.kvrpcpb.ScanLockRequest;
 import kvproto.kvrpcpb.TxnInfo;
@@ -93,7 +94,10 @@ final class ResolveLocksTask {
       var response = client.scanLock(location, request);
       throwOnError(response.hasError(), response.getError());
       resolveLocks(
-          location, response.getLocksList().stream().flatMap(ResolveLocksTask::holders).toList());
+          location,
+          response.getLocksList().stream()
+              .flatMap(lock -> LockInfos.holders(lock).stream())
+              .toList());
       found = response.getLocksCount();
       if (found > 0) {
         var last = Key.of(response.getLocks(found - 1).getKey().toByteArray());
@@ -111,29 +115,24 @@ final class ResolveLocksTask {
         continue;
       }
       // A pessimistic lock holds no data, so it does not affect reads of old versions.
-      if (lock.getLockType() == Op.PessimisticLock || !checkedTxns.add(lock.getLockVersion())) {
+      if (LockInfos.isPessimistic(lock) || !checkedTxns.add(lock.getLockVersion())) {
         continue;
       }
-      switch (new TxnStatusResolver(client).resolveStatus(lock, timestamps.getAsLong())) {
-        case TxnStatusResolver.TxnStatus.Decided(long commitTs) ->
-            request.addTxnInfos(
-                TxnInfo.newBuilder().setTxn(lock.getLockVersion()).setStatus(commitTs));
-        case TxnStatusResolver.TxnStatus.Alive() -> {
-          long before = lock.getLockVersion() - 1;
-          resolvedUpTo = Long.compareUnsigned(before, resolvedUpTo) < 0 ? before : resolvedUpTo;
-        }
+      long now = timestamps.getAsLong();
+      var resolver = new TxnStatusResolver<>(new TxnStatusRpcs(client), 0, now);
+      // An unexpired transaction is left alone: its primary key may not be prewritten yet.
+      if (LockInfos.hasExpired(lock, now)
+          && resolver.resolve(lock) instanceof TxnStatus.Decided(long commitTs)) {
+        request.addTxnInfos(TxnInfo.newBuilder().setTxn(lock.getLockVersion()).setStatus(commitTs));
+      } else {
+        long before = lock.getLockVersion() - 1;
+        resolvedUpTo = Long.compareUnsigned(before, resolvedUpTo) < 0 ? before : resolvedUpTo;
       }
     }
     if (request.getTxnInfosCount() > 0) {
       var response = client.resolveLock(location, request.build());
       throwOnError(response.hasError(), response.getError());
     }
-  }
-
-  private static Stream<LockInfo> holders(LockInfo lock) {
-    return lock.getSharedLockInfosCount() == 0
-        ? Stream.of(lock)
-        : lock.getSharedLockInfosList().stream();
   }
 
   private static void throwOnError(boolean hasError, KeyError error) throws IOException {
