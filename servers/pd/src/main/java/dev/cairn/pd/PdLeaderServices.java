@@ -443,7 +443,7 @@ final class PdLeaderServices implements LeadershipListener {
                 timer.execute(() -> {
                   driver.recordHealthCheck(stores.keySet(), responded, config);
                   stores.forEach((store, address) -> {
-                    if (responded.contains(store) && !driver.hasReportedFormat(store)) {
+                    if (responded.contains(store) && driver.reportedFormat(store) == null) {
                       probeRawFormat(driver, store, address);
                     }
                   });

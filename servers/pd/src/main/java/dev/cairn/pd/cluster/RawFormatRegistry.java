@@ -68,9 +68,9 @@ public final class RawFormatRegistry {
     }
   }
 
-  /// Whether the store has told this PD leader its format.
-  public boolean hasReported(long store) {
-    return reports.containsKey(store);
+  /// The format that the store has told this PD leader, or null.
+  public @Nullable RawFormat reported(long store) {
+    return reports.get(store);
   }
 
   /// The reason why a store with that format must not register, or null.

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.metapb.RegionCodec;
+import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.gc.LockResolverClient;
@@ -32,9 +33,6 @@ final class GrpcLockResolverClient implements LockResolverClient {
   private final ChannelPool channels;
   private final PlacementDriver driver;
 
-  /// The cluster's API version: the one that its stores last accepted.
-  private volatile APIVersion version = APIVersion.V1;
-
   /// `driver` locates the Region leaders.
   GrpcLockResolverClient(ChannelPool channels, PlacementDriver driver) {
     this.channels = channels;
@@ -55,34 +53,14 @@ final class GrpcLockResolverClient implements LockResolverClient {
   @Override
   public ScanLockResponse scanLock(RegionLocation location, ScanLockRequest request)
       throws IOException {
-    var first = scan(location, request, version);
-    if (!isApiVersionMismatch(first)) {
-      return first;
-    }
-    var other = version == APIVersion.V1 ? APIVersion.V2 : APIVersion.V1;
-    var second = scan(location, request, other);
-    if (isApiVersionMismatch(second)) {
-      // The store is raw-only with TTL, so it has no locks.
+    if (format(location) == RawFormat.V1TTL) {
+      // The store is raw-only, so it has no locks.
       return ScanLockResponse.getDefaultInstance();
     }
-    version = other;
-    return second;
-  }
-
-  private ScanLockResponse scan(
-      RegionLocation location, ScanLockRequest request, APIVersion apiVersion) throws IOException {
-    var sent = request.toBuilder().setContext(context(location, apiVersion)).build();
+    var sent = request.toBuilder().setContext(context(location, version(location))).build();
     var response = call(location, stub -> stub.kvScanLock(sent));
     check(location, response.hasRegionError(), response.getRegionError());
     return response;
-  }
-
-  /// A store reveals its API version only by rejecting requests. These texts must match the
-  /// store's.
-  private static boolean isApiVersionMismatch(ScanLockResponse response) {
-    var abort = response.getError().getAbort();
-    return abort.startsWith("Api version in request does not match")
-        || abort.contains("to a store of API V2 takes keys of");
   }
 
   @Override
@@ -90,7 +68,7 @@ final class GrpcLockResolverClient implements LockResolverClient {
       throws IOException {
     var sent =
         request.toBuilder()
-            .setContext(context(location, versionOf(request.getPrimaryKey())))
+            .setContext(context(location, versionOf(location, request.getPrimaryKey())))
             .build();
     var response = call(location, stub -> stub.kvCheckTxnStatus(sent));
     check(location, response.hasRegionError(), response.getRegionError());
@@ -101,7 +79,9 @@ final class GrpcLockResolverClient implements LockResolverClient {
   public CheckSecondaryLocksResponse check(
       RegionLocation location, CheckSecondaryLocksRequest request) throws IOException {
     var sent =
-        request.toBuilder().setContext(context(location, versionOf(request.getKeys(0)))).build();
+        request.toBuilder()
+            .setContext(context(location, versionOf(location, request.getKeys(0))))
+            .build();
     var response = call(location, stub -> stub.kvCheckSecondaryLocks(sent));
     check(location, response.hasRegionError(), response.getRegionError());
     return response;
@@ -110,16 +90,31 @@ final class GrpcLockResolverClient implements LockResolverClient {
   @Override
   public ResolveLockResponse resolveLock(RegionLocation location, ResolveLockRequest request)
       throws IOException {
-    var sent = request.toBuilder().setContext(context(location, version)).build();
+    var sent = request.toBuilder().setContext(context(location, version(location))).build();
     var response = call(location, stub -> stub.kvResolveLock(sent));
     check(location, response.hasRegionError(), response.getRegionError());
     return response;
   }
 
   /// API V2 stores accept TiDB's keys only in V1 requests, and all other keys only in V2 requests.
-  private APIVersion versionOf(ByteString key) {
+  private APIVersion versionOf(RegionLocation location, ByteString key) throws IOException {
     boolean isTidbKey = !key.isEmpty() && (key.byteAt(0) == 'm' || key.byteAt(0) == 't');
-    return isTidbKey ? APIVersion.V1 : version;
+    return isTidbKey ? APIVersion.V1 : version(location);
+  }
+
+  private APIVersion version(RegionLocation location) throws IOException {
+    return format(location) == RawFormat.V2 ? APIVersion.V2 : APIVersion.V1;
+  }
+
+  /// The format of the leader's store, from its heartbeats or from [RawFormatProber].
+  private RawFormat format(RegionLocation location) throws IOException {
+    var leader = location.region().leader();
+    var format = leader == null ? null : driver.reportedFormat(leader.store());
+    if (format == null) {
+      throw new IOException(
+          "store " + location.address() + " has not reported its API version yet");
+    }
+    return format;
   }
 
   private static Context context(RegionLocation location, APIVersion apiVersion) {

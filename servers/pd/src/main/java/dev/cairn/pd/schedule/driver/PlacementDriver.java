@@ -4,6 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.Peer;
+import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.BootstrapOutcome;
 import dev.cairn.pd.cluster.Buckets;
@@ -182,9 +183,9 @@ public final class PlacementDriver {
     cluster.reportSettings(store, settings);
   }
 
-  /// Whether the store has told this PD leader its raw format.
-  public synchronized boolean hasReportedFormat(long store) {
-    return cluster.rawFormats().hasReported(store);
+  /// The raw format that the store has told this PD leader, or null.
+  public synchronized @Nullable RawFormat reportedFormat(long store) {
+    return cluster.rawFormats().reported(store);
   }
 
   /// How the store's raw format differs from the cluster's, or null.
