@@ -121,6 +121,19 @@ final class ModuleDependencyTest {
   }
 
   @Test
+  void inBackupOnlyTheCommandSideUsesTheClusterAccessLayer() {
+    ArchitectureClasses.checkProduct(
+        noClasses()
+            .that()
+            .resideInAPackage("dev.cairn.backup..")
+            .and()
+            .resideOutsideOfPackage("dev.cairn.backup.cluster")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("dev.cairn.client.internal.."));
+  }
+
+  @Test
   void aForbiddenDependencyAndAnUnknownModuleAreReported() {
     assertThat(
             ArchitectureClasses.violations(rule(ArchitectureClasses.fixture("modules")), "modules"))
