@@ -12,6 +12,7 @@ import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.Main;
@@ -25,6 +26,7 @@ import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
 import dev.cairn.server.StoreServer;
 import dev.cairn.server.config.StoreServerConfig;
+import dev.cairn.server.config.TikvDialect;
 import dev.cairn.tools.io.PdHttpClient;
 import io.grpc.MethodDescriptor;
 import java.io.PrintWriter;
@@ -33,6 +35,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.Function;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.Context;
@@ -53,10 +56,12 @@ final class RestoreCluster implements AutoCloseable {
   private final StoreServer store;
   private final ClusterConnection connection;
 
-  RestoreCluster(Path dir, RawFormat format) {
+  RestoreCluster(Path dir, RawFormat format, ConfigSource.Flag... settings) {
     this.format = format;
     pd = PdServer.start(env, PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
-    var defaults = StoreServerConfig.DEFAULT;
+    var defaults =
+        TikvDialect.INSTANCE.bind(
+            StoreServerConfig.DEFAULT, new TreeSet<>(), ConfigSource.flags(List.of(settings)));
     store =
         StoreServer.start(
             env,

@@ -2,6 +2,7 @@ package dev.cairn.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.config.ConfigSource;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.engine.replicated.RawFormat;
 import java.io.IOException;
@@ -73,6 +74,28 @@ final class RestoreRoundTripTest {
       assertThat(target.run(Exit.OK, "ctl", "keyspace")).containsPattern("1 +shop +enabled");
       assertThat(target.rawGet("r\0\0\1k")).isEqualTo("value");
       assertThat(target.rawTtl("r\0\0\1k")).isBetween(3000L, 3600L);
+    }
+  }
+
+  @Test
+  void writesShrinkToTheTargetsEntrySizeAndALargerPairIsNamed() {
+    var small = dir.resolve("small").toString();
+    var large = dir.resolve("large").toString();
+    try (var source = new RestoreCluster(dir.resolve("source"), RawFormat.V1)) {
+      for (int i = 0; i < 9; i++) {
+        source.rawPut("k" + i, "v".repeat(20_000), 0);
+      }
+      source.run(Exit.OK, "backup", "full", "--storage", small);
+      source.rawPut("large", "v".repeat(100_000), 0);
+      source.run(Exit.OK, "backup", "full", "--storage", large);
+    }
+    var setting = "raftstore.raft-entry-max-size";
+    var limit = new ConfigSource.Flag(setting, setting, "64KiB");
+    try (var target = new RestoreCluster(dir.resolve("target"), RawFormat.V1, limit)) {
+      assertThat(target.run(Exit.OK, "restore", "full", "--storage", small))
+          .contains("verified 9 keys");
+      assertThat(target.run(Exit.FAILED, "restore", "full", "--storage", large, "--prefix", "p"))
+          .contains("bytes exceeds the " + setting);
     }
   }
 }
