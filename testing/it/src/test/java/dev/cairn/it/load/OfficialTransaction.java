@@ -38,7 +38,7 @@ public final class OfficialTransaction {
 
   /// For a transaction that may fail. The client repeats even a request that has lost a conflict
   /// until its backoff budget is spent.
-  OfficialTransaction withShortBackoff() {
+  public OfficialTransaction withShortBackoff() {
     backoffMillis = SHORT_BACKOFF_MILLIS;
     return this;
   }

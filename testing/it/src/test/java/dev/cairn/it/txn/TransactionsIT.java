@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.OfficialClient;
+import dev.cairn.it.cluster.PauseMonitor;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.OfficialTransaction;
 import java.util.ArrayList;
@@ -141,8 +142,13 @@ final class TransactionsIT {
   }
 
   @Test
-  void theLaterPrewriteOfAKeyGetsAWriteConflict() {
-    var first = transaction(Map.of("e/same", "first"));
+  void theLaterPrewriteOfAKeyGetsAWriteConflict() throws Throwable {
+    // The short backoff does not outlast an election.
+    PauseMonitor.repeatIfDisturbed(CLUSTER.cluster(), TransactionsIT::assertWriteConflict);
+  }
+
+  private static void assertWriteConflict() {
+    var first = transaction(Map.of("e/same", "first")).withShortBackoff();
     transaction(Map.of("e/same", "second")).prewrite().commit();
     assertThatThrownBy(first::prewrite).hasStackTraceContaining("onflict");
     assertThat(reader.get(bytes("e/same"), connection.timestamp())).isEqualTo(bytes("second"));
