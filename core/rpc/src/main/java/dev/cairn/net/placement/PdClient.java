@@ -346,7 +346,9 @@ public final class PdClient implements AutoCloseable {
                         .setEndKey(end)
                         .setLimit(limit)
                         .build(),
-                ScanRegionsResponse::getHeader))
+                ScanRegionsResponse::getHeader),
+// Long jobs, such as a restore, route all their requests by these results.
+PdRetries.forJob(config.callTimeout(), config.attemptTimeout()))
         .thenApply(ScanRegionsResponse::getRegionsList);
   }
 

@@ -88,6 +88,15 @@ final class PdClientTest {
   }
 
   @Test
+  void aRegionScanOutlastsAStoppingMember() {
+    var pd = pd();
+    pd.refuseNext(1, Status.CANCELLED);
+    pd.refuseNext(1, Status.INTERNAL);
+    PdClient.await(client(pd).scanRegions(ByteString.EMPTY, ByteString.EMPTY, 1));
+    assertThat(pd.callsServed).hasValue(1);
+  }
+
+  @Test
   void aFollowerRedirectsToTheLeader() {
     var follower = pd();
     var leader = pd();
