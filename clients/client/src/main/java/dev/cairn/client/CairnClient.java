@@ -48,7 +48,7 @@ public final class CairnClient implements AutoCloseable {
       RetryPolicy retryPolicy,
       Tracer tracer) {
     var router = connection.router();
-    var timeout = config.patience();
+    var timeout = config.timeout();
     this.connection = connection;
     this.retryPolicy = retryPolicy;
     this.calls = new AsyncCalls(timeout);

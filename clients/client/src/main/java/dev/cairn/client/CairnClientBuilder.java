@@ -33,10 +33,10 @@ public final class CairnClientBuilder {
   private static final int IO_THREADS_MAX = 256;
 
   private final List<String> endpoints;
-  private Duration timeout = TxnConfig.DEFAULT.patience();
+  private Duration timeout = TxnConfig.DEFAULT.timeout();
   private @Nullable Duration connectTimeout;
   private Duration requestTimeout = RequestPolicy.DEFAULT.attemptTimeout();
-  private Duration lockTtl = TxnConfig.DEFAULT.lockTime();
+  private Duration lockTtl = TxnConfig.DEFAULT.lockTtl();
   private BackoffPolicy backoff = BackoffPolicy.DEFAULT;
   private RetryPolicy retryPolicy = RetryPolicy.DEFAULT;
   private CircuitBreakerPolicy breaker = CircuitBreakerPolicy.DEFAULT;
@@ -204,7 +204,7 @@ public final class CairnClientBuilder {
               lockTtl,
               defaults.asyncCommitKeysMax(),
               defaults.onePhase(),
-              defaults.inOrderOfTime());
+              defaults.linearizable());
       client =
           new CairnClient(
               connection,

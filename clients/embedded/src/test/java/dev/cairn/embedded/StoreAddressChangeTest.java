@@ -63,7 +63,7 @@ final class StoreAddressChangeTest {
 
   private PdServer startPd() {
     return PdServer.start(
-        new Env(pdClock, env.dice(), env.disk(), env.loops()),
+        new Env(pdClock, env.random(), env.disk(), env.loops()),
         PdConfig.of(dir.resolve("pd"), FreePorts.nextUrl()));
   }
 

@@ -125,7 +125,7 @@ public final class MultiRaft<C, R> implements AutoCloseable {
   }
 
   private int randomBetween(int from, int to) {
-    return from + env.dice().nextInt(to - from);
+    return from + env.random().nextInt(to - from);
   }
 
   private GroupServices services(long group) {

@@ -74,7 +74,7 @@ final class LeaderReplication {
             peer -> state.out().send(new TimeoutNow(state.self(), peer.peer(), state.term())));
   }
 
-  boolean isSettled(Leader leader) {
+  boolean canHibernate(Leader leader) {
     long last = log.lastIndex();
     return !leader.transfer().isActive()
         && !leader.reads().wantsRound()

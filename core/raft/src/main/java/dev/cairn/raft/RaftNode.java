@@ -166,7 +166,7 @@ public final class RaftNode {
   /// Appends entries after `prevIndex` that are known to be committed without a leader, as when a
   /// Region merge carries them in another group's log. Term and role are unchanged. Returns false
   /// if the log has no matching entry at `prevIndex`.
-  public boolean learnCommitted(long prevIndex, long prevTerm, List<Entry> entries) {
+  public boolean appendCommitted(long prevIndex, long prevTerm, List<Entry> entries) {
     boolean appended = followerReplication.appendCommitted(prevIndex, prevTerm, entries);
     if (state.role() instanceof Leader leader) {
       leader.uncommitted().committed(log.commit());
@@ -181,7 +181,7 @@ public final class RaftNode {
 
   /// On a leader, sends the current commit index to all peers as soon as it is applied, without
   /// waiting for the next append or heartbeat.
-  public void spreadCommit() {
+  public void broadcastCommit() {
     if (state.role() instanceof Leader leader) {
       leader.spread(state.log().commit());
     }
@@ -232,7 +232,7 @@ public final class RaftNode {
   /// Committed entries that only the failed peers had are lost. The caller must ensure that those
   /// peers never return, that this peer has the longest surviving log, and that no other peer is
   /// forced too. Not persisted.
-  public boolean decideWithout(PeerSet lost) {
+  public boolean forceLeader(PeerSet lost) {
     if (state.setFailedPeers(lost) && state.role() instanceof Leader leader) {
       replication.onConfChange(leader);
     }
@@ -294,7 +294,7 @@ public final class RaftNode {
   /// Whether this leader knows that a quorum has durably learned that the last conf change is
   /// committed. Do not destroy a removed peer before that: if the peers that know fail, the rest
   /// may be unable to elect a leader.
-  public boolean isChangeKnown() {
+  public boolean isConfChangeCommitKnown() {
     return state.role() instanceof Leader leader
         && leader.progress().knownCommit() >= leader.lastChange();
   }
@@ -307,7 +307,7 @@ public final class RaftNode {
 
   /// Whether the group is idle and may hibernate: every entry is durable, committed and applied. A
   /// leader checks this for all peers; a follower checks itself and must know a leader.
-  public boolean isSettled() {
+  public boolean canHibernate() {
     long last = log.lastIndex();
     boolean done =
         log.commit() == last
@@ -316,7 +316,7 @@ public final class RaftNode {
             && !log.hasPendingChange();
     return done
         && switch (state.role()) {
-          case Leader leader -> replication.isSettled(leader);
+          case Leader leader -> replication.canHibernate(leader);
           case Follower follower -> follower.leader() != 0;
           case PreCandidate _, Candidate _ -> false;
         };
@@ -333,7 +333,7 @@ public final class RaftNode {
   }
 
   /// Reports that the leader's machine has sent nothing for longer than an election timeout.
-  public void leaderSilent() {
+  public void onLeaderTimeout() {
     elections.onLeaderSilent();
   }
 
@@ -504,5 +504,42 @@ public final class RaftNode {
         progress.committed(),
         progress.isActive(),
         progress.isLearner());
+  }
+
+
+  /// @deprecated Use [#forceLeader].
+  @Deprecated
+  public boolean decideWithout(PeerSet lost) {
+    return forceLeader(lost);
+  }
+
+  /// @deprecated Use [#canHibernate].
+  @Deprecated
+  public boolean isSettled() {
+    return canHibernate();
+  }
+
+  /// @deprecated Use [#onLeaderTimeout].
+  @Deprecated
+  public void leaderSilent() {
+    onLeaderTimeout();
+  }
+
+  /// @deprecated Use [#broadcastCommit].
+  @Deprecated
+  public void spreadCommit() {
+    broadcastCommit();
+  }
+
+  /// @deprecated Use [#appendCommitted].
+  @Deprecated
+  public boolean learnCommitted(long prevIndex, long prevTerm, List<Entry> entries) {
+    return appendCommitted(prevIndex, prevTerm, entries);
+  }
+
+  /// @deprecated Use [#isConfChangeCommitKnown].
+  @Deprecated
+  public boolean isChangeKnown() {
+    return isConfChangeCommitKnown();
   }
 }

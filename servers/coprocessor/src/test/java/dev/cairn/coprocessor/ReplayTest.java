@@ -70,7 +70,7 @@ final class ReplayTest {
         new Resources(
             // A cast from a time of day takes today's date, so use the recorded time.
             new ManualClock(0, Timestamps.physicalMillis(request.getStartTs())),
-            defaults.dice(),
+            defaults.random(),
             defaults.memory(),
             defaults.stop());
     var ranges = request.getRangesList().stream().map(ReplayTest::range).toList();

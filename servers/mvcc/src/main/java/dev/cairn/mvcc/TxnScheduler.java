@@ -331,7 +331,7 @@ public final class TxnScheduler {
       boolean isPipelined =
           command.canBePipelined() && txn.waits().isEmpty() && pessimisticLocks.isPipelined(view);
       var allowedUsage = command.writesValues() ? DiskUsage.NORMAL : DiskUsage.ALMOST_FULL;
-      var guardedContext = context.restingOn(view).allowing(allowedUsage);
+      var guardedContext = context.fencedBy(view).allowing(allowedUsage);
       kv.write(
           isPipelined ? guardedContext.unobserved() : guardedContext,
           new WriteCommand.Mutate(txn.mutations(), command.flashback()),

@@ -44,18 +44,18 @@ final class RandomClient {
   RandomClient(RandomTransactions world) {
     this.world = world;
     this.startTs = world.now();
-    this.mode = Mode.values()[world.dice.nextInt(3)];
+    this.mode = Mode.values()[world.random.nextInt(3)];
     this.isTwoPhases = mode == Mode.TWO_PHASES;
     this.isPessimistic = world.oneIn(2);
-    this.ttlMillis = 1L + world.dice.nextInt(TTL_MILLIS_MAX);
+    this.ttlMillis = 1L + world.random.nextInt(TTL_MILLIS_MAX);
     this.forUpdateTs = isPessimistic ? startTs : 0;
-    int count = 1 + world.dice.nextInt(4);
+    int count = 1 + world.random.nextInt(4);
     while (values.size() < count) {
-      String key = RandomTransactions.KEYS.get(world.dice.nextInt(RandomTransactions.KEYS.size()));
+      String key = RandomTransactions.KEYS.get(world.random.nextInt(RandomTransactions.KEYS.size()));
       values.put(key, value(key));
     }
     this.toPrewrite = new ArrayList<>(values.keySet());
-    this.primary = toPrewrite.get(world.dice.nextInt(count));
+    this.primary = toPrewrite.get(world.random.nextInt(count));
     for (String key : toPrewrite) {
       if (!isPessimistic) {
         checkedAt.put(key, startTs);
@@ -67,7 +67,7 @@ final class RandomClient {
   }
 
   private String value(String key) {
-    return switch (world.dice.nextInt(8)) {
+    return switch (world.random.nextInt(8)) {
       case 0 -> SnapshotIsolationChecker.GONE;
       case 1 -> SnapshotIsolationChecker.UNCHANGED;
       case 2 -> key + startTs + "x".repeat(300);
@@ -132,7 +132,7 @@ final class RandomClient {
 
   private boolean prewrite() {
     int count =
-        mode == Mode.ONE_PHASE ? toPrewrite.size() : 1 + world.dice.nextInt(toPrewrite.size());
+        mode == Mode.ONE_PHASE ? toPrewrite.size() : 1 + world.random.nextInt(toPrewrite.size());
     var keys = List.copyOf(toPrewrite.subList(0, count));
     boolean isSync = isTwoPhases;
     long at = forUpdateTs;

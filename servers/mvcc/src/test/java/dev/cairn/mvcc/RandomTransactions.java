@@ -2,7 +2,7 @@ package dev.cairn.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.GetResult;
@@ -25,7 +25,7 @@ final class RandomTransactions {
   static final List<String> KEYS = List.of("a", "b", "c", "d", "e");
   private static final int CLIENTS = 5;
 
-  final Dice dice;
+  final RandomSource random;
   final SingleRegionStore region = new SingleRegionStore();
   final SnapshotIsolationChecker ledger = new SnapshotIsolationChecker();
 
@@ -37,8 +37,8 @@ final class RandomTransactions {
 
   RandomTransactions(long seed) {
     var random = new SplittableRandom(seed);
-    this.dice =
-        new Dice() {
+    this.random =
+        new RandomSource() {
           @Override
           public long nextLong() {
             return random.nextLong();
@@ -52,7 +52,7 @@ final class RandomTransactions {
   }
 
   boolean oneIn(int odds) {
-    return dice.nextInt(odds) == 0;
+    return random.nextInt(odds) == 0;
   }
 
   /// A new PD timestamp.
@@ -85,16 +85,16 @@ final class RandomTransactions {
     if (oneIn(60)) {
       region.failOver();
     } else if (oneIn(12) && !sent.isEmpty()) {
-      sent.get(dice.nextInt(sent.size())).run();
+      sent.get(random.nextInt(sent.size())).run();
     } else if (oneIn(4)) {
-      long at = oneIn(2) ? now() : Timestamps.ofMillis(millis - dice.nextInt(100));
-      read(KEYS.get(dice.nextInt(KEYS.size())), at, true);
+      long at = oneIn(2) ? now() : Timestamps.ofMillis(millis - random.nextInt(100));
+      read(KEYS.get(random.nextInt(KEYS.size())), at, true);
       scan(at);
     } else {
       if (clients.size() < CLIENTS) {
         clients.add(new RandomClient(this));
       }
-      var client = clients.get(dice.nextInt(clients.size()));
+      var client = clients.get(random.nextInt(clients.size()));
       if (oneIn(25) || !client.step()) {
         clients.remove(client);
       }

@@ -21,7 +21,7 @@ record EtcdRuntime(EtcdStore store, Loop loop) {
     var loop = env.loops().open("pd-etcd", onFatal);
     var header = EtcdServices.header(membership, term);
     var dependencies =
-        new EtcdStore.Dependencies(env.clock(), env.dice(), loop, header, meta::hasLease);
+        new EtcdStore.Dependencies(env.clock(), env.random(), loop, header, meta::hasLease);
     try {
       return new EtcdRuntime(new EtcdStore(meta, dependencies, onFatal::accept), loop);
     } catch (CairnException e) {

@@ -352,7 +352,7 @@ final class PdLeaderServices implements LeadershipListener {
   private void initClusterId(LeaderTerm leaderTerm) {
     var membership = dependencies.membership();
     if (membership.clusterId() == 0) {
-      long id = Math.max(1, dependencies.env().dice().nextLong() & ID_MASK);
+      long id = Math.max(1, dependencies.env().random().nextLong() & ID_MASK);
       leaderTerm.apply(new MetaBatch().put(MetaKeys.CLUSTER_ID, id));
     }
     dependencies
@@ -464,7 +464,7 @@ final class PdLeaderServices implements LeadershipListener {
   private MembershipService openMembershipService(LeaderTerm leaderTerm) {
     var self = dependencies.self();
     var membershipService =
-        new MembershipService(leaderTerm, dependencies.membership(), dependencies.env().dice());
+        new MembershipService(leaderTerm, dependencies.membership(), dependencies.env().random());
     membershipService.recordFirstClusterId();
     membershipService.updateAttributes(self);
     if (dependencies.memberInfoFetcher().isSelfLocated()) {

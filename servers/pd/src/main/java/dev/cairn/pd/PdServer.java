@@ -147,7 +147,7 @@ public final class PdServer implements AutoCloseable {
       CloseStack resources)
       throws IOException {
     var threads = new WatchedLoops(unwatched.loops(), unwatched.clock());
-    var env = new Env(unwatched.clock(), unwatched.dice(), unwatched.disk(), threads);
+    var env = new Env(unwatched.clock(), unwatched.random(), unwatched.disk(), threads);
     var listen = ClientUrl.parse("--client-urls", config.clientUrl());
     var advertised = advertisedUrl(listen, config);
     var failure = new CompletableFuture<Void>();
@@ -370,7 +370,7 @@ public final class PdServer implements AutoCloseable {
       Consumer<Throwable> onFatal,
       CloseStack resources)
       throws IOException {
-    var engine = RocksEngine.open(directory.engineDir(), RocksOptions.unwalled());
+    var engine = RocksEngine.open(directory.engineDir(), RocksOptions.withoutWal());
     resources.add(engine::close);
     var segments = SegmentRaftLogConfig.defaults().withSegmentBytes(LOG_SEGMENT_BYTES);
     var raftLog = SegmentRaftLog.open(env.disk(), directory.raftLogDir(), segments);

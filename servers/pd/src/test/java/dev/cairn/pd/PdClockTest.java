@@ -27,7 +27,7 @@ final class PdClockTest {
       throws IOException, InterruptedException {
     var system = SystemEnv.create();
     var clock = new OffsetClock(system.clock());
-    var env = new Env(clock, system.dice(), system.disk(), system.loops());
+    var env = new Env(clock, system.random(), system.disk(), system.loops());
     try (var pd = PdServer.start(env, PdConfig.of(dir, FreePorts.nextUrl()))) {
       awaitStatus(pd, "/ready?level=advisory", 200);
       clock.shiftWallClock(Duration.ofSeconds(-86_500));

@@ -191,7 +191,7 @@ final class GrpcComponent implements AutoCloseable {
                 reads,
                 ComponentConfigs.rawRules(config, memory, clock),
                 dependencies.txn().maxTsLimit()::estimate),
-            new TxnRpcs(reads, txn, txnRules, context.env().dice(), memory.coprocessorRequest()),
+            new TxnRpcs(reads, txn, txnRules, context.env().random(), memory.coprocessorRequest()),
             new RegionRpcs(
                 gate, gate, config.storage().rawFormat(), dependencies.safeTimestamp(), feedback)),
         gate,
@@ -267,7 +267,7 @@ final class GrpcComponent implements AutoCloseable {
             slowLog,
             () -> settings.get().tracing().sampleRatio(),
             env.clock(),
-            env.dice());
+            env.random());
     return request -> {
       slowLog.onCompleted(request);
       spans.onCompleted(request);

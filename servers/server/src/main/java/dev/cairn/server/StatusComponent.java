@@ -81,7 +81,7 @@ final class StatusComponent implements AutoCloseable {
 
   /// Runs the readiness checks now instead of at the next interval.
   void recheckReadiness() {
-    readiness.lookNow();
+    readiness.checkNow();
   }
 
   @Override

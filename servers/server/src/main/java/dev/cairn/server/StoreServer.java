@@ -103,7 +103,7 @@ public final class StoreServer implements AutoCloseable {
     this.threads = new WatchedLoops(unwatched.loops(), unwatched.clock());
     this.context =
         new ServerContext(
-            new Env(unwatched.clock(), unwatched.dice(), unwatched.disk(), threads),
+            new Env(unwatched.clock(), unwatched.random(), unwatched.disk(), threads),
             settings.get(),
             settings,
             memory,

@@ -48,7 +48,7 @@ final class StoreReadinessTest {
   private final FaultyDisk disk = new FaultyDisk(real.disk());
   private final BlockableLoops loops = new BlockableLoops(real.loops());
   private final OffsetClock clock = new OffsetClock(real.clock());
-  private final Env env = new Env(clock, real.dice(), disk, loops);
+  private final Env env = new Env(clock, real.random(), disk, loops);
   private final EventLoops eventLoops = EventLoops.open("test", 2);
   private final ChannelPool channels =
       new ChannelPool(eventLoops, real.loops(), ChannelPool.Config.DEFAULT);

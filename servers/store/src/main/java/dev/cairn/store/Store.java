@@ -134,7 +134,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     var engine = deps.engine();
     String name = "store-" + id;
     var pacer = new WritePacer(env.clock(), () -> env.loops().open(name + "-pacer", this::fail));
-    this.flow = new FlowControl(config.flow(), env.dice(), pacer);
+    this.flow = new FlowControl(config.flow(), env.random(), pacer);
     this.multiRaft =
         new MultiRaft<>(
             name, env, config.multiRaft(), engine, deps.log(), deps.transport(), this::fail);

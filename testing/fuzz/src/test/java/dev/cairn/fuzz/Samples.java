@@ -35,6 +35,6 @@ public final class Samples {
 
   /// An empty engine.
   public static Engine engine() {
-    return new MemoryEngine(new MemoryDisk(), MemoryOptions.UNWALLED);
+    return new MemoryEngine(new MemoryDisk(), MemoryOptions.WITHOUT_WAL);
   }
 }

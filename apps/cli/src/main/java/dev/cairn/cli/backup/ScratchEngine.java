@@ -38,7 +38,7 @@ final class ScratchEngine implements AutoCloseable {
   /// Opens the engine on first use.
   Engine engine() {
     if (engine == null) {
-      engine = RocksEngine.open(directory, RocksOptions.unwalled());
+      engine = RocksEngine.open(directory, RocksOptions.withoutWal());
     }
     return engine;
   }

@@ -80,7 +80,7 @@ public final class BenchBankCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
     }
-    var config = TxnConfig.DEFAULT.withPatience(flags.timeout());
+    var config = TxnConfig.DEFAULT.withTimeout(flags.timeout());
     try (var cluster = flags.connectForLoad();
         var transport = new RemoteTxnCluster(cluster)) {
       var client = RemoteTxnCluster.client(transport, config);

@@ -113,7 +113,7 @@ public final class BenchTpccCommand implements Callable<Integer> {
     try (var cluster = flags.connectForLoad();
         var transport = new RemoteTxnCluster(cluster)) {
       var client =
-          RemoteTxnCluster.client(transport, TxnConfig.DEFAULT.withPatience(flags.timeout()));
+          RemoteTxnCluster.client(transport, TxnConfig.DEFAULT.withTimeout(flags.timeout()));
       if (!noPrepare) {
         prepare(client);
       }

@@ -112,7 +112,7 @@ public final class BenchTxnCommand implements Callable<Integer> {
     try (var cluster = flags.connectForLoad();
         var transport = new RemoteTxnCluster(cluster)) {
       var client =
-          RemoteTxnCluster.client(transport, TxnConfig.DEFAULT.withPatience(flags.timeout()));
+          RemoteTxnCluster.client(transport, TxnConfig.DEFAULT.withTimeout(flags.timeout()));
       var raw = RawKvClient.retryingWrites(cluster, flags.timeout());
       new TxnBenchmark(kinds, callers, keys, valueSize, console::note, console::say)
           .run(cluster, raw, client, times);

@@ -155,7 +155,7 @@ public final class StoreCommand implements Callable<Integer> {
         ? env
         : new Env(
             env.clock(),
-            env.dice(),
+            env.random(),
             new StallingDisk(env.disk(), new StallFlag(flag)),
             env.loops());
   }

@@ -36,7 +36,7 @@ final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     // Force two-phase commit, which the demo shows, although 1PC would do.
-    var config = TxnConfig.DEFAULT.withPatience(flags.timeout()).inTwoPhases();
+    var config = TxnConfig.DEFAULT.withTimeout(flags.timeout()).withTwoPhaseCommit();
     try (var cluster = flags.connect(1);
         var transport = new RemoteTxnCluster(cluster)) {
       var client = RemoteTxnCluster.client(new NarratedCluster(transport, console), config);

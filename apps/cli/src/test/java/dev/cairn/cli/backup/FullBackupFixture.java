@@ -96,7 +96,7 @@ final class FullBackupFixture implements AutoCloseable {
                     throw e.getCause();
                   }
                 });
-    return new Env(env.clock(), env.dice(), disk, env.loops());
+    return new Env(env.clock(), env.random(), disk, env.loops());
   }
 
   Env env() {

@@ -78,7 +78,7 @@ public final class TpccRun {
     while (!stopping && dataLoss.get() == null) {
       var profile = terminal.next();
       var recorder = recorder(profile.kind());
-      var backoff = new Backoff(PAUSE_FIRST, PAUSE_MAX, SystemEnv.create().dice());
+      var backoff = new Backoff(PAUSE_FIRST, PAUSE_MAX, SystemEnv.create().random());
       long startNanos = System.nanoTime();
       while (!attempt(terminal, profile, startNanos)) {
         if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {

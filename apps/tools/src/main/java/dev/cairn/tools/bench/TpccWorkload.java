@@ -26,7 +26,7 @@ public final class TpccWorkload implements CheckedWorkload {
   /// @param timeout how long a request is retried
   public TpccWorkload(ClusterConnection cluster, Duration timeout) {
     this.transport = new RemoteTxnCluster(cluster);
-    this.client = RemoteTxnCluster.client(transport, TxnConfig.DEFAULT.withPatience(timeout));
+    this.client = RemoteTxnCluster.client(transport, TxnConfig.DEFAULT.withTimeout(timeout));
   }
 
   @Override

@@ -57,7 +57,7 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
     var router =
         cluster instanceof RemoteTxnCluster remote
             ? remote.cluster.router()
-            : new Router(env.clock(), env.dice());
+            : new Router(env.clock(), env.random());
     return new TxnClient(cluster, router, KeyCodec.TXN, config, tracer);
   }
 

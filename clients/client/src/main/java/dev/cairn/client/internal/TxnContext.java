@@ -1,7 +1,7 @@
 package dev.cairn.client.internal;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
@@ -26,12 +26,12 @@ public record TxnContext(
     Duration timeout,
     CallRunner calls) {
   /// A context for API V1 without threads of its own.
-  public static TxnContext of(TxnCluster cluster, Clock clock, Dice random, TxnConfig config) {
+  public static TxnContext of(TxnCluster cluster, Clock clock, RandomSource random, TxnConfig config) {
     var router = new Router(clock, random);
     var client =
         new TxnClient(cluster, router, KeyCodec.TXN, config, TracerProvider.noop().get(""));
     return new TxnContext(
-        client, cluster, router, KeyCodec.TXN, config.patience(), CallRunner.INLINE);
+        client, cluster, router, KeyCodec.TXN, config.timeout(), CallRunner.INLINE);
   }
 
   /// Runs a blocking call of the public API and records it in the metrics.

@@ -2,7 +2,7 @@ package dev.cairn.client.routing;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.policy.BackoffPolicy;
 import dev.cairn.client.policy.ReadMode;
@@ -32,19 +32,19 @@ public final class Router {
 
   private final RegionCache cache = new RegionCache();
   private final Clock clock;
-  private final Dice random;
+  private final RandomSource random;
   private final RequestPolicy policy;
   private final StoreHealth stores;
   private final ClientMetrics metrics;
 
   /// Creates a router with the default policy and without circuit breakers or metrics.
-  public Router(Clock clock, Dice random) {
+  public Router(Clock clock, RandomSource random) {
     this(clock, random, RequestPolicy.DEFAULT, StoreHealth.UNKNOWN, ClientMetrics.NONE);
   }
 
   /// Creates a router with an empty cache.
   public Router(
-      Clock clock, Dice random, RequestPolicy policy, StoreHealth stores, ClientMetrics metrics) {
+      Clock clock, RandomSource random, RequestPolicy policy, StoreHealth stores, ClientMetrics metrics) {
     this.clock = clock;
     this.random = random;
     this.policy = policy;
@@ -58,7 +58,7 @@ public final class Router {
   }
 
   /// The random source of the client.
-  public Dice random() {
+  public RandomSource random() {
     return random;
   }
 

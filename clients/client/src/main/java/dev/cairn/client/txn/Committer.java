@@ -157,7 +157,7 @@ final class Committer {
       // PD.
       boolean storesPickCommitTs = isAsync || config.onePhase();
       boolean needsTsFromPd =
-          storesPickCommitTs && config.inOrderOfTime() && !plan.startedAtCommit();
+          storesPickCommitTs && config.linearizable() && !plan.startedAtCommit();
       if (needsTsFromPd) {
         minCommitTs = sender.timestamp(deadline) + 1;
       }
@@ -465,7 +465,7 @@ final class Committer {
         keys,
         Rpc.COMMIT,
         (context, part) -> commitRequest(context, part, ts),
-        sender.deadlineIn(config.patience()));
+        sender.deadlineIn(config.timeout()));
   }
 
   private CommitOutcome rollBackAsync(CairnException reason) {
@@ -480,7 +480,7 @@ final class Committer {
                     .setStartVersion(plan.startTs())
                     .addAllKeys(part)
                     .build(),
-            sender.deadlineIn(config.patience())));
+            sender.deadlineIn(config.timeout())));
     return new RolledBack(String.valueOf(reason.getMessage()));
   }
 }

@@ -1,7 +1,8 @@
 package dev.cairn.client.txn;
 
-import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
 import dev.cairn.net.txn.TxnStatus;
@@ -16,11 +17,17 @@ public final class ReadLockResolver {
   private final LockResolver resolver;
 
   /// Creates a resolver for the locks of `cluster`.
-  public ReadLockResolver(TxnCluster cluster, Clock clock, Dice random) {
+  public ReadLockResolver(TxnCluster cluster, Clock clock, RandomSource random) {
     this.sender =
         new RegionRequestSender(
             cluster, new Router(clock, random), KeyCodec.TXN, TracerProvider.noop().get(""));
     this.resolver = new LockResolver(sender);
+  }
+
+  /// @deprecated Pass a [RandomSource].
+  @Deprecated
+  public ReadLockResolver(TxnCluster cluster, Clock clock, Dice random) {
+ this(cluster, clock, (RandomSource) random);
   }
 
   /// Checks the lock's transaction, and removes the lock in the background if it has finished.

@@ -53,7 +53,7 @@ public final class Transaction {
   }
 
   private StartedState ensureStarted() {
-    return ensureStarted(sender.deadlineIn(config.patience()));
+    return ensureStarted(sender.deadlineIn(config.timeout()));
   }
 
   private StartedState ensureStarted(CallDeadline deadline) {
@@ -65,10 +65,10 @@ public final class Transaction {
   }
 
   private StartedState begin(long startTs) {
-    var heartbeater = new TxnHeartbeater(sender, config.lockTime(), startTs);
+    var heartbeater = new TxnHeartbeater(sender, config.lockTtl(), startTs);
     var started =
         new StartedState(
-            new Snapshot(sender, resolver, config.patience(), startTs, Snapshot.GC_LIFE_TIME_MIN),
+            new Snapshot(sender, resolver, config.timeout(), startTs, Snapshot.GC_LIFE_TIME_MIN),
             heartbeater,
             new PessimisticLocker(sender, resolver, heartbeater, startTs));
     state = started;
@@ -154,7 +154,7 @@ public final class Transaction {
   /// Like [#lock], but a failure is one of the exceptions of [dev.cairn.client.error].
   public Map<ByteString, ByteString> lockOrThrow(List<ByteString> keys) {
     checkOpen();
-    var deadline = sender.deadlineIn(config.patience());
+    var deadline = sender.deadlineIn(config.timeout());
     return keys.isEmpty()
         ? Map.of()
         : ensureStarted(deadline).locks().lock(List.copyOf(keys), deadline);
@@ -184,7 +184,7 @@ public final class Transaction {
   private CommitAttempt commitWithRetries() {
     checkOpen();
     boolean startedAtCommit = state == null;
-    var deadline = sender.deadlineIn(config.patience());
+    var deadline = sender.deadlineIn(config.timeout());
     var backoff = sender.backoff();
     var attempt = tryCommit(startedAtCommit, deadline);
     while (startedAtCommit && attempt.hasWriteConflict() && backOff(backoff, deadline)) {
@@ -307,7 +307,7 @@ public final class Transaction {
       ended = true;
       if (state != null) {
         state.heartbeater().stop();
-        state.locks().release(sender.deadlineIn(config.patience()));
+        state.locks().release(sender.deadlineIn(config.timeout()));
       }
     }
   }

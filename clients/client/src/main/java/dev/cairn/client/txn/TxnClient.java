@@ -1,8 +1,9 @@
 package dev.cairn.client.txn;
 
+import dev.cairn.base.env.Dice;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Clock;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.KeyCodec;
@@ -29,14 +30,26 @@ public final class TxnClient {
   private final LockResolver resolver;
 
   /// Creates a client without tracing.
-  public TxnClient(TxnCluster cluster, Clock clock, Dice random, TxnConfig config) {
+  public TxnClient(TxnCluster cluster, Clock clock, RandomSource random, TxnConfig config) {
     this(cluster, clock, random, config, TracerProvider.noop().get(""));
+  }
+
+  /// @deprecated Pass a [RandomSource].
+  @Deprecated
+  public TxnClient(TxnCluster cluster, Clock clock, Dice random, TxnConfig config) {
+ this(cluster, clock, (RandomSource) random, config);
   }
 
   /// Creates a client that records a span for each request, as a child of the caller's span. Stores
   /// with a trace collector add their own spans.
-  public TxnClient(TxnCluster cluster, Clock clock, Dice random, TxnConfig config, Tracer tracer) {
+  public TxnClient(TxnCluster cluster, Clock clock, RandomSource random, TxnConfig config, Tracer tracer) {
     this(cluster, new Router(clock, random), KeyCodec.TXN, config, tracer);
+  }
+
+  /// @deprecated Pass a [RandomSource].
+  @Deprecated
+  public TxnClient(TxnCluster cluster, Clock clock, Dice random, TxnConfig config, Tracer tracer) {
+ this(cluster, clock, (RandomSource) random, config, tracer);
   }
 
   /// Not a public API. Creates a client that shares `router`. Its keys are wire keys.
@@ -54,25 +67,25 @@ public final class TxnClient {
 
   /// Returns a new PD timestamp, greater than that of every earlier commit.
   public long now() {
-    return sender.timestamp(sender.deadlineIn(config.patience()));
+    return sender.timestamp(sender.deadlineIn(config.timeout()));
   }
 
   /// Returns a snapshot at `timestamp`, which may be in the past but not in the future.
   public Snapshot at(long timestamp) {
-    return new Snapshot(sender, resolver, config.patience(), timestamp, Duration.ZERO);
+    return new Snapshot(sender, resolver, config.timeout(), timestamp, Duration.ZERO);
   }
 
   /// Returns a snapshot of that long before a new PD timestamp.
   public Snapshot ago(Duration age) {
     long timestamp = now() - Timestamps.ofMillis(age.toMillis());
     return new Snapshot(
-        sender, resolver, config.patience(), timestamp, Snapshot.GC_LIFE_TIME_MIN.minus(age));
+        sender, resolver, config.timeout(), timestamp, Snapshot.GC_LIFE_TIME_MIN.minus(age));
   }
 
   /// Deletes all keys from `from` (inclusive) to `to` (exclusive) with their versions and locks,
   /// Region by Region. Not transactional and irreversible; use it only on ranges no longer in use.
   public void deleteRange(ByteString from, ByteString to) {
-    var deadline = sender.deadlineIn(config.patience());
+    var deadline = sender.deadlineIn(config.timeout());
     var backoff = sender.backoff();
     var range = new ScanCursor(sender.codec(), from, to, false);
     while (!to.isEmpty() && !range.isDone()) {

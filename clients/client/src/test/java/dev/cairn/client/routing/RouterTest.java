@@ -43,7 +43,7 @@ final class RouterTest {
       };
   private final Env env = SystemEnv.create();
   private final Router router =
-      new Router(env.clock(), env.dice(), RequestPolicy.DEFAULT, health, ClientMetrics.NONE);
+      new Router(env.clock(), env.random(), RequestPolicy.DEFAULT, health, ClientMetrics.NONE);
   private final CallDeadline call = router.deadlineIn(Duration.ofHours(1));
   private final RegionLocation location = router.update(REGION, peer(1));
 

@@ -3,7 +3,7 @@ package dev.cairn.client.saga;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.testing.ManualClock;
 import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.client.Transactions;
@@ -64,8 +64,8 @@ final class MemoryCluster implements TxnCluster {
   final List<String> keysRead = new ArrayList<>();
 
   Transactions client() {
-    var dice =
-        new Dice() {
+    var random =
+        new RandomSource() {
           @Override
           public long nextLong() {
             return 0;
@@ -76,7 +76,7 @@ final class MemoryCluster implements TxnCluster {
             return 0;
           }
         };
-    return new Transactions(TxnContext.of(this, clock, dice, TxnConfig.DEFAULT));
+    return new Transactions(TxnContext.of(this, clock, random, TxnConfig.DEFAULT));
   }
 
   /// Makes the next commits undetermined.

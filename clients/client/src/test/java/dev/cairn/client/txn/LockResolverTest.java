@@ -35,7 +35,7 @@ final class LockResolverTest {
 
   private final ScriptedCluster cluster = new ScriptedCluster();
   private final TxnClient client =
-      cluster.client(TxnConfig.DEFAULT.withPatience(Duration.ofSeconds(10)));
+      cluster.client(TxnConfig.DEFAULT.withTimeout(Duration.ofSeconds(10)));
 
   private void answerStatusWith(CheckTxnStatusResponse.Builder status) {
     cluster.dropsDelayedTasks = true;

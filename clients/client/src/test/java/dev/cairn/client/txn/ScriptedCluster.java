@@ -2,7 +2,7 @@ package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.testing.ManualClock;
@@ -103,8 +103,8 @@ final class ScriptedCluster implements TxnCluster {
   }
 
   TxnClient client(TxnConfig config) {
-    var dice =
-        new Dice() {
+    var random =
+        new RandomSource() {
           @Override
           public long nextLong() {
             return 0;
@@ -115,7 +115,7 @@ final class ScriptedCluster implements TxnCluster {
             return 0;
           }
         };
-    return new TxnClient(this, clock, dice, config);
+    return new TxnClient(this, clock, random, config);
   }
 
   @Override

@@ -41,7 +41,7 @@ final class TransactTest {
   private final ScriptedCluster cluster = new ScriptedCluster();
   private final Transactions transactions =
       new Transactions(
-          TxnContext.of(cluster, cluster.clock, SystemEnv.create().dice(), TxnConfig.DEFAULT));
+          TxnContext.of(cluster, cluster.clock, SystemEnv.create().random(), TxnConfig.DEFAULT));
   private int runs;
 
   @BeforeEach

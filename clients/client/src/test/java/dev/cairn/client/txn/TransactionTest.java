@@ -49,7 +49,7 @@ import kvproto.kvrpcpb.WriteConflict;
 import org.junit.jupiter.api.Test;
 
 final class TransactionTest {
-  private static final TxnConfig CONFIG = TxnConfig.DEFAULT.withPatience(Duration.ofSeconds(10));
+  private static final TxnConfig CONFIG = TxnConfig.DEFAULT.withTimeout(Duration.ofSeconds(10));
   private static final long BOUND = 77;
   private static final KeyError TOO_LARGE =
       KeyError.newBuilder().setAbort("the answer would be too large").build();
@@ -170,7 +170,7 @@ final class TransactionTest {
       cluster.safePoint = -1;
       return reply(PrewriteResponse.newBuilder().addErrors(conflict).build());
     });
-    var patient = TxnConfig.DEFAULT.withPatience(Duration.ofMinutes(1));
+    var patient = TxnConfig.DEFAULT.withTimeout(Duration.ofMinutes(1));
     assertThat(writing(patient, "a").commit()).isInstanceOf(CommitOutcome.Unknown.class);
     assertThat(cluster.requests(PrewriteRequest.class)).hasSize(5);
   }
@@ -193,7 +193,7 @@ final class TransactionTest {
     assertThat(writing(CONFIG, "a").commit()).isInstanceOf(CommitOutcome.Unknown.class);
     cluster.respondWith(
         request -> request instanceof CommitRequest ? new Reply.Lost<>() : successReply(request));
-    assertThat(writing(CONFIG.inTwoPhases(), "a").commit())
+    assertThat(writing(CONFIG.withTwoPhaseCommit(), "a").commit())
         .isInstanceOf(CommitOutcome.Unknown.class);
   }
 
@@ -206,7 +206,7 @@ final class TransactionTest {
         }
         return successReply(request);
       });
-      var config = decisive == PrewriteRequest.class ? CONFIG : CONFIG.inTwoPhases();
+      var config = decisive == PrewriteRequest.class ? CONFIG : CONFIG.withTwoPhaseCommit();
       assertThat(writing(config, "a").commit()).isInstanceOf(CommitOutcome.Unknown.class);
       assertThat(cluster.requests(BatchRollbackRequest.class)).isEmpty();
     }
@@ -224,7 +224,7 @@ final class TransactionTest {
   void unsentTransactionIsReportedAsRolledBack() {
     cluster.respondWith(request ->
         request instanceof CommitRequest ? new Reply.NotSent<>() : successReply(request));
-    assertThat(writing(CONFIG.inTwoPhases(), "a").commit())
+    assertThat(writing(CONFIG.withTwoPhaseCommit(), "a").commit())
         .isInstanceOfSatisfying(
             CommitOutcome.RolledBack.class,
             outcome -> assertThat(outcome.why()).contains("store 1 is unreachable"));
@@ -258,7 +258,7 @@ final class TransactionTest {
         request instanceof CommitRequest && cluster.requests(CommitRequest.class).size() == 1
             ? reply(CommitResponse.newBuilder().setError(expired).build())
             : successReply(request));
-    var outcome = writing(CONFIG.inTwoPhases(), "a").commit();
+    var outcome = writing(CONFIG.withTwoPhaseCommit(), "a").commit();
     var commits = cluster.requests(CommitRequest.class);
     assertThat(commits.get(1).getCommitVersion()).isGreaterThan(commits.get(0).getCommitVersion());
     assertThat(outcome).isEqualTo(new CommitOutcome.Committed(commits.get(1).getCommitVersion()));
@@ -521,7 +521,7 @@ final class TransactionTest {
           ? new Reply.Lost<>()
           : reply(CommitResponse.newBuilder().setError(abort).build());
     });
-    assertThat(writing(CONFIG.inTwoPhases(), "a").commit())
+    assertThat(writing(CONFIG.withTwoPhaseCommit(), "a").commit())
         .isInstanceOf(CommitOutcome.Unknown.class);
     assertThat(cluster.requests(BatchRollbackRequest.class)).isEmpty();
   }

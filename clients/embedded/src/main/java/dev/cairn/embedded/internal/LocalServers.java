@@ -76,7 +76,7 @@ public final class LocalServers implements AutoCloseable {
       StallingDisk.Stall stall,
       InetSocketAddress proxy) {
     var disk = new StallingDisk(env.disk(), stall);
-    return startStore(new Env(env.clock(), env.dice(), disk, env.loops()), config, memory, proxy);
+    return startStore(new Env(env.clock(), env.random(), disk, env.loops()), config, memory, proxy);
   }
 
   private synchronized StoreServer startStore(

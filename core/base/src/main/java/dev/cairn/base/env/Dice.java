@@ -1,10 +1,11 @@
 package dev.cairn.base.env;
 
-/// The source of random numbers. Thread-safe.
-public interface Dice {
-  /// A uniformly distributed long.
+/// @deprecated Use [RandomSource].
+@Deprecated
+public interface Dice extends RandomSource {
+  @Override
   long nextLong();
 
-  /// A number from 0 (inclusive) to `bound` (exclusive, at least 1).
+  @Override
   int nextInt(int bound);
 }

@@ -8,7 +8,7 @@ public final class SystemEnv {
 
   /// The system's clock, random source, files and threads.
   public static Env create() {
-    return new Env(new SystemClock(), new SystemDice(), new SystemDisk(), new SystemLoops());
+    return new Env(new SystemClock(), new SystemRandomSource(), new SystemDisk(), new SystemLoops());
   }
 
   private static final class SystemClock implements Clock {
@@ -23,7 +23,7 @@ public final class SystemEnv {
     }
   }
 
-  private static final class SystemDice implements Dice {
+  private static final class SystemRandomSource implements RandomSource {
     @Override
     public long nextLong() {
       return ThreadLocalRandom.current().nextLong();

@@ -17,9 +17,9 @@ final class Crc64Test {
 
   @Test
   void theChecksumDoesNotDependOnChunking() {
-    var dice = new Random(7);
+    var random = new Random(7);
     var bytes = new byte[1000];
-    dice.nextBytes(bytes);
+    random.nextBytes(bytes);
     var whole = new Crc64();
     whole.update(bytes);
     for (int cut = 0; cut < 40; cut++) {

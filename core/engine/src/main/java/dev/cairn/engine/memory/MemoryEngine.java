@@ -128,7 +128,7 @@ public final class MemoryEngine implements Engine {
       current = ((MemoryBatch) batch).applyTo(current);
       flushed = false;
       unflushedBytes += batch.sizeBytes();
-      if (options.walled()) {
+      if (options.hasWal()) {
         durable = current;
       } else if (options.flushAfterBytes() > 0 && unflushedBytes >= options.flushAfterBytes()) {
         flushed = makeDurable();

@@ -2,18 +2,31 @@ package dev.cairn.engine.memory;
 
 /// The durability options of a [MemoryEngine].
 ///
-/// @param walled whether writes are durable immediately, as with a write-ahead log, or on flush
+/// @param hasWal whether writes are durable immediately, as with a write-ahead log, or on flush
 /// @param flushAfterBytes the unflushed bytes that trigger an automatic flush; 0 disables it
-public record MemoryOptions(boolean walled, long flushAfterBytes) {
+public record MemoryOptions(boolean hasWal, long flushAfterBytes) {
   /// No write-ahead log and no automatic flush: a crash loses unflushed writes.
-  public static final MemoryOptions UNWALLED = new MemoryOptions(false, 0);
+  public static final MemoryOptions WITHOUT_WAL = new MemoryOptions(false, 0);
 
   /// Every write is durable immediately.
-  public static final MemoryOptions WALLED = new MemoryOptions(true, 0);
+  public static final MemoryOptions WITH_WAL = new MemoryOptions(true, 0);
+
+  /// @deprecated Use [#WITHOUT_WAL].
+  @Deprecated public static final MemoryOptions UNWALLED = WITHOUT_WAL;
+
+  /// @deprecated Use [#WITH_WAL].
+  @Deprecated public static final MemoryOptions WALLED = WITH_WAL;
 
   public MemoryOptions {
     if (flushAfterBytes < 0) {
       throw new IllegalArgumentException("flushAfterBytes is negative: " + flushAfterBytes);
     }
+  }
+
+
+  /// @deprecated Use [#hasWal()].
+  @Deprecated
+  public boolean walled() {
+    return hasWal;
   }
 }

@@ -60,7 +60,7 @@ public record RegionContext(
   }
 
   /// A copy for a write that depends on data read from `view`.
-  public RegionContext restingOn(RegionView view) {
+  public RegionContext fencedBy(RegionView view) {
     return new RegionContext(
         region, store, peer, epoch, term, from, diskAtMost, view.term(), moment, stages);
   }
@@ -81,5 +81,12 @@ public record RegionContext(
   public RegionContext at(long timestamp) {
     return new RegionContext(
         region, store, peer, epoch, term, from, diskAtMost, readTerm, timestamp, stages);
+  }
+
+
+  /// @deprecated Use [#fencedBy].
+  @Deprecated
+  public RegionContext restingOn(RegionView view) {
+    return fencedBy(view);
   }
 }

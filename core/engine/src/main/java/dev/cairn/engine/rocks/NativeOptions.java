@@ -102,7 +102,7 @@ final class NativeOptions implements AutoCloseable {
             .setCreateIfMissing(true)
             .setCreateMissingColumnFamilies(true)
             .setParanoidChecks(true)
-            .setAtomicFlush(!options.walled())
+            .setAtomicFlush(!options.hasWal())
             .setListeners(List.of(listener))
             .setMaxBackgroundJobs(options.backgroundJobsMax())
             .setMaxSubcompactions(options.tuning().subcompactionsMax())
@@ -117,7 +117,7 @@ final class NativeOptions implements AutoCloseable {
             .setMaxLogFileSize(4 * MEBIBYTE)
             .setStatsDumpPeriodSec(0)
             .setStatsPersistPeriodSec(0);
-    if (options.walled()) {
+    if (options.hasWal()) {
       // A truncated last record was never acknowledged. Any other WAL corruption may affect
       // acknowledged writes and fails the open.
       settings

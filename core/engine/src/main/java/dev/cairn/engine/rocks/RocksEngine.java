@@ -82,9 +82,9 @@ public final class RocksEngine implements Engine {
     this.cache = cache;
     this.ownsCache = ownsCache;
     this.writeOptions =
-        new WriteOptions().setDisableWAL(!options.walled()).setSync(options.walled());
+        new WriteOptions().setDisableWAL(!options.hasWal()).setSync(options.hasWal());
     this.durableOptions = new ReadOptions();
-    if (!options.walled()) {
+    if (!options.hasWal()) {
       durableOptions.setReadTier(ReadTier.PERSISTED_TIER);
     }
     this.reader =
@@ -443,7 +443,7 @@ public final class RocksEngine implements Engine {
 
   @Override
   public String toString() {
-    return "RocksDB in " + directory + (options.walled() ? " with a WAL" : "");
+    return "RocksDB in " + directory + (options.hasWal() ? " with a WAL" : "");
   }
 
   RocksDB db() {

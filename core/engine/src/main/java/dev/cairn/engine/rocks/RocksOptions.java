@@ -2,7 +2,7 @@ package dev.cairn.engine.rocks;
 
 /// The resource limits and durability mode of a [RocksEngine].
 ///
-/// @param walled whether to use a write-ahead log, synced on every write, for users without a Raft
+/// @param hasWal whether to use a write-ahead log, synced on every write, for users without a Raft
 ///   log; otherwise writes are durable only once flushed
 /// @param blockCacheBytes the block cache size; ignored when a [BlockCache] is shared
 /// @param memtableBytes the total memtable size that triggers a flush, charged to the block cache;
@@ -11,7 +11,7 @@ package dev.cairn.engine.rocks;
 /// @param backgroundJobsMax the maximum number of concurrent flushes and compactions
 /// @param tuning the tuning of compactions and column families
 public record RocksOptions(
-    boolean walled,
+    boolean hasWal,
     long blockCacheBytes,
     long memtableBytes,
     int openFilesMax,
@@ -34,13 +34,13 @@ public record RocksOptions(
 
   /// With the default tuning.
   public RocksOptions(
-      boolean walled,
+      boolean hasWal,
       long blockCacheBytes,
       long memtableBytes,
       int openFilesMax,
       int backgroundJobsMax) {
     this(
-        walled,
+        hasWal,
         blockCacheBytes,
         memtableBytes,
         openFilesMax,
@@ -49,7 +49,7 @@ public record RocksOptions(
   }
 
   /// Options without a write-ahead log, for a store, which relies on its Raft log.
-  public static RocksOptions unwalled() {
+  public static RocksOptions withoutWal() {
     return new RocksOptions(false, 64 * MEBIBYTE, 32 * MEBIBYTE, 512, 2);
   }
 
@@ -60,12 +60,25 @@ public record RocksOptions(
 
   /// A copy with another block cache size.
   public RocksOptions withBlockCacheBytes(long bytes) {
-    return new RocksOptions(walled, bytes, memtableBytes, openFilesMax, backgroundJobsMax, tuning);
+    return new RocksOptions(hasWal, bytes, memtableBytes, openFilesMax, backgroundJobsMax, tuning);
   }
 
   /// A copy with another memtable size.
   public RocksOptions withMemtableBytes(long bytes) {
     return new RocksOptions(
-        walled, blockCacheBytes, bytes, openFilesMax, backgroundJobsMax, tuning);
+        hasWal, blockCacheBytes, bytes, openFilesMax, backgroundJobsMax, tuning);
+  }
+
+
+  /// @deprecated Use [#withoutWal].
+  @Deprecated
+  public static RocksOptions unwalled() {
+    return withoutWal();
+  }
+
+  /// @deprecated Use [#hasWal()].
+  @Deprecated
+  public boolean walled() {
+    return hasWal;
   }
 }

@@ -44,7 +44,7 @@ final class MemoryEngineTest {
 
   @Test
   void aCrashedEngineRejectsCalls() {
-    var engine = new MemoryEngine(disk, MemoryOptions.UNWALLED);
+    var engine = new MemoryEngine(disk, MemoryOptions.WITHOUT_WAL);
     engine.crash();
     assertThatThrownBy(() -> put(engine, "a", 1)).isInstanceOf(CairnException.class);
     assertThatThrownBy(() -> engine.get(DEFAULT, bytes("a"))).isInstanceOf(CairnException.class);
@@ -53,7 +53,7 @@ final class MemoryEngineTest {
 
   @Test
   void everyTruncationAndFlippedByteOfAFileIsDetected() throws IOException {
-    var engine = new MemoryEngine(disk, MemoryOptions.UNWALLED);
+    var engine = new MemoryEngine(disk, MemoryOptions.WITHOUT_WAL);
     Path file = directory.resolve("file");
     try (SstWriter writer = engine.sstWriter(file)) {
       writer.put(bytes("a"), bytes("1"));

@@ -34,7 +34,7 @@ final class CachedReadsTest {
 
   @Test
   void memtableAndBlockCacheHitAndAColdFileMisses(@TempDir Path directory) {
-    try (var engine = RocksEngine.open(directory, RocksOptions.unwalled())) {
+    try (var engine = RocksEngine.open(directory, RocksOptions.withoutWal())) {
       put(engine, 0, 1, 1, 3);
       assertThat(engine.cached().get(FAMILY, key(0))).hasSize(3);
       engine.flush();

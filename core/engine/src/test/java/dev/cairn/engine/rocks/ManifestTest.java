@@ -16,7 +16,7 @@ final class ManifestTest {
   @TempDir private Path directory;
 
   private String manifestWhileOpen() throws IOException {
-    try (var _ = RocksEngine.open(directory, RocksOptions.unwalled())) {
+    try (var _ = RocksEngine.open(directory, RocksOptions.withoutWal())) {
       return Files.readString(directory.resolve("CURRENT"));
     }
   }

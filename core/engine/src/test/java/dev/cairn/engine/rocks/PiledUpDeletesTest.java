@@ -43,7 +43,7 @@ final class PiledUpDeletesTest {
 
   @BeforeEach
   void open() {
-    engine = RocksEngine.open(directory, RocksOptions.unwalled());
+    engine = RocksEngine.open(directory, RocksOptions.withoutWal());
   }
 
   @AfterEach

@@ -70,7 +70,7 @@ final class RepairableEngineTest {
   private void open(boolean inUse) {
     opened =
         RepairableEngine.open(
-            SystemEnv.create().disk(), directory, RocksOptions.unwalled(), (_, _) -> inUse);
+            SystemEnv.create().disk(), directory, RocksOptions.withoutWal(), (_, _) -> inUse);
   }
 
   private void reopen(boolean inUse) {

@@ -32,8 +32,8 @@ final class RocksEngineTest {
 
   @Test
   void aDirectoryCannotBeOpenedTwice() {
-    try (var engine = RocksEngine.open(directory, RocksOptions.unwalled())) {
-      assertThatThrownBy(() -> RocksEngine.open(directory, RocksOptions.unwalled()))
+    try (var engine = RocksEngine.open(directory, RocksOptions.withoutWal())) {
+      assertThatThrownBy(() -> RocksEngine.open(directory, RocksOptions.withoutWal()))
           .isInstanceOfSatisfying(
               CairnException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DATA_DIR_IN_USE))
           .hasMessageContaining(directory.toString());
@@ -43,7 +43,7 @@ final class RocksEngineTest {
 
   @Test
   void reclaimFreesTheSpaceOfDeletedData() {
-    try (var engine = RocksEngine.open(directory, RocksOptions.unwalled())) {
+    try (var engine = RocksEngine.open(directory, RocksOptions.withoutWal())) {
       fill(engine);
       engine.flush();
       long full = engine.statistics().getOrDefault("sst_bytes", 0L);
@@ -68,7 +68,7 @@ final class RocksEngineTest {
   void filesAreIngestedDuringConcurrentWritesAndFlushes() throws InterruptedException {
     var done = new AtomicBoolean();
     var others = new ArrayList<Thread>();
-    try (var engine = RocksEngine.open(directory.resolve("db"), RocksOptions.unwalled())) {
+    try (var engine = RocksEngine.open(directory.resolve("db"), RocksOptions.withoutWal())) {
       others.add(Thread.ofPlatform().start(() -> putUntil(done, engine)));
       others.add(Thread.ofPlatform().start(() -> flushUntil(done, engine)));
       others.add(Thread.ofPlatform().start(() -> flushUntil(done, engine)));
@@ -117,7 +117,7 @@ final class RocksEngineTest {
 
   @Test
   void pointDeletionsAreCompactedAutomatically() {
-    try (var engine = RocksEngine.open(directory, RocksOptions.unwalled())) {
+    try (var engine = RocksEngine.open(directory, RocksOptions.withoutWal())) {
       fill(engine);
       engine.flush();
       long full = engine.approximateSize(DEFAULT, KeyRange.ALL);
@@ -141,13 +141,13 @@ final class RocksEngineTest {
 
   @Test
   void aFlippedByteIsReportedWithItsFile() throws IOException {
-    try (var engine = RocksEngine.open(directory, RocksOptions.unwalled())) {
+    try (var engine = RocksEngine.open(directory, RocksOptions.withoutWal())) {
       fill(engine);
       engine.flush();
     }
     Path file = onlyFileEndingIn(".sst");
     flip(file, Files.size(file) / 2);
-    try (var engine = RocksEngine.open(directory, RocksOptions.unwalled())) {
+    try (var engine = RocksEngine.open(directory, RocksOptions.withoutWal())) {
       assertThatThrownBy(() -> readAll(engine)).satisfies(e -> assertCorrupt(e, file));
       assertThatThrownBy(() -> getAll(engine)).satisfies(e -> assertCorrupt(e, file));
     }
@@ -155,26 +155,26 @@ final class RocksEngineTest {
 
   @Test
   void aTruncatedFileIsReportedWhenTheEngineIsOpened() throws IOException {
-    try (var engine = RocksEngine.open(directory, RocksOptions.unwalled())) {
+    try (var engine = RocksEngine.open(directory, RocksOptions.withoutWal())) {
       fill(engine);
       engine.flush();
     }
     Path file = onlyFileEndingIn(".sst");
     byte[] content = Files.readAllBytes(file);
     Files.write(file, Arrays.copyOf(content, content.length - 1));
-    assertThatThrownBy(() -> RocksEngine.open(directory, RocksOptions.unwalled()))
+    assertThatThrownBy(() -> RocksEngine.open(directory, RocksOptions.withoutWal()))
         .satisfies(e -> assertCorrupt(e, file));
   }
 
   @Test
   void aMissingFileIsReportedWhenTheEngineIsOpened() throws IOException {
-    try (var engine = RocksEngine.open(directory, RocksOptions.unwalled())) {
+    try (var engine = RocksEngine.open(directory, RocksOptions.withoutWal())) {
       fill(engine);
       engine.flush();
     }
     Path file = onlyFileEndingIn(".sst");
     Files.delete(file);
-    assertThatThrownBy(() -> RocksEngine.open(directory, RocksOptions.unwalled()))
+    assertThatThrownBy(() -> RocksEngine.open(directory, RocksOptions.withoutWal()))
         .satisfies(e -> assertCorrupt(e, file));
   }
 
@@ -212,7 +212,7 @@ final class RocksEngineTest {
   @Test
   void allWritesFailAfterTheFirstFailure() throws IOException {
     Path home = directory.resolve("home");
-    try (var engine = RocksEngine.open(home, RocksOptions.unwalled())) {
+    try (var engine = RocksEngine.open(home, RocksOptions.withoutWal())) {
       put(engine, "a", "1");
       // Without its directory RocksDB cannot create the file that a flush needs.
       Files.move(home, directory.resolve("elsewhere"));
@@ -233,7 +233,7 @@ final class RocksEngineTest {
     try (var cache = new BlockCache(16 << 20)) {
       for (String name : new String[] {"one", "two"}) {
         try (var engine =
-            RocksEngine.open(directory.resolve(name), RocksOptions.unwalled(), cache)) {
+            RocksEngine.open(directory.resolve(name), RocksOptions.withoutWal(), cache)) {
           long before = cache.usedBytes();
           fill(engine);
           engine.flush();

@@ -157,7 +157,7 @@ public final class Group {
 
   /// Whether a quorum knows that the last conf change is committed, so that it may be acted on.
   public boolean isConfChangeConfirmed() {
-    return node.isChangeKnown();
+    return node.isConfChangeCommitKnown();
   }
 
   /// Transfers leadership to `target` once its log has caught up.
@@ -181,9 +181,9 @@ public final class Group {
   }
 
   /// Excludes the `failed` peers from quorums, for unsafe recovery; returns whether they are
-  /// excluded now. [RaftNode#decideWithout] states the preconditions.
+  /// excluded now. [RaftNode#forceLeader] states the preconditions.
   public boolean enterForceLeader(long... failed) {
-    return node.decideWithout(PeerSet.of(failed));
+    return node.forceLeader(PeerSet.of(failed));
   }
 
   /// See [RaftNode#stepDownIfSilent].
@@ -198,8 +198,8 @@ public final class Group {
 
   /// Appends entries after `prevIndex` that are known to be committed although no leader said so.
   /// Returns false if the log does not reach `prevIndex`.
-  public boolean learnCommitted(long prevIndex, long prevTerm, List<Entry> entries) {
-    return node.learnCommitted(prevIndex, prevTerm, entries);
+  public boolean appendCommitted(long prevIndex, long prevTerm, List<Entry> entries) {
+    return node.appendCommitted(prevIndex, prevTerm, entries);
   }
 
   /// The entries from index `from` on, durable or not, up to `maxBytes` but at least one.
@@ -214,7 +214,7 @@ public final class Group {
 
   /// Sends the commit index to all followers now, if this peer is the leader.
   public void broadcastCommit() {
-    node.spreadCommit();
+    node.broadcastCommit();
   }
 
   /// Tells Raft that no snapshot is sent to `peer` for now.
@@ -308,7 +308,7 @@ public final class Group {
   boolean isIdle() {
     return Invariant.present(ready, "ready handler of group").isRunning()
         && persister.isIdle()
-        && node.isSettled()
+        && node.canHibernate()
         && stateMachine().isIdle();
   }
 

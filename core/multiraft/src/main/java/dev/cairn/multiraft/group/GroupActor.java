@@ -95,7 +95,7 @@ public final class GroupActor<C, R> implements Actor<GroupInput<C, R>> {
       case GroupEvent.StoreUnresponsive(var store, var isTimedOut) -> {
         hibernation.wakeUp(group.self().id());
         if (isLeaderOn(store) && isTimedOut.getAsBoolean()) {
-          node.leaderSilent();
+          node.onLeaderTimeout();
         }
       }
       case GroupEvent.StoreSilent silent -> {

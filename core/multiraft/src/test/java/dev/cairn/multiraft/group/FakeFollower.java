@@ -81,7 +81,7 @@ final class FakeFollower {
     stored.put("note", note);
     var log = fake(RaftLog.class, stored);
     var env = SystemEnv.create();
-    var engine = new MemoryEngine(env.disk(), MemoryOptions.UNWALLED);
+    var engine = new MemoryEngine(env.disk(), MemoryOptions.WITHOUT_WAL);
     var worker = new ApplyWorker(new ManualLoop(), engine, new RaftstoreMetrics(env.clock()));
     var services =
         new GroupServices(

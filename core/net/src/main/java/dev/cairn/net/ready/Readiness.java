@@ -100,7 +100,7 @@ public final class Readiness implements AutoCloseable {
   }
 
   /// Runs every check that is not already running, for example after a state change.
-  public void lookNow() {
+  public void checkNow() {
     loop.execute(() ->
         states.stream().filter(checkState -> !checkState.isRunning()).forEach(this::startRun));
   }
@@ -129,7 +129,7 @@ public final class Readiness implements AutoCloseable {
 
   private Duration jitteredDelay(CheckState checkState) {
     long nanos = checkState.nextDelay().toNanos();
-    return Duration.ofNanos(nanos - nanos / PER_MILLE * env.dice().nextInt(JITTER_PER_MILLE));
+    return Duration.ofNanos(nanos - nanos / PER_MILLE * env.random().nextInt(JITTER_PER_MILLE));
   }
 
   private void startRun(CheckState checkState) {
@@ -190,5 +190,12 @@ public final class Readiness implements AutoCloseable {
     closed = true;
     loop.execute(() -> idleWorkers.forEach(Loop::close));
     loop.close();
+  }
+
+
+  /// @deprecated Use [#checkNow].
+  @Deprecated
+  public void lookNow() {
+    checkNow();
   }
 }

@@ -148,6 +148,9 @@ public final class PeerProgress {
   }
 
   /// Whether an empty append can carry the commit index to the peer.
+  ///
+  /// @deprecated Raft does not use this.
+  @Deprecated
   public boolean mayTellCommit() {
     return progress instanceof Replicating;
   }

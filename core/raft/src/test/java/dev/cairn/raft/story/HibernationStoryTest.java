@@ -25,16 +25,16 @@ class HibernationStoryTest {
   @Test
   void aGroupIsSettledOnceAllHaveAppliedAllAndTheLeaderKnows() {
     Cluster cluster = Cluster.of(1, 2, 3);
-    assertThat(cluster.node(1).isSettled()).isFalse();
+    assertThat(cluster.node(1).canHibernate()).isFalse();
     cluster.elect(1);
     cluster.propose(1, "a");
-    assertThat(cluster.node(1).isSettled()).isFalse();
+    assertThat(cluster.node(1).canHibernate()).isFalse();
     cluster.ticks(4);
     for (long id = 1; id <= 3; id++) {
-      assertThat(cluster.node(id).isSettled()).isTrue();
+      assertThat(cluster.node(id).canHibernate()).isTrue();
     }
     cluster.proposeWithoutSettling(1, "b");
-    assertThat(cluster.node(1).isSettled()).isFalse();
+    assertThat(cluster.node(1).canHibernate()).isFalse();
   }
 
   @Test
@@ -42,10 +42,10 @@ class HibernationStoryTest {
     Cluster cluster = idleCluster();
     cluster.crash(3);
     cluster.ticks(25);
-    assertThat(cluster.node(1).isSettled()).isFalse();
+    assertThat(cluster.node(1).canHibernate()).isFalse();
     cluster.restart(3);
     cluster.ticks(4);
-    assertThat(cluster.node(1).isSettled()).isTrue();
+    assertThat(cluster.node(1).canHibernate()).isTrue();
   }
 
   @Test
@@ -73,8 +73,8 @@ class HibernationStoryTest {
   void silentLeaderReportTriggersAnEarlyElection() {
     Cluster cluster = idleCluster();
     cluster.crash(1);
-    cluster.node(2).leaderSilent();
-    cluster.node(3).leaderSilent();
+    cluster.node(2).onLeaderTimeout();
+    cluster.node(3).onLeaderTimeout();
     cluster.ticks(5);
     cluster.assertLeader(2);
   }
@@ -119,7 +119,7 @@ class HibernationStoryTest {
   @Test
   void leaderContactRestoresTheNormalElectionTimeout() {
     Cluster cluster = idleCluster();
-    cluster.node(2).leaderSilent();
+    cluster.node(2).onLeaderTimeout();
     cluster.ticks(2);
     cluster.isolate(1);
     cluster.ticks(9);
@@ -135,11 +135,11 @@ class HibernationStoryTest {
     long known = cluster.node(3).lastIndex();
     var missing = logOf(cluster, 1, known + 1);
     long prevTerm = logOf(cluster, 1, known).getFirst().term();
-    assertThat(cluster.node(3).learnCommitted(known, prevTerm, missing)).isTrue();
+    assertThat(cluster.node(3).appendCommitted(known, prevTerm, missing)).isTrue();
     cluster.settle();
     assertThat(cluster.member(3).applied()).containsExactly("a", "b", "c");
-    assertThat(cluster.node(3).learnCommitted(known, prevTerm, missing)).isTrue();
-    assertThat(cluster.node(1).learnCommitted(known, prevTerm, missing)).isTrue();
+    assertThat(cluster.node(3).appendCommitted(known, prevTerm, missing)).isTrue();
+    assertThat(cluster.node(1).appendCommitted(known, prevTerm, missing)).isTrue();
     cluster.assertLeader(1);
   }
 
@@ -151,7 +151,7 @@ class HibernationStoryTest {
     cluster.propose(1, "c");
     long last = cluster.node(1).lastIndex();
     long prevTerm = logOf(cluster, 1, last - 1).getFirst().term();
-    assertThat(cluster.node(3).learnCommitted(last - 1, prevTerm, logOf(cluster, 1, last)))
+    assertThat(cluster.node(3).appendCommitted(last - 1, prevTerm, logOf(cluster, 1, last)))
         .isFalse();
     assertThat(cluster.member(3).applied()).containsExactly("a");
   }

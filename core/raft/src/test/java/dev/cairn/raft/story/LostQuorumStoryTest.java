@@ -32,13 +32,13 @@ class LostQuorumStoryTest {
     cluster.ticks(50);
     assertThat(cluster.node(1).role()).isNotEqualTo(RoleKind.LEADER);
 
-    assertThat(cluster.node(1).decideWithout(PeerSet.of(2, 3))).isTrue();
+    assertThat(cluster.node(1).forceLeader(PeerSet.of(2, 3))).isTrue();
     cluster.ticks(25);
     cluster.assertLeader(1);
     assertThat(cluster.change(1, demoting(2, 3))).isInstanceOf(Accepted.class);
     cluster.ticks(3);
     assertThat(cluster.node(1).configuration()).hasToString("voters=(1) learners=(2 3)");
-    assertThat(cluster.node(1).decideWithout(PeerSet.of(2, 3)))
+    assertThat(cluster.node(1).forceLeader(PeerSet.of(2, 3)))
         .as("forcing is no longer needed")
         .isFalse();
     cluster.propose(1, "b");
@@ -56,11 +56,11 @@ class LostQuorumStoryTest {
     cluster.crash(3, 4, 5);
     PeerSet lost = PeerSet.of(3, 4, 5);
 
-    assertThat(cluster.node(2).decideWithout(lost)).isTrue();
+    assertThat(cluster.node(2).forceLeader(lost)).isTrue();
     cluster.ticks(60);
     assertThat(cluster.node(2).role()).isNotEqualTo(RoleKind.LEADER);
     cluster.restart(2);
-    assertThat(cluster.node(1).decideWithout(lost)).isTrue();
+    assertThat(cluster.node(1).forceLeader(lost)).isTrue();
     cluster.ticks(60);
     cluster.assertLeader(1);
     cluster.change(1, demoting(3, 4, 5));
@@ -74,7 +74,7 @@ class LostQuorumStoryTest {
   @Test
   void forcingHasNoEffectIfTheSurvivorsHaveAQuorum() {
     Cluster cluster = Cluster.of(1, 2, 3);
-    assertThat(cluster.node(1).decideWithout(PeerSet.of(3))).isFalse();
+    assertThat(cluster.node(1).forceLeader(PeerSet.of(3))).isFalse();
     cluster.crash(2, 3);
     cluster.ticks(60);
     assertThat(cluster.node(1).role()).isNotEqualTo(RoleKind.LEADER);
@@ -107,7 +107,7 @@ class LostQuorumStoryTest {
     cluster.crash(2, 3, 4, 5, 6);
 
     PeerSet lost = PeerSet.of(2, 3, 4, 5, 6);
-    assertThat(cluster.node(1).decideWithout(lost)).isTrue();
+    assertThat(cluster.node(1).forceLeader(lost)).isTrue();
     cluster.ticks(25);
     cluster.assertLeader(1);
     cluster.change(1, MembershipChange.LEAVE_JOINT);
@@ -135,7 +135,7 @@ class LostQuorumStoryTest {
     cluster.elect(2);
     cluster.propose(2, "a");
     cluster.crash(2, 3);
-    cluster.node(1).decideWithout(PeerSet.of(2, 3));
+    cluster.node(1).forceLeader(PeerSet.of(2, 3));
     cluster.ticks(25);
     cluster.assertLeader(1);
     cluster.propose(1, "b");
@@ -143,7 +143,7 @@ class LostQuorumStoryTest {
     cluster.restart(1);
     cluster.ticks(60);
     assertThat(cluster.node(1).role()).isNotEqualTo(RoleKind.LEADER);
-    cluster.node(1).decideWithout(PeerSet.of(2, 3));
+    cluster.node(1).forceLeader(PeerSet.of(2, 3));
     cluster.ticks(25);
     cluster.change(1, demoting(2, 3));
     cluster.ticks(3);
@@ -159,7 +159,7 @@ class LostQuorumStoryTest {
     cluster.propose(1, "a");
     cluster.ticks(3);
     cluster.crash(1, 2);
-    assertThat(cluster.node(3).decideWithout(PeerSet.of(1, 2))).isTrue();
+    assertThat(cluster.node(3).forceLeader(PeerSet.of(1, 2))).isTrue();
     cluster.ticks(25);
     cluster.assertLeader(3);
     assertThat(cluster.member(3).applied()).containsExactly("a");

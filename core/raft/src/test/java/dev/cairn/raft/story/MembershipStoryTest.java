@@ -287,13 +287,13 @@ class MembershipStoryTest {
     Cluster cluster = Cluster.of(1, 2, 3).withUninitialized(4);
     cluster.elect(1);
     cluster.ticks(4);
-    assertThat(cluster.node(1).isChangeKnown()).isTrue();
+    assertThat(cluster.node(1).isConfChangeCommitKnown()).isTrue();
     cluster.hold(message -> message instanceof Message.AppendReply reply && reply.commit() >= 7);
     cluster.change(1, Kind.ADD_LEARNER, 4);
     assertThat(cluster.node(1).configuration()).hasToString("voters=(1 2 3) learners=(4)");
-    assertThat(cluster.node(1).isChangeKnown()).isFalse();
+    assertThat(cluster.node(1).isConfChangeCommitKnown()).isFalse();
     cluster.releaseHeld();
-    assertThat(cluster.node(1).isChangeKnown()).as("without a heartbeat").isTrue();
+    assertThat(cluster.node(1).isConfChangeCommitKnown()).as("without a heartbeat").isTrue();
   }
 
   @Test
@@ -312,11 +312,11 @@ class MembershipStoryTest {
     cluster.electAfterLeaseExpiry(2);
     cluster.ticks(12);
     cluster.assertLeader(2);
-    assertThat(cluster.node(2).isChangeKnown()).isFalse();
+    assertThat(cluster.node(2).isConfChangeCommitKnown()).isFalse();
     cluster.releaseHeld();
     cluster.ticks(4);
     assertThat(cluster.node(3).configuration()).hasToString("voters=(1 2 3) learners=(4)");
-    assertThat(cluster.node(2).isChangeKnown()).isTrue();
+    assertThat(cluster.node(2).isConfChangeCommitKnown()).isTrue();
   }
 
   /// A second change may be committed while the first one, long durable, is still being applied.

@@ -89,7 +89,7 @@ class SnapshotStoryTest {
     cluster.ticks(6);
     assertThat(stateOfThree(cluster)).isEqualTo(PeerStatus.State.AWAITING_SNAPSHOT);
     var missing = cluster.node(2).entries(7, Long.MAX_VALUE);
-    assertThat(cluster.node(3).learnCommitted(6, 6, missing)).isTrue();
+    assertThat(cluster.node(3).appendCommitted(6, 6, missing)).isTrue();
     cluster.settle();
     cluster.propose(1, "y");
     cluster.ticks(4);

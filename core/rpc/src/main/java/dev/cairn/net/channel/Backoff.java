@@ -1,6 +1,7 @@
 package dev.cairn.net.channel;
 
 import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import java.time.Duration;
 
 /// Exponential backoff with jitter. The delay doubles from `first` up to `max`, and each wait is
@@ -9,18 +10,24 @@ import java.time.Duration;
 public final class Backoff {
   private final long firstNanos;
   private final long maxNanos;
-  private final Dice dice;
+  private final RandomSource random;
   private long nextNanos;
 
   /// `first` must be positive, and `max` at least `first`.
-  public Backoff(Duration first, Duration max, Dice dice) {
+  public Backoff(Duration first, Duration max, RandomSource random) {
     if (first.isNegative() || first.isZero() || max.compareTo(first) < 0) {
       throw new IllegalArgumentException("invalid backoff from " + first + " to " + max);
     }
     this.firstNanos = first.toNanos();
     this.maxNanos = max.toNanos();
-    this.dice = dice;
+    this.random = random;
     this.nextNanos = firstNanos;
+  }
+
+  /// @deprecated Pass a [RandomSource].
+  @Deprecated
+  public Backoff(Duration first, Duration max, Dice random) {
+ this(first, max, (RandomSource) random);
   }
 
   /// The next wait.
@@ -28,7 +35,7 @@ public final class Backoff {
     long delay = nextNanos;
     nextNanos = delay >= maxNanos / 2 ? maxNanos : delay * 2;
     long half = delay / 2;
-    long jitter = Long.remainderUnsigned(dice.nextLong(), half + 1);
+    long jitter = Long.remainderUnsigned(random.nextLong(), half + 1);
     return Duration.ofNanos(half + jitter);
   }
 

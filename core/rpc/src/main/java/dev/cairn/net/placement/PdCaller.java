@@ -1,7 +1,7 @@
 package dev.cairn.net.placement;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -32,7 +32,7 @@ final class PdCaller {
 
   private final Loop loop;
   private final Clock clock;
-  private final Dice dice;
+  private final RandomSource random;
   private final ChannelPool channels;
   private final PdClientConfig config;
   private final PdLeaderDiscovery discovery;
@@ -42,13 +42,13 @@ final class PdCaller {
   PdCaller(
       Loop loop,
       Clock clock,
-      Dice dice,
+      RandomSource random,
       ChannelPool channels,
       PdClientConfig config,
       PdLeaderDiscovery discovery) {
     this.loop = loop;
     this.clock = clock;
-    this.dice = dice;
+    this.random = random;
     this.channels = channels;
     this.config = config;
     this.discovery = discovery;
@@ -116,7 +116,7 @@ final class PdCaller {
     private final CompletableFuture<R> future = new CompletableFuture<>();
     private final PdRetries retries;
     private final Deadline deadline;
-    private final Backoff backoff = new Backoff(config.backoffFirst(), config.backoffMax(), dice);
+    private final Backoff backoff = new Backoff(config.backoffFirst(), config.backoffMax(), random);
     private String lastFailure = "no response yet";
 
     PendingCall(PdCall<Q, R> call, PdRetries retries) {

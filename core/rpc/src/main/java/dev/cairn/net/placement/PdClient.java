@@ -96,7 +96,7 @@ public final class PdClient implements AutoCloseable {
     this.config = config;
     this.loop = ioThread.loop(PdClient::onLoopFailure);
     this.discovery = new PdLeaderDiscovery(loop, env.clock(), this.channels, config);
-    this.caller = new PdCaller(loop, env.clock(), env.dice(), this.channels, config, discovery);
+    this.caller = new PdCaller(loop, env.clock(), env.random(), this.channels, config, discovery);
     this.timestamps =
         new TsoStream(
             loop,
@@ -537,7 +537,7 @@ PdRetries.forJob(config.callTimeout(), config.attemptTimeout()))
 
   private <Q, R> PdStream<Q, R> stream(
       MethodDescriptor<Q, R> method, PdStream.Listener<R> listener) {
-    var stream = new PdStream<>(loop, env.dice(), channels, config, discovery, method, listener);
+    var stream = new PdStream<>(loop, env.random(), channels, config, discovery, method, listener);
     streams.add(stream);
     return stream;
   }

@@ -1,6 +1,6 @@
 package dev.cairn.net.placement;
 
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.env.Loop;
 import dev.cairn.net.channel.Backoff;
 import dev.cairn.net.channel.ChannelPool;
@@ -42,7 +42,7 @@ final class PdStream<Q, R> {
 
   PdStream(
       Loop loop,
-      Dice dice,
+      RandomSource random,
       ChannelPool channels,
       PdClientConfig config,
       PdLeaderDiscovery discovery,
@@ -53,7 +53,7 @@ final class PdStream<Q, R> {
     this.discovery = discovery;
     this.method = method;
     this.listener = listener;
-    this.backoff = new Backoff(config.backoffFirst(), config.backoffMax(), dice);
+    this.backoff = new Backoff(config.backoffFirst(), config.backoffMax(), random);
   }
 
   void open() {

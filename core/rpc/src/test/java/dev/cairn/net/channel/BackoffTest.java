@@ -3,7 +3,7 @@ package dev.cairn.net.channel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.env.SystemEnv;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ final class BackoffTest {
 
   @Test
   void delaysDoubleUpToTheMaximumAndResetAfterSuccess() {
-    var backoff = new Backoff(FIRST, MAX, SystemEnv.create().dice());
+    var backoff = new Backoff(FIRST, MAX, SystemEnv.create().random());
     assertThat(backoff.next()).isBetween(Duration.ofMillis(50), Duration.ofMillis(100));
     assertThat(backoff.next()).isBetween(Duration.ofMillis(100), Duration.ofMillis(200));
     assertThat(backoff.next()).isBetween(Duration.ofMillis(200), Duration.ofMillis(400));
@@ -35,14 +35,14 @@ final class BackoffTest {
 
   @Test
   void invalidBoundsAreRejected() {
-    var dice = new FixedDice(0);
-    assertThatThrownBy(() -> new Backoff(Duration.ZERO, MAX, dice))
+    var random = new FixedDice(0);
+    assertThatThrownBy(() -> new Backoff(Duration.ZERO, MAX, random))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> new Backoff(MAX, FIRST, dice))
+    assertThatThrownBy(() -> new Backoff(MAX, FIRST, random))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
-  private record FixedDice(long value) implements Dice {
+  private record FixedDice(long value) implements RandomSource {
     @Override
     public long nextLong() {
       return value;

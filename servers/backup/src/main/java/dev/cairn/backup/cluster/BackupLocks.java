@@ -40,8 +40,8 @@ final class BackupLocks implements AutoCloseable {
 
   BackupLocks(ClusterConnection cluster, Env env, long backupTs) {
     this.remote = new RemoteTxnCluster(cluster);
-    this.apiV1 = new ReadLockResolver(remote, env.clock(), env.dice());
-    this.apiV2 = new ReadLockResolver(new ApiV2Cluster(remote), env.clock(), env.dice());
+    this.apiV1 = new ReadLockResolver(remote, env.clock(), env.random());
+    this.apiV2 = new ReadLockResolver(new ApiV2Cluster(remote), env.clock(), env.random());
     this.backupTs = backupTs;
   }
 

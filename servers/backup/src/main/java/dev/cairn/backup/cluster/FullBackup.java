@@ -192,7 +192,7 @@ public final class FullBackup {
   }
 
   private void coverKeySpace() {
-    var backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX, env.dice());
+    var backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX, env.random());
     try (var locks = new BackupLocks(cluster, env, state.snapshot().backupTs())) {
       for (var gaps = state.gaps(); !gaps.isEmpty(); gaps = state.gaps()) {
         state.clearRetryReason();

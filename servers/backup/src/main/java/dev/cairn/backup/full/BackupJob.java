@@ -157,7 +157,7 @@ final class BackupJob {
       var prefix =
           "data/%d/%d-%016x"
               .formatted(
-                  store.id(), snapshot.view().region().id(), dependencies.env().dice().nextLong());
+                  store.id(), snapshot.view().region().id(), dependencies.env().random().nextLong());
       return new SegmentWriter(snapshot, spec, dependencies.format(), throttle)
           .write(storage, prefix, DataFile.targetBytes(dependencies.memoryBytes()));
     } catch (CancellationException _) {

@@ -39,7 +39,7 @@ final class BackupCipher {
   private static final int HEADER_BYTES = CHECKSUM_AT + Integer.BYTES;
   private static final int KEY_FILE_BYTES_MAX = 128;
 
-  /// Not `Dice`, which may be seeded: a repeated nonce breaks GCM.
+  /// Not `RandomSource`, which may be seeded: a repeated nonce breaks GCM.
   private final SecureRandom nonces = new SecureRandom();
 
   private final SecretKeySpec key;

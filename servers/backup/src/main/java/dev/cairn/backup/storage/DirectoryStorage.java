@@ -1,6 +1,6 @@
 package dev.cairn.backup.storage;
 
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.env.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,13 +28,13 @@ final class DirectoryStorage implements ExternalStorage {
 
   private final Path root;
   private final Disk disk;
-  private final Dice dice;
+  private final RandomSource random;
   private volatile boolean rootSeen;
 
-  DirectoryStorage(Path root, Disk disk, Dice dice) {
+  DirectoryStorage(Path root, Disk disk, RandomSource random) {
     this.root = root;
     this.disk = disk;
-    this.dice = dice;
+    this.random = random;
   }
 
   @Override
@@ -45,7 +45,7 @@ final class DirectoryStorage implements ExternalStorage {
     Path target = root.resolve(name);
     Path directory = Objects.requireNonNull(target.getParent());
     // This is not a valid object name, so it is never listed or read.
-    Path temporary = directory.resolve("~%016x.tmp".formatted(dice.nextLong()));
+    Path temporary = directory.resolve("~%016x.tmp".formatted(random.nextLong()));
     try {
       disk.createDirectories(directory);
       rootSeen = true;

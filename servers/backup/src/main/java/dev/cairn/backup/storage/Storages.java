@@ -21,7 +21,7 @@ public final class Storages {
       return new S3Storage(S3Url.parse(config.url()), S3Limits.DEFAULT);
     }
     if (config.isLocal() && !config.localPath().isEmpty()) {
-      return new DirectoryStorage(path(config.localPath()), env.disk(), env.dice());
+      return new DirectoryStorage(path(config.localPath()), env.disk(), env.random());
     }
     throw new StorageException(
         "unsupported storage '"

@@ -34,7 +34,7 @@ final class SubscriptionTest {
             .toList();
     try (var loop = env.loops().open("stamps", failure -> reasons.add(failure.toString()));
         var values =
-            new ForwardingEngine(new MemoryEngine(env.disk(), MemoryOptions.UNWALLED)) {
+            new ForwardingEngine(new MemoryEngine(env.disk(), MemoryOptions.WITHOUT_WAL)) {
               @Override
               public byte[] get(ColumnFamily family, byte[] key) {
                 valuesRead++;

@@ -141,7 +141,7 @@ final class BackupFixture {
   }
 
   static Engine scratch() {
-    return new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
+    return new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
   }
 
   /// The records at `ts`; see [#describe].

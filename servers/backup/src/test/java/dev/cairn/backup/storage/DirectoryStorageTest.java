@@ -31,7 +31,7 @@ final class DirectoryStorageTest extends StorageContract {
   /// Records the calls of the disk and its files, and throws `error` from the method `failing`.
   private ExternalStorage observed(String failing, IOException error) {
     return new DirectoryStorage(
-        root(), observe(Disk.class, ENV.disk(), failing, error), ENV.dice());
+        root(), observe(Disk.class, ENV.disk(), failing, error), ENV.random());
   }
 
   private <T> T observe(Class<T> type, T target, String failing, IOException error) {

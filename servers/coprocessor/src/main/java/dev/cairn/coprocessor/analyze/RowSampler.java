@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.coprocessor.context.MemoryBudget;
 import dev.cairn.coprocessor.context.RequestException;
 import java.io.IOException;
@@ -29,7 +29,7 @@ final class RowSampler {
 
   private final long sizeMax;
   private final long bytesMax;
-  private final Dice dice;
+  private final RandomSource random;
   private final MemoryBudget memory;
   private final Queue<Sample> samples =
       new PriorityQueue<>(Comparator.comparingLong(Sample::weight));
@@ -47,20 +47,20 @@ final class RowSampler {
   }
 
   /// @param sizeMax the number of rows, or 0 to use `rate`
-  RowSampler(long sizeMax, double rate, Dice dice, MemoryBudget memory) {
+  RowSampler(long sizeMax, double rate, RandomSource random, MemoryBudget memory) {
     if (sizeMax <= 0 && !(rate >= 0)) {
       throw RequestException.malformed("sample_rate must not be negative");
     }
     this.sizeMax = sizeMax > 0 ? sizeMax : Long.MAX_VALUE;
     this.bytesMax = Math.min(BYTES_MAX, memory.limit() / 2);
     this.weightFloor = sizeMax > 0 || rate >= 1 ? SKIP : (long) ((1 - rate) * 0x1p63);
-    this.dice = dice;
+    this.random = random;
     this.memory = memory;
   }
 
   /// Returns the weight with which the next row must be added, or [#SKIP].
   long draw() {
-    long weight = dice.nextLong() >>> 1;
+    long weight = random.nextLong() >>> 1;
     return weight > weightFloor ? weight : SKIP;
   }
 

@@ -48,7 +48,7 @@ final class RowSamplingTask implements Task {
     this.row = new SampledRow(scan.types());
     this.sampler =
         new RowSampler(
-            request.getSampleSize(), request.getSampleRate(), context.dice(), context.memory());
+            request.getSampleSize(), request.getSampleRate(), context.random(), context.memory());
     var writer = new DatumWriter();
     int columnCount = request.getColumnsInfoCount();
     long values = columnCount;

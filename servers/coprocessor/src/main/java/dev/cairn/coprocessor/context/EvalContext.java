@@ -1,6 +1,6 @@
 package dev.cairn.coprocessor.context;
 
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -86,8 +86,8 @@ public final class EvalContext {
     return Instant.ofEpochMilli(resources.clock().wallMillis());
   }
 
-  public Dice dice() {
-    return resources.dice();
+  public RandomSource random() {
+    return resources.random();
   }
 
   public void warn(SqlException warning) {

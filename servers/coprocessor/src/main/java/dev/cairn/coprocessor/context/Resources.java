@@ -1,7 +1,7 @@
 package dev.cairn.coprocessor.context;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 
 /// What the store lends to one request.
-public record Resources(Clock clock, Dice dice, MemoryBudget memory, StopCheck stop) {}
+public record Resources(Clock clock, RandomSource random, MemoryBudget memory, StopCheck stop) {}

@@ -54,7 +54,7 @@ public final class DagTask implements Task {
     var request = PlanParser.parse(input.plan(), input.env().memory());
     var memory = new CountingBudget(input.env().memory());
     var resources =
-        new Resources(input.env().clock(), input.env().dice(), memory, input.env().stop());
+        new Resources(input.env().clock(), input.env().random(), memory, input.env().stop());
     var context = new EvalContext(request.getFlags(), PlanParser.settings(request), resources);
     try {
       return new DagTask(request, context, memory, input);

@@ -173,7 +173,7 @@ public final class ExecutorCompiler {
     return executor.getTp() == ExecType.TypeStreamAgg
         ? AggregationExecutor.stream(input, accumulators, keys, context.memory())
         : AggregationExecutor.hash(
-            input, accumulators, keys, context.dice().nextLong(), context.memory());
+            input, accumulators, keys, context.random().nextLong(), context.memory());
   }
 
   private static List<SortKey> sortKeys(List<ByItem> items, ExpressionCompiler expressions) {

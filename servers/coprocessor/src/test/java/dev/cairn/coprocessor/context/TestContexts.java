@@ -27,7 +27,7 @@ public final class TestContexts {
 
   public static Resources resources(long memoryBytes) {
     var env = SystemEnv.create();
-    return new Resources(env.clock(), env.dice(), new Budget(memoryBytes), () -> {});
+    return new Resources(env.clock(), env.random(), new Budget(memoryBytes), () -> {});
   }
 
   private static final class Budget implements MemoryBudget {

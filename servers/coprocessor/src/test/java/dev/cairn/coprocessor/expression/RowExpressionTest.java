@@ -62,7 +62,7 @@ final class RowExpressionTest {
     var stopped =
         new Resources(
             plain.clock(),
-            plain.dice(),
+            plain.random(),
             plain.memory(),
             () -> {
               throw new CancellationException();

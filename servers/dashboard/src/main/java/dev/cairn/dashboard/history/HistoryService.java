@@ -40,7 +40,7 @@ public final class HistoryService implements AutoCloseable {
   public HistoryService(Env env, Leader leader) {
     this.clock = env.clock();
     this.leader = leader;
-    this.copier = new HistoryCopier(history, env.dice().nextLong() | 1);
+    this.copier = new HistoryCopier(history, env.random().nextLong() | 1);
     this.loop =
         env.loops()
             .open(

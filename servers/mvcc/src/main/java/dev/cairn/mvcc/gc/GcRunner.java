@@ -192,7 +192,7 @@ public final class GcRunner implements AutoCloseable {
     dependencies
         .kv()
         .write(
-            context(cursor).restingOn(cursor.view()),
+            context(cursor).fencedBy(cursor.view()),
             command(batch),
             outcome ->
                 dependencies.loop().execute(() -> onWriteOutcome(cursor, range, batch, outcome)));

@@ -2,7 +2,7 @@ package dev.cairn.server.trace;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Clock;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanContext;
@@ -30,14 +30,14 @@ public final class RequestTracer implements CompletedRequest.Listener {
   private final SlowLog slowLog;
   private final DoubleSupplier ratio;
   private final Clock clock;
-  private final Dice random;
+  private final RandomSource random;
 
   /// The caller keeps ownership of `exporter`.
   ///
   /// @param slowLog decides which requests are slow
   /// @param ratio the share of other requests to export, 0 to 1; may change at any time
   public RequestTracer(
-      OtlpTraceExporter exporter, SlowLog slowLog, DoubleSupplier ratio, Clock clock, Dice random) {
+      OtlpTraceExporter exporter, SlowLog slowLog, DoubleSupplier ratio, Clock clock, RandomSource random) {
     this.tracer = exporter.tracer();
     this.slowLog = slowLog;
     this.ratio = ratio;

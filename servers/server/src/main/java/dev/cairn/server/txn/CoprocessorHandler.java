@@ -1,6 +1,6 @@
 package dev.cairn.server.txn;
 
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.server.handler.ReadExecutor;
@@ -25,9 +25,9 @@ final class CoprocessorHandler implements RequestHandler<Request, Response> {
 
   /// @param requestBytesMax the memory that one request may hold
   static RequestHandler<Request, Response> create(
-      TxnReadContext reads, Dice dice, long requestBytesMax) {
+      TxnReadContext reads, RandomSource random, long requestBytesMax) {
     return new StaleReadFallback<>(
-        new CoprocessorHandler(new CoprocessorRun.Services(reads, dice, requestBytesMax)),
+        new CoprocessorHandler(new CoprocessorRun.Services(reads, random, requestBytesMax)),
         (request, context) -> request.toBuilder().setContext(context).build(),
         Response::getRegionError);
   }

@@ -1,6 +1,6 @@
 package dev.cairn.server.txn;
 
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.coprocessor.Coprocessor;
@@ -55,7 +55,7 @@ final class CoprocessorRun {
   private boolean wasSuspended;
 
   /// @param requestBytesMax the memory that one request may hold
-  record Services(TxnReadContext reads, Dice dice, long requestBytesMax) {}
+  record Services(TxnReadContext reads, RandomSource random, long requestBytesMax) {}
 
   private record Opened(MvccSource source, Task task) {}
 
@@ -185,7 +185,7 @@ final class CoprocessorRun {
     snapshot = taken;
     checkSafePoint();
     var source = new MvccSource(taken, memoryLocks, reads.newest(), options, query.keyspace());
-    var resources = new Resources(executor.clock(), services.dice(), memory, this::checkStop);
+    var resources = new Resources(executor.clock(), services.random(), memory, this::checkStop);
     var request = query.request();
     var input = new TaskInput(request.getData(), query.ranges(), query.paging(), source, resources);
     opened = new Opened(source, Coprocessor.open(request.getTp(), input));

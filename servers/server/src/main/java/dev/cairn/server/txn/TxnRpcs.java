@@ -1,7 +1,7 @@
 package dev.cairn.server.txn;
 
 import com.google.protobuf.Message;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.engine.replicated.ReplicatedKv;
@@ -172,7 +172,7 @@ public final class TxnRpcs {
       ReadExecutor reads,
       Dependencies dependencies,
       TxnRules rules,
-      Dice dice,
+      RandomSource random,
       long queryBytesMax) {
     var transactions = dependencies.transactions();
     kv = reads.kv();
@@ -188,7 +188,7 @@ public final class TxnRpcs {
     resolver = new RegionLockResolver(kv, transactions);
     flashback = new Flashback(kv, transactions);
     coprocessor =
-        CoprocessorHandler.create(readContext(reads, dependencies, rules), dice, queryBytesMax);
+        CoprocessorHandler.create(readContext(reads, dependencies, rules), random, queryBytesMax);
   }
 
   private static TxnReadContext readContext(

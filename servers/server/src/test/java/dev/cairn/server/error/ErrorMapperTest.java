@@ -118,7 +118,7 @@ final class ErrorMapperTest {
   /// client-rust does not retry ServerIsBusy; client-java retries in place on these words.
   @Test
   void aRequestDuringAMergeGetsAnErrorThatEveryClientRetries() {
-    try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED)) {
+    try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL)) {
       var merging =
           new ReadDelegate(
               REGION,

@@ -92,7 +92,7 @@ final class CompactHandlerTest {
 
   private final class PausedEngine extends ForwardingEngine {
     PausedEngine() {
-      super(new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED));
+      super(new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL));
     }
 
     @Override

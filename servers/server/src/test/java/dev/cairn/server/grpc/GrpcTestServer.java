@@ -152,7 +152,7 @@ final class GrpcTestServer implements AutoCloseable {
                     reading,
                     new RawRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX, clock),
                     () -> Timestamps.ofMillis(clock.wallMillis() - clockAheadMillis)),
-                new TxnRpcs(reading, txn, rules, env.dice(), QUERY_BYTES_MAX),
+                new TxnRpcs(reading, txn, rules, env.random(), QUERY_BYTES_MAX),
                 new RegionRpcs(splitting, destroyer, format, () -> safeTimestamp, feedback)),
             new NoRaft(),
             grpcMetrics,

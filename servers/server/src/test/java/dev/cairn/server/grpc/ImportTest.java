@@ -232,7 +232,7 @@ final class ImportTest {
     byte[] stored = new byte[key.length + 1];
     stored[0] = 'z';
     System.arraycopy(key, 0, stored, 1, key.length);
-    try (var engine = RocksEngine.open(directory.resolve("engine"), RocksOptions.unwalled());
+    try (var engine = RocksEngine.open(directory.resolve("engine"), RocksOptions.withoutWal());
         var writer = engine.sstWriter(file)) {
       writer.put(stored, value);
       writer.finish();

@@ -51,7 +51,7 @@ final class SurveyorTest {
   private final Surveyor surveyor;
 
   SurveyorTest(@TempDir Path root) throws IOException {
-    engine = RocksEngine.open(root.resolve("db"), RocksOptions.unwalled());
+    engine = RocksEngine.open(root.resolve("db"), RocksOptions.withoutWal());
     var config = SegmentRaftLogConfig.defaults().withSegmentBytes(1 << 20);
     log = SegmentRaftLog.open(SystemEnv.create().disk(), root.resolve("raft"), config);
     surveyor = new Surveyor(engine, log, true, FormatLevel.LEVEL_2);

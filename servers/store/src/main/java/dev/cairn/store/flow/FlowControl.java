@@ -1,6 +1,6 @@
 package dev.cairn.store.flow;
 
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.engine.replicated.RegionError;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -34,13 +34,13 @@ public final class FlowControl {
   private static final Throttle UNTHROTTLED = new Throttle(0, "");
 
   private final Supplier<FlowLimits> limits;
-  private final Dice random;
+  private final RandomSource random;
   private final WritePacer pacer;
   private final WriteRateController rate = new WriteRateController();
   private volatile Throttle throttle = UNTHROTTLED;
 
   /// Starts by accepting all writes. `limits` may change at any time.
-  public FlowControl(Supplier<FlowLimits> limits, Dice random, WritePacer pacer) {
+  public FlowControl(Supplier<FlowLimits> limits, RandomSource random, WritePacer pacer) {
     this.limits = limits;
     this.random = random;
     this.pacer = pacer;

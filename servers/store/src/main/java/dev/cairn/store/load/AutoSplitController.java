@@ -1,7 +1,7 @@
 package dev.cairn.store.load;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.engine.replicated.Region;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,12 +24,12 @@ public final class AutoSplitController {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final Supplier<LoadSplitLimits> limits;
-  private final Dice random;
+  private final RandomSource random;
   private final Map<Long, HotRegion> hot = new HashMap<>();
   private final Set<Long> checked = new HashSet<>();
 
   /// `limits` may change at any time.
-  public AutoSplitController(Supplier<LoadSplitLimits> limits, Dice random) {
+  public AutoSplitController(Supplier<LoadSplitLimits> limits, RandomSource random) {
     this.limits = limits;
     this.random = random;
   }

@@ -1,7 +1,7 @@
 package dev.cairn.store.load;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +81,7 @@ public final class ReadLoad {
   }
 
   /// Starts sampling up to `capacity` reads.
-  void startSampling(int capacity, Dice random) {
+  void startSampling(int capacity, RandomSource random) {
     reservoir = new ReadSampler(capacity, random);
   }
 }

@@ -1,7 +1,7 @@
 package dev.cairn.store.load;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,13 +11,13 @@ import java.util.List;
 /// is deliberately unsynchronized: a race may skip or sample an extra read, which is harmless.
 final class ReadSampler {
   private final int capacity;
-  private final Dice random;
+  private final RandomSource random;
   private final List<ReadRange> samples;
   private long passed;
   private int gap = 1;
   private int untilNextSample = 1;
 
-  ReadSampler(int capacity, Dice random) {
+  ReadSampler(int capacity, RandomSource random) {
     this.capacity = capacity;
     this.random = random;
     this.samples = new ArrayList<>(capacity);

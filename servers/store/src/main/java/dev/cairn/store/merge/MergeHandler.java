@@ -151,7 +151,7 @@ public final class MergeHandler {
     catchUp = request;
     var commit = request.commit();
     Invariant.check(
-        group.learnCommitted(commit.prevIndex(), commit.prevTerm(), commit.tail()),
+        group.appendCommitted(commit.prevIndex(), commit.prevTerm(), commit.tail()),
         () ->
             "the Raft log of region %d has lost entries before %d"
                 .formatted(group.id(), commit.prevIndex()));

@@ -37,7 +37,7 @@ public final class LoadSplitter {
     this.env = env;
     this.regions = regions;
     this.multiRaft = multiRaft;
-    this.watch = new AutoSplitController(limits, env.dice());
+    this.watch = new AutoSplitController(limits, env.random());
     this.lastCheckNanos = env.clock().monotonicNanos();
   }
 

@@ -42,7 +42,7 @@ final class WriteCodecTest {
   };
 
   private final MemoryEngine engine =
-      new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
+      new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
   private final ManualLoop loop = new ManualLoop();
   private final ApplyWorker worker =
       new ApplyWorker(loop, engine, new RaftstoreMetrics(SystemEnv.create().clock()));

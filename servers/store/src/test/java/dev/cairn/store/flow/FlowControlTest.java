@@ -23,7 +23,7 @@ final class FlowControlTest {
   private final FlowControl flow =
       new FlowControl(
           () -> new FlowLimits(10, 20, 1_000, 2_000),
-          SystemEnv.create().dice(),
+          SystemEnv.create().random(),
           new WritePacer(loop.clock(), () -> loop));
 
   private long refused() {

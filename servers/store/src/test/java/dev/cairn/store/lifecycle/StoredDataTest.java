@@ -30,7 +30,7 @@ final class StoredDataTest {
   private static final long REGION = 4;
 
   private final Disk disk = SystemEnv.create().disk();
-  private final MemoryEngine engine = new MemoryEngine(disk, MemoryOptions.UNWALLED);
+  private final MemoryEngine engine = new MemoryEngine(disk, MemoryOptions.WITHOUT_WAL);
   private final SegmentRaftLog log;
 
   StoredDataTest(@TempDir Path directory) {

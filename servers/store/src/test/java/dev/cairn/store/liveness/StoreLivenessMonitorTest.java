@@ -40,7 +40,7 @@ final class StoreLivenessMonitorTest {
     var region =
         new Region(
             REGION, KeyRange.ALL, new Epoch(1, 1), List.of(self, new Peer(12, 2, Peer.Role.VOTER)));
-    var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
+    var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
     var data = new ReadDelegate.DataHandle(engine, new Lease(1), () -> 0, () -> GcSafePoints.NONE);
     var regions = new RegionMap();
     regions.put(new ReadDelegate(region, new ReadDelegate.PeerRole(self, 1, self, true, 0), data));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.load.AutoSplitController.CheckResult;
@@ -24,12 +24,12 @@ final class AutoSplitControllerTest {
 
   private final Random random = new Random(7);
   private final AutoSplitController controller =
-      new AutoSplitController(() -> LoadSplitLimits.DEFAULT, dice());
+      new AutoSplitController(() -> LoadSplitLimits.DEFAULT, random());
   private final ReadLoad load = new ReadLoad();
   private final Region region = new Region(1, KeyRange.ALL, new Epoch(1, 1), List.of());
 
-  private Dice dice() {
-    return new Dice() {
+  private RandomSource random() {
+    return new RandomSource() {
       @Override
       public long nextLong() {
         return random.nextLong();
@@ -174,7 +174,7 @@ final class AutoSplitControllerTest {
   void samplingIsUniform() {
     int[] taken = new int[10];
     for (int round = 0; round < 400; round++) {
-      var reservoir = new ReadSampler(20, dice());
+      var reservoir = new ReadSampler(20, random());
       for (int i = 0; i < 10_000; i++) {
         reservoir.offer(Integer.toString(i / 1_000).getBytes(UTF_8));
       }

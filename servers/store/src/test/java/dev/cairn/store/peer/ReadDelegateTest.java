@@ -30,7 +30,7 @@ final class ReadDelegateTest {
       new Region(1, new KeyRange(Key.of("b"), Key.of("d")), new Epoch(4, 5), List.of(SELF, OTHER));
 
   private final MemoryEngine engine =
-      new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
+      new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
   private final Lease lease = new Lease(100);
   private long applied;
   private final ReadDelegate.DataHandle data =

@@ -54,7 +54,7 @@ final class ReplicaReadsTest {
     var leader = new Peer(2, 12, Peer.Role.VOTER);
     var follower = new Peer(3, 13, Peer.Role.VOTER);
     var region = new Region(1, KeyRange.ALL, new Epoch(4, 5), List.of(leader, follower));
-    try (var engine = new MemoryEngine(env.disk(), MemoryOptions.UNWALLED)) {
+    try (var engine = new MemoryEngine(env.disk(), MemoryOptions.WITHOUT_WAL)) {
       var regions = new RegionMap();
       var data = new ReadDelegate.DataHandle(engine, lease, () -> APPLIED, () -> GcSafePoints.NONE);
       var delegate =

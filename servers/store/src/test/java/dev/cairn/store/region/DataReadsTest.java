@@ -25,7 +25,7 @@ final class DataReadsTest {
       List.of("", "y", "y\u00ff\u00ff", "{", "{\0", "\u00ff");
 
   private final MemoryEngine engine =
-      new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
+      new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
   private final Reads reads = new DataReads(engine);
 
   @BeforeEach

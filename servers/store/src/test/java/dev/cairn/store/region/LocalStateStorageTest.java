@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 final class LocalStateStorageTest {
   private final MemoryEngine engine =
-      new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
+      new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
 
   @AfterEach
   void close() {

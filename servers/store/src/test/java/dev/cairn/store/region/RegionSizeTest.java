@@ -41,7 +41,7 @@ final class RegionSizeTest {
 
   @Test
   void noSplitKeyLiesBetweenTwoVersionsOfAKey() {
-    try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED)) {
+    try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL)) {
       for (int version = 1; version <= VERSIONS; version++) {
         write(engine, "a", version);
         write(engine, "b", version);
@@ -60,7 +60,7 @@ final class RegionSizeTest {
     var limits =
         new SplitLimits(
             Duration.ofSeconds(1), Duration.ofSeconds(1), 1 << 30, 2L << 30, 7, 10, 100);
-    try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED)) {
+    try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL)) {
       try (var batch = engine.batch()) {
         for (int i = 0; i < 1_000; i++) {
           batch.put(ColumnFamily.DEFAULT, DataKeys.encode(encoded("r" + i)), new byte[100]);
@@ -83,7 +83,7 @@ final class RegionSizeTest {
 
   @Test
   void aSingleKeyWithManyVersionsIsNotSplit() {
-    try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED)) {
+    try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL)) {
       for (int version = 1; version <= VERSIONS; version++) {
         write(engine, "a", version);
       }
@@ -95,7 +95,7 @@ final class RegionSizeTest {
   }
 
   private static MemoryEngine withRawKeys(List<Key> keys) {
-    var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
+    var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
     try (var batch = engine.batch()) {
       keys.forEach(
           key -> batch.put(ColumnFamily.DEFAULT, DataKeys.encode(key.bytes()), new byte[100]));

@@ -37,7 +37,7 @@ final class SnapshotCrashTest {
     private final CrashInjector injector = new CrashInjector();
     private final CrashDisk disk = new CrashDisk(injector);
     private final SnapshotHeader header;
-    private MemoryEngine memory = new MemoryEngine(disk, MemoryOptions.UNWALLED);
+    private MemoryEngine memory = new MemoryEngine(disk, MemoryOptions.WITHOUT_WAL);
 
     TestStore(CrashScenario scenario) throws IOException {
       this.scenario = scenario;
@@ -53,7 +53,7 @@ final class SnapshotCrashTest {
 
     /// Builds the snapshot on another engine and stores its files as a receiver would.
     SnapshotHeader receive(String name) throws IOException {
-      var source = new MemoryEngine(disk, MemoryOptions.UNWALLED);
+      var source = new MemoryEngine(disk, MemoryOptions.WITHOUT_WAL);
       SnapshotFixture.put(
           source,
           SnapshotFixture.withNeighbour(SnapshotFixture.NEW_DATA),

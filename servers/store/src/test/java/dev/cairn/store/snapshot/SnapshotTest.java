@@ -57,11 +57,11 @@ final class SnapshotTest {
 
   private Engine open(Kind kind, String name) {
     return switch (kind) {
-      case MEMORY -> new MemoryEngine(disk, MemoryOptions.UNWALLED);
+      case MEMORY -> new MemoryEngine(disk, MemoryOptions.WITHOUT_WAL);
       case ROCKS ->
           RocksEngine.open(
               directory.resolve(name),
-              RocksOptions.unwalled().withBlockCacheBytes(SMALL).withMemtableBytes(SMALL));
+              RocksOptions.withoutWal().withBlockCacheBytes(SMALL).withMemtableBytes(SMALL));
     };
   }
 

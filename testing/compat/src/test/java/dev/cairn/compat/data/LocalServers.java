@@ -50,6 +50,7 @@ final class LocalServers {
   }
 
   /// The system's environment with a wall clock that starts at `start`.
+  @SuppressWarnings("deprecation") // This class is also compiled against the releases.
   static Env envAt(Instant start) {
     var system = SystemEnv.create();
     var clock = new OffsetClock(system.clock());

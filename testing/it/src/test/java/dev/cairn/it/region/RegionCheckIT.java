@@ -130,7 +130,7 @@ final class RegionCheckIT {
 
   /// Overwrites a value directly in a stopped store's engine and returns the old one.
   private static byte[] overwrite(Member stopped, byte[] key, byte[] value) {
-    try (var engine = RocksEngine.open(stopped.dataDir().resolve("db"), RocksOptions.unwalled());
+    try (var engine = RocksEngine.open(stopped.dataDir().resolve("db"), RocksOptions.withoutWal());
         var batch = engine.batch()) {
       byte[] at = DataKeys.encode(key);
       byte[] before = engine.get(ColumnFamily.DEFAULT, at);

@@ -255,7 +255,7 @@ public final class PdNode implements RaftEndpoint {
       incarnation.etcd =
           SimEtcdService.open(env, leaderTerm, membership, cluster.mutant(), this::onLeaderError);
       var serving = env.loops().open("pd", this::onLeaderError);
-      var membershipService = new MembershipService(leaderTerm, membership, env.dice());
+      var membershipService = new MembershipService(leaderTerm, membership, env.random());
       int term = Math.toIntExact(leaderTerm.term());
       var services =
           new SimPdServices(

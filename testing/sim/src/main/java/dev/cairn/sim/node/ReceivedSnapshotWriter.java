@@ -21,7 +21,7 @@ final class ReceivedSnapshotWriter {
 
   GroupMessage.OfRaft write(GroupMessage.OfRaft message, byte[] header, List<byte[]> files) {
     var disk = process.env().disk();
-    var directory = root.resolve(message.group() + "-" + process.env().dice().nextLong());
+    var directory = root.resolve(message.group() + "-" + process.env().random().nextLong());
     try {
       disk.createDirectories(directory);
       for (int index = 0; index < files.size(); index++) {

@@ -43,7 +43,7 @@ public record SimEtcdService(EtcdStore service, Loop loop, boolean ignoresStartR
     var clock = mutant == Mutant.ETCD_LEASE_SHORT ? new FastClock(env.clock()) : env.clock();
     var header = EtcdServices.header(membership, leaderTerm.term());
     var dependencies =
-        new EtcdStore.Dependencies(clock, env.dice(), loop, header, leaderTerm::hasLease);
+        new EtcdStore.Dependencies(clock, env.random(), loop, header, leaderTerm::hasLease);
     var meta = mutant == Mutant.ETCD_BEFORE_QUORUM ? new EarlyAckMetaStore(leaderTerm) : leaderTerm;
     boolean ignoresStartRevision = mutant == Mutant.WATCH_FORGETS;
     try {
@@ -59,7 +59,7 @@ public record SimEtcdService(EtcdStore service, Loop loop, boolean ignoresStartR
   static SimEtcdService ofFollower(Env env, MetaView view, Loop loop) {
     var header = ResponseHeader.getDefaultInstance();
     var dependencies =
-        new EtcdStore.Dependencies(env.clock(), env.dice(), loop, header, () -> true);
+        new EtcdStore.Dependencies(env.clock(), env.random(), loop, header, () -> true);
     return new SimEtcdService(
         new EtcdStore(new ReadOnlyMetaStore(view), dependencies, _ -> {}), loop, false);
   }

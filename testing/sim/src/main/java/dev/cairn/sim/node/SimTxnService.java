@@ -103,7 +103,7 @@ public final class SimTxnService {
             new TxnRpcs.Dependencies(
                 transactions, readerLocks, pool, maxTsLimit, () -> FormatLevel.SUPPORTED),
             new TxnRules(RawFormat.V1, KEY_BYTES_MAX, RESPONSE_BYTES_MAX),
-            env.dice(),
+            env.random(),
             RESPONSE_BYTES_MAX);
     TxnRpcs.ROWS.forEach(
         rpc -> handlers.put(rpc.method().getInputType(), rpc.bind(rpcs).handler()));

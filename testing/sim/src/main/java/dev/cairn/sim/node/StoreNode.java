@@ -307,7 +307,7 @@ public final class StoreNode implements RaftEndpoint {
                 store::leaderRegions,
                 store,
                 indexes.garbage(),
-                Duration.ofMillis(500L + env.dice().nextInt(5_000)),
+                Duration.ofMillis(500L + env.random().nextInt(5_000)),
                 () ->
                     CompletableFuture.completedFuture(
                         store.safePoints().advance(cluster.gcSafePoints())),

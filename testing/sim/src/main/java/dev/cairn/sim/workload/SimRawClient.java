@@ -65,7 +65,7 @@ public final class SimRawClient {
     this.machine = machine;
     this.random = random;
     var env = Objects.requireNonNull(machine.process()).env();
-    this.router = new Router(env.clock(), env.dice());
+    this.router = new Router(env.clock(), env.random());
   }
 
   private Fiber fiber() {

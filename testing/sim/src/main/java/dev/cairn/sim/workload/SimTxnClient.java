@@ -29,11 +29,11 @@ final class SimTxnClient {
             random,
             Duration.ofMillis(random.between(2_000, 20_000)),
             Duration.ofMillis(random.logUniform(300, 3_000)));
-    this.lockTtlNanos = config.lockTime().toNanos();
+    this.lockTtlNanos = config.lockTtl().toNanos();
     var env = Objects.requireNonNull(client.machine().process()).env();
     boolean commitsTooEarly = client.cluster().mutant() == Mutant.COMMIT_TOO_EARLY;
     this.transactions =
-        new TxnClient(new SimTxnCluster(client, commitsTooEarly), env.clock(), env.dice(), config);
+        new TxnClient(new SimTxnCluster(client, commitsTooEarly), env.clock(), env.random(), config);
   }
 
   /// The public API for a client. Its timeout is short, so that commits end undetermined often.
@@ -42,7 +42,7 @@ final class SimTxnClient {
     var config = randomConfig(random, Duration.ofMillis(random.logUniform(500, 5_000)), lockTtl);
     var env = Objects.requireNonNull(client.machine().process()).env();
     return new Transactions(
-        TxnContext.of(new SimTxnCluster(client, false), env.clock(), env.dice(), config));
+        TxnContext.of(new SimTxnCluster(client, false), env.clock(), env.random(), config));
   }
 
   private static TxnConfig randomConfig(SeededRandom random, Duration timeout, Duration lockTtl) {

@@ -100,19 +100,19 @@ final class HistoryBuilder {
   /// A random history of a correct register: each client has one operation in flight, which takes
   /// effect at a random time before it completes. One write in `oneLostIn` never completes.
   static List<RegisterOperation> simulated(
-      SplittableRandom dice, int clients, int operations, int oneLostIn) {
+      SplittableRandom random, int clients, int operations, int oneLostIn) {
     var pending = new ArrayList<RegisterOperation>();
     long[] free = new long[clients];
     record Planned(long effectAt, long invokedAt, long completedAt, int client) {}
     var planned = new ArrayList<Planned>();
     for (int i = 0; i < operations; i++) {
-      int client = dice.nextInt(clients);
-      long invokedAt = free[client] + dice.nextLong(20);
-      long completedAt = invokedAt + 2 + dice.nextLong(30);
+      int client = random.nextInt(clients);
+      long invokedAt = free[client] + random.nextLong(20);
+      long completedAt = invokedAt + 2 + random.nextLong(30);
       free[client] = completedAt + 1;
       planned.add(
           new Planned(
-              invokedAt + dice.nextLong(completedAt - invokedAt), invokedAt, completedAt, client));
+              invokedAt + random.nextLong(completedAt - invokedAt), invokedAt, completedAt, client));
     }
     planned.sort(Comparator.comparingLong(Planned::effectAt));
     Optional<String> held = Optional.empty();
@@ -121,7 +121,7 @@ final class HistoryBuilder {
       var value = "v" + i;
       RegisterCall call;
       RegisterOutcome outcome;
-      switch (dice.nextInt(6)) {
+      switch (random.nextInt(6)) {
         case 0, 1 -> {
           call = new RegisterCall.Put("x", value);
           outcome = new RegisterOutcome.Done();
@@ -133,7 +133,7 @@ final class HistoryBuilder {
           held = Optional.empty();
         }
         case 3 -> {
-          boolean hits = dice.nextBoolean();
+          boolean hits = random.nextBoolean();
           var expected = hits ? held : Optional.of("not " + i);
           call = new RegisterCall.CompareAndSet("x", expected, value);
           outcome = new RegisterOutcome.Swapped(hits, held);
@@ -144,7 +144,7 @@ final class HistoryBuilder {
           outcome = new RegisterOutcome.Read(held);
         }
       }
-      boolean lost = dice.nextInt(oneLostIn) == 0 && !(outcome instanceof RegisterOutcome.Read);
+      boolean lost = random.nextInt(oneLostIn) == 0 && !(outcome instanceof RegisterOutcome.Read);
       pending.add(
           new RegisterOperation(
               0,

@@ -109,10 +109,10 @@ final class LinearizabilityCheckerTest {
     int accepted = 0;
     int refused = 0;
     for (int seed = 0; seed < 6_000; seed++) {
-      var dice = new SplittableRandom(seed);
-      var history = simulated(dice, 3, 2 + dice.nextInt(5), 8);
-      if (dice.nextInt(3) > 0) {
-        history = withOneResultChanged(dice, history);
+      var random = new SplittableRandom(seed);
+      var history = simulated(random, 3, 2 + random.nextInt(5), 8);
+      if (random.nextInt(3) > 0) {
+        history = withOneResultChanged(random, history);
       }
       boolean possible = BruteForceChecker.explains(history);
       assertThat(
@@ -190,11 +190,11 @@ final class LinearizabilityCheckerTest {
   }
 
   private static List<RegisterOperation> withOneResultChanged(
-      SplittableRandom dice, List<RegisterOperation> history) {
+      SplittableRandom random, List<RegisterOperation> history) {
     var wrong = new ArrayList<>(history);
-    int chosen = dice.nextInt(history.size());
+    int chosen = random.nextInt(history.size());
     var one = history.get(chosen);
-    var other = Optional.of("v" + dice.nextInt(history.size()));
+    var other = Optional.of("v" + random.nextInt(history.size()));
     RegisterOutcome outcome =
         switch (one.outcome()) {
           case RegisterOutcome.Read _ -> new RegisterOutcome.Read(other);

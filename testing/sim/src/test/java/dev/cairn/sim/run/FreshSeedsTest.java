@@ -27,7 +27,7 @@ final class FreshSeedsTest {
   @EnumSource(names = {"RAW", "BACKUP", "SAGA"})
   void freshSeedsHaveNoViolation(WorkloadKind workload) {
     var env = SystemEnv.create();
-    long first = Long.getLong("sim.seed", env.dice().nextLong() >>> 24);
+    long first = Long.getLong("sim.seed", env.random().nextLong() >>> 24);
     long minutes = Long.getLong("sim.minutes", 1);
     var limit = new Swarm.Limit(Long.MAX_VALUE, Duration.ofMinutes(minutes).toNanos());
     var outcome =

@@ -88,7 +88,7 @@ public final class StoreCluster implements AutoCloseable {
   public long start(int number) throws IOException {
     var dir = root.resolve("store" + number);
     env.disk().createDirectories(dir);
-    var engine = RocksEngine.open(dir.resolve("db"), RocksOptions.unwalled());
+    var engine = RocksEngine.open(dir.resolve("db"), RocksOptions.withoutWal());
     var log = SegmentRaftLog.open(env.disk(), dir.resolve("raft"), SegmentRaftLogConfig.defaults());
     long id = new Bootstrap(engine, log, pd).run();
     var dependencies =

@@ -372,7 +372,7 @@ public abstract class EngineContract extends EngineDurabilityContract {
 
   @Test
   void randomOperationsMatchTheModel() {
-    long seed = Long.getLong("cairn.seed", SystemEnv.create().dice().nextLong());
+    long seed = Long.getLong("cairn.seed", SystemEnv.create().random().nextLong());
     var model = new EngineModel(seed, engine, directory, this::crash, this::restart);
     try {
       engine = model.run(STEPS);

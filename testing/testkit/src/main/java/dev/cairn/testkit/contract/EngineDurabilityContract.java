@@ -93,7 +93,7 @@ abstract class EngineDurabilityContract extends EngineFixture {
   @Test
   void withAWalEveryWriteIsDurable() {
     engine.close();
-    engine = open(directory.resolve("walled"), true);
+    engine = open(directory.resolve("hasWal"), true);
     putAll(DEFAULT, "a");
     putAll(RAFT, "b");
     write(batch -> batch.deleteRange(DEFAULT, range("b", "")));

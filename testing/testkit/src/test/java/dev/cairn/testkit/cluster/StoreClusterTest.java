@@ -450,9 +450,9 @@ final class StoreClusterTest {
     });
     var now = view(first);
     var address = cluster.context(first, false);
-    assertThat(cluster.put(first, address.restingOn(before), "k", "2"))
+    assertThat(cluster.put(first, address.fencedBy(before), "k", "2"))
         .isEqualTo(new WriteOutcome.Refused(new RegionError.StaleCommand()));
-    assertThat(cluster.put(first, address.restingOn(now), "k", "3"))
+    assertThat(cluster.put(first, address.fencedBy(now), "k", "3"))
         .isInstanceOf(WriteOutcome.Applied.class);
     assertThat(served(() -> cluster.get(first, "k", false))).contains("3");
   }

@@ -14,7 +14,7 @@ final class MemoryEngineContractTest extends EngineContract {
 
   @Override
   protected Engine open(Path home, boolean withWal) {
-    return new MemoryEngine(disk, withWal ? MemoryOptions.WALLED : MemoryOptions.UNWALLED);
+    return new MemoryEngine(disk, withWal ? MemoryOptions.WITH_WAL : MemoryOptions.WITHOUT_WAL);
   }
 
   @Override
@@ -30,6 +30,6 @@ final class MemoryEngineContractTest extends EngineContract {
 
   @Override
   protected Engine openCheckpoint(Path checkpoint) {
-    return MemoryEngine.openCheckpoint(disk, checkpoint, MemoryOptions.UNWALLED);
+    return MemoryEngine.openCheckpoint(disk, checkpoint, MemoryOptions.WITHOUT_WAL);
   }
 }

@@ -17,14 +17,14 @@ final class RocksEngineContractTest extends EngineContract {
   private static final long SMALL = 8 << 20;
 
   private Path home = Path.of("");
-  private RocksOptions options = RocksOptions.unwalled();
+  private RocksOptions options = RocksOptions.withoutWal();
   private int crashes;
 
   @Override
   protected Engine open(Path newHome, boolean withWal) {
     home = newHome;
     options =
-        (withWal ? RocksOptions.withWal() : RocksOptions.unwalled())
+        (withWal ? RocksOptions.withWal() : RocksOptions.withoutWal())
             .withBlockCacheBytes(SMALL)
             .withMemtableBytes(4 * SMALL);
     return RocksEngine.open(home, options);

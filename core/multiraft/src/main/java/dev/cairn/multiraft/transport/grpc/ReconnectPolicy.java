@@ -1,6 +1,6 @@
 package dev.cairn.multiraft.transport.grpc;
 
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.net.channel.Backoff;
 import java.time.Duration;
 
@@ -32,7 +32,7 @@ final class ReconnectPolicy {
   private boolean everLogged;
   private long loggedNanos;
 
-  ReconnectPolicy(LinkConfig config, Dice random) {
+  ReconnectPolicy(LinkConfig config, RandomSource random) {
     this.backoff = new Backoff(config.retryInterval(), config.maxRetryInterval(), random);
   }
 

@@ -101,7 +101,7 @@ final class StoreLink {
     this.clock = dependencies.env().clock();
     this.config = dependencies.config();
     this.timers = dependencies.timers();
-    this.reconnectPolicy = new ReconnectPolicy(config, dependencies.env().dice());
+    this.reconnectPolicy = new ReconnectPolicy(config, dependencies.env().random());
   }
 
   /// The address that the link is connected or connecting to; empty if none.

@@ -2,13 +2,13 @@ package dev.cairn.multiraft.transport.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class ReconnectPolicyTest {
-  private static final Dice LOW =
-      new Dice() {
+  private static final RandomSource LOW =
+      new RandomSource() {
         @Override
         public long nextLong() {
           return 0;

@@ -54,9 +54,9 @@ final class UuidFunctions {
     long ticks =
         UNIX_EPOCH_TICKS
             + context.now().toEpochMilli() * TICKS_PER_MILLI
-            + context.dice().nextInt((int) TICKS_PER_MILLI);
+            + context.random().nextInt((int) TICKS_PER_MILLI);
     long high = ticks << 32 | (ticks >>> 32 & 0xFFFF) << 16 | 0x1000 | (ticks >>> 48 & 0xFFF);
-    long low = context.dice().nextLong() >>> 2 | Long.MIN_VALUE | MULTICAST_BIT;
+    long low = context.random().nextLong() >>> 2 | Long.MIN_VALUE | MULTICAST_BIT;
     return new UUID(high, low).toString().getBytes(US_ASCII);
   }
 

@@ -31,7 +31,7 @@ class LongSearchTest {
 
   private void assertStops(ScalarFuncSig signature, SqlType result, Expression... arguments) {
     var usual = TestContexts.resources();
-    var resources = new Resources(usual.clock(), usual.dice(), usual.memory(), this::check);
+    var resources = new Resources(usual.clock(), usual.random(), usual.memory(), this::check);
     var calls =
         new Calls(new EvalContext(TestContexts.SELECT, EvalContext.Settings.DEFAULT, resources));
 

@@ -45,7 +45,7 @@ final class TimeCalls {
     var settings = new EvalContext.Settings(ZoneId.of(zone), 0, 4, 1 << 20);
     var clock = new ManualClock(0, Instant.parse("2024-02-29T23:30:00.125Z").toEpochMilli());
     var real = TestContexts.resources();
-    var resources = new Resources(clock, real.dice(), real.memory(), real.stop());
+    var resources = new Resources(clock, real.random(), real.memory(), real.stop());
     return new Calls(new EvalContext(TestContexts.SELECT, settings, resources));
   }
 

@@ -80,7 +80,7 @@ public final class PeerConnections implements AutoCloseable {
         new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT.with(tls.tls()));
     closeActions.push(probeChannels::close);
     this.probe = new GrpcPeerProbe(probeChannels);
-    this.locator = new PeerLocator(membership, group, env.dice().nextLong() | 1, hints, probe);
+    this.locator = new PeerLocator(membership, group, env.random().nextLong() | 1, hints, probe);
     if (listen == null) {
       this.transport = null;
     } else {

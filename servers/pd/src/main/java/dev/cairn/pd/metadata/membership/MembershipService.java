@@ -1,6 +1,6 @@
 package dev.cairn.pd.metadata.membership;
 
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.pd.metadata.kv.MetaBatch;
@@ -38,10 +38,10 @@ public final class MembershipService {
 
   private final MembershipAdmin admin;
   private final Membership membership;
-  private final Dice random;
+  private final RandomSource random;
 
   /// `random` generates member ids.
-  public MembershipService(MembershipAdmin admin, Membership membership, Dice random) {
+  public MembershipService(MembershipAdmin admin, Membership membership, RandomSource random) {
     this.admin = admin;
     this.membership = membership;
     this.random = random;

@@ -86,7 +86,7 @@ public final class ForcedCluster {
     long group = old.group();
     long applied = new ReplicaStorage(engine, log, env.disk()).recover(group).index();
     var changes = new MetaBatch();
-    try (var preview = new MemoryEngine(env.disk(), MemoryOptions.UNWALLED)) {
+    try (var preview = new MemoryEngine(env.disk(), MemoryOptions.WITHOUT_WAL)) {
       try (var batch = preview.batch()) {
         for (var entry : new EngineView(engine).range(KeyRange.ALL, Integer.MAX_VALUE)) {
           batch.put(ColumnFamily.DEFAULT, entry.key().bytes(), entry.value());
@@ -98,7 +98,7 @@ public final class ForcedCluster {
       dropOtherMembers(new Membership(meta, old.self(), () -> 0), group, peerUrls, changes);
       raiseCounters(meta, tsoWindow, changes);
     }
-    var identity = new MemberIdentity(Math.max(1, env.dice().nextLong() >>> 1), old.self());
+    var identity = new MemberIdentity(Math.max(1, env.random().nextLong() >>> 1), old.self());
     long term = Math.max(log.hardState(group).term(), log.lastTerm(group));
     try (var batch = engine.batch()) {
       replayLog(group, applied, batch);

@@ -2,7 +2,7 @@ package dev.cairn.pd.service.etcd;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Clock;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.pd.metadata.kv.MetaBatch;
@@ -59,7 +59,7 @@ public final class EtcdStore {
   private static final int EXPIRATIONS_PER_TICK = 500;
 
   private final Clock clock;
-  private final Dice random;
+  private final RandomSource random;
   private final Loop loop;
   private final ResponseHeader headerTemplate;
   private final BooleanSupplier hasLease;
@@ -83,7 +83,7 @@ public final class EtcdStore {
   /// @param hasLease whether the leader lease is valid
   public record Dependencies(
       Clock clock,
-      Dice random,
+      RandomSource random,
       Loop loop,
       ResponseHeader headerTemplate,
       BooleanSupplier hasLease) {}

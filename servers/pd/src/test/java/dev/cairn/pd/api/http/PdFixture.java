@@ -59,7 +59,7 @@ final class PdFixture implements AutoCloseable {
     clock = new OffsetClock(env.clock());
     pd =
         PdServer.start(
-            new Env(clock, env.dice(), env.disk(), env.loops()),
+            new Env(clock, env.random(), env.disk(), env.loops()),
             PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
     channel = NettyChannelBuilder.forTarget(pd.clientAddress()).usePlaintext().build();
     calls = PDGrpc.newBlockingStub(channel);

@@ -2,7 +2,7 @@ package dev.cairn.pd.metadata.membership;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.env.Loops;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.MetaBatch;
@@ -59,7 +59,7 @@ public final class FakeMembershipAdmin implements MembershipAdmin {
   }
 
   /// Generates sequential ids from 101.
-  private static final class SequentialIds implements Dice {
+  private static final class SequentialIds implements RandomSource {
     private long last = 100;
 
     @Override

@@ -34,7 +34,7 @@ final class ForcedClusterTest {
   private static final Duration WINDOW = Duration.ofSeconds(3);
 
   private final Env env = SystemEnv.create();
-  private final MemoryEngine engine = new MemoryEngine(env.disk(), MemoryOptions.UNWALLED);
+  private final MemoryEngine engine = new MemoryEngine(env.disk(), MemoryOptions.WITHOUT_WAL);
   private final RaftLog log;
   private final MemberIdentity old;
 

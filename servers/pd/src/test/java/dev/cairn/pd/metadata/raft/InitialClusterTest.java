@@ -30,7 +30,7 @@ final class InitialClusterTest {
   @TempDir private Path dir;
 
   private <T> T withStorage(String directory, BiFunction<Engine, RaftLog, T> work) {
-    try (var engine = RocksEngine.open(dir.resolve(directory), RocksOptions.unwalled());
+    try (var engine = RocksEngine.open(dir.resolve(directory), RocksOptions.withoutWal());
         var log =
             SegmentRaftLog.open(
                 env.disk(), dir.resolve(directory + "-raft"), SegmentRaftLogConfig.defaults())) {

@@ -3,7 +3,7 @@ package dev.cairn.pd.service.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.testing.ManualLoop;
 import java.util.ArrayList;
@@ -94,8 +94,8 @@ final class EtcdFixture {
 
   private EtcdStore openStore() {
     var random = new Random(7);
-    var dice =
-        new Dice() {
+    var source =
+        new RandomSource() {
           @Override
           public long nextLong() {
             return random.nextLong();
@@ -107,7 +107,7 @@ final class EtcdFixture {
           }
         };
     var header = ResponseHeader.newBuilder().setClusterId(1).setMemberId(2).setRaftTerm(3).build();
-    var around = new EtcdStore.Dependencies(loop.clock(), dice, loop, header, () -> true);
+    var around = new EtcdStore.Dependencies(loop.clock(), source, loop, header, () -> true);
     return new EtcdStore(meta, around, failures::add);
   }
 
