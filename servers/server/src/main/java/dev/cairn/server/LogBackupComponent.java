@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /// Runs a store's log backup worker, and connects it to its gRPC service and to the metrics.
 final class LogBackupComponent implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(LogBackupComponent.class);
+  private static final Logger log = LoggerFactory.getLogger(LogBackupComponent.class);
 
   private final LogBackupWorker worker;
   private final LogBackupService service;
@@ -99,7 +99,7 @@ final class LogBackupComponent implements AutoCloseable {
             .join();
     for (var result : results) {
       if (!result.success()) {
-        LOG.atWarn()
+        log.atWarn()
             .addKeyValue("reason", result.error())
             .log(
                 "log backup flush before shutdown failed; the next leaders scan the regions again");

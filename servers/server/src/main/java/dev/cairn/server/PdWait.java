@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param isUnlimited whether a step is repeated for as long as PD is unreachable
 record PdWait(PdClient pd, boolean isUnlimited) {
-  private static final Logger LOG = LoggerFactory.getLogger(PdWait.class);
+  private static final Logger log = LoggerFactory.getLogger(PdWait.class);
 
   /// A step that is safe to repeat after any of its calls to PD has timed out.
   interface Step<T> {
@@ -28,7 +28,7 @@ record PdWait(PdClient pd, boolean isUnlimited) {
         if (!isUnlimited || e.code() != ErrorCode.PD_UNREACHABLE || pd.deniesAccess()) {
           throw e;
         }
-        LOG.atWarn()
+        log.atWarn()
             .addKeyValue("reason", e.getMessage())
             .log(
                 "store is waiting for PD; check that PD is running, that --pd names its client"

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /// Lets a recovered PD learn this store's state, without a restart of the store. It polls PD only
 /// while PD accepts no heartbeats.
 final class RecoveryComponent implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(RecoveryComponent.class);
+  private static final Logger log = LoggerFactory.getLogger(RecoveryComponent.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
@@ -119,7 +119,7 @@ final class RecoveryComponent implements AutoCloseable {
     } catch (RuntimeException e) {
       // The survey reads a store that keeps serving, and may meet a log that was just truncated.
       if (!closing.isDone()) {
-        LOG.atWarn().addKeyValue("reason", e).log("cannot report this store to PD; retrying");
+        log.atWarn().addKeyValue("reason", e).log("cannot report this store to PD; retrying");
       }
     }
     loop.schedule(POLL_INTERVAL, this::tick);
@@ -132,7 +132,7 @@ final class RecoveryComponent implements AutoCloseable {
     var lookup = CompletableFuture.anyOf(dependencies.cluster().pd().store(id), closing);
     if (PdClient.await(lookup) instanceof StoreLookup.NotFound) {
       dependencies.placement().putStore(id);
-      LOG.atInfo().addKeyValue("store", id).log("PD did not know this store; registered again");
+      log.atInfo().addKeyValue("store", id).log("PD did not know this store; registered again");
     }
   }
 

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /// Keeps RocksDB's stall triggers above the flow control limits when those are changed online.
 /// Close it before the engine. Thread-safe.
 final class StallTriggerUpdater implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(StallTriggerUpdater.class);
+  private static final Logger log = LoggerFactory.getLogger(StallTriggerUpdater.class);
 
   private final RocksEngine engine;
   private StallTriggers current;
@@ -32,7 +32,7 @@ final class StallTriggerUpdater implements AutoCloseable {
     try {
       engine.setStallTriggers(wanted);
     } catch (CairnException failed) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("cause", failed.getMessage())
           .log("RocksDB may stall writes before the new flow control limits; restart the store");
     }

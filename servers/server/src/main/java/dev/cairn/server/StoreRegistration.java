@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /// The startup steps that register a store with PD.
 final class StoreRegistration {
-  private static final Logger LOG = LoggerFactory.getLogger(StoreRegistration.class);
+  private static final Logger log = LoggerFactory.getLogger(StoreRegistration.class);
 
   private StoreRegistration() {}
 
@@ -33,7 +33,7 @@ final class StoreRegistration {
                 StoreSettingFields.of(
                     config.storage().rawFormat().code(), context.memory().messageMax()));
     if (!HostPort.parse(store.getAddress(), "--advertise-addr").isValidTarget()) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("address", store.getAddress())
           .addKeyValue("rule", HostPort.HOST_SYNTAX)
           .log(
@@ -81,7 +81,7 @@ final class StoreRegistration {
     try {
       var _ = wait.until(() -> PdClient.await(wait.pd().keyspace("DEFAULT")));
     } catch (CairnException failed) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("reason", failed)
           .log(
               "Cannot load the default keyspace from PD; starting anyway, but some API V2 clients"

@@ -63,7 +63,7 @@ public final class StoreServer implements AutoCloseable {
   /// The TiKV version reported to PD. Clients choose their features by it.
   public static final String REPORTED_VERSION = TikvVersion.REPORTED;
 
-  private static final Logger LOG = LoggerFactory.getLogger(StoreServer.class);
+  private static final Logger log = LoggerFactory.getLogger(StoreServer.class);
   private static final int DISK_READS_MAX = 16_384;
   private static final Duration CALLS_GRACE = Duration.ofMillis(200);
 
@@ -212,7 +212,7 @@ public final class StoreServer implements AutoCloseable {
     teardown.push("status", statusPort::close);
     status = statusPort;
 
-    LOG.atInfo().addKeyValue("pd", config.pd().endpoints()).log("store is connecting to PD");
+    log.atInfo().addKeyValue("pd", config.pd().endpoints()).log("store is connecting to PD");
     var pdWait = new PdWait(cluster.pd(), waitsForPd);
     long clusterId =
         pdWait.until(() -> {
@@ -353,7 +353,7 @@ public final class StoreServer implements AutoCloseable {
     running = started;
     started.grpc.setServing(true);
     recheckReadiness();
-    LOG.atInfo()
+    log.atInfo()
         .addKeyValue("store", started.store.id())
         .addKeyValue("address", started.grpc.address())
         .addKeyValue("status", started.statusAddress)
@@ -413,11 +413,11 @@ public final class StoreServer implements AutoCloseable {
               default -> false;
             };
     if (thrown instanceof CorruptDataException) {
-      LOG.atWarn().addKeyValue("cause", thrown.getMessage()).log("request failed");
+      log.atWarn().addKeyValue("cause", thrown.getMessage()).log("request failed");
     } else if (broken) {
       fail(thrown);
     } else {
-      LOG.atError()
+      log.atError()
           .setCause(thrown)
           .log("A request failed because of a bug; the store keeps running. Please report this");
     }
@@ -508,7 +508,7 @@ public final class StoreServer implements AutoCloseable {
       if (flushed) {
         started.logBackup.flushBeforeShutdown(deadline);
       }
-      LOG.atInfo()
+      log.atInfo()
           .addKeyValue("store", started.store.id())
           .addKeyValue("leaders_left", left)
           .log("store is stopping");

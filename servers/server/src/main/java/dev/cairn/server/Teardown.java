@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /// Closes resources in the reverse order of their opening. Not thread-safe.
 final class Teardown implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Teardown.class);
+  private static final Logger log = LoggerFactory.getLogger(Teardown.class);
 
   /// Closes one resource.
   interface Step {
@@ -41,7 +41,7 @@ final class Teardown implements AutoCloseable {
       try {
         next.step.run();
       } catch (IOException | RuntimeException failed) {
-        LOG.atWarn()
+        log.atWarn()
             .addKeyValue("resource", next.name)
             .setCause(failed)
             .log("failed to close a resource; closing the remaining ones");

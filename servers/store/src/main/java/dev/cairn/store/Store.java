@@ -70,7 +70,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safe, except [#start] and [#close].
 public final class Store implements ReplicatedKv, AutoCloseable {
-  private static final Logger logger = LoggerFactory.getLogger(Store.class);
+  private static final Logger log = LoggerFactory.getLogger(Store.class);
   private static final String SNAPSHOT_DIR = "snap";
   private static final int SNAPSHOT_THREADS = 2;
   private static final int SNAPSHOT_QUEUE_MAX = 4096;
@@ -265,7 +265,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
 
   private void fail(Throwable cause) {
     if (failure.compareAndSet(null, cause)) {
-      logger
+      log
           .atError()
           .setCause(cause)
           .addKeyValue("store", id)

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread: its own loop.
 final class StoreTicker implements AutoCloseable {
-  private static final Logger logger = LoggerFactory.getLogger(StoreTicker.class);
+  private static final Logger log = LoggerFactory.getLogger(StoreTicker.class);
   private static final Duration DISK_CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration FLOW_CONTROL_INTERVAL = Duration.ofMillis(500);
   private static final Duration RAFT_LOG_GC_INTERVAL = Duration.ofSeconds(10);
@@ -39,7 +39,7 @@ final class StoreTicker implements AutoCloseable {
   private final Env env;
   private final StoreConfig config;
   private final Engine engine;
-  private final RaftLog log;
+  private final RaftLog raftLog;
   private final PdGateway pd;
   private final Dependencies deps;
   private final Loop loop;
@@ -61,7 +61,7 @@ final class StoreTicker implements AutoCloseable {
     this.store = storeDeps.id();
     this.env = storeDeps.env();
     this.engine = storeDeps.engine();
-    this.log = storeDeps.log();
+    this.raftLog = storeDeps.log();
     this.pd = storeDeps.pd();
     this.config = config;
     this.deps = deps;
@@ -88,9 +88,9 @@ final class StoreTicker implements AutoCloseable {
   /// A rarely written Region keeps its few entries for long, which pins everything written to the
   /// log after them.
   private void gcRaftLog() {
-    log.collectGarbage();
-    if (log.diskBytes() > config.raftLogBytesMax()) {
-      deps.compactLogs.accept(log.heldBackBy());
+    raftLog.collectGarbage();
+    if (raftLog.diskBytes() > config.raftLogBytesMax()) {
+      deps.compactLogs.accept(raftLog.heldBackBy());
     }
   }
 
@@ -111,7 +111,7 @@ final class StoreTicker implements AutoCloseable {
   }
 
   private void checkDiskSpace() {
-    long used = engine.statistics().getOrDefault("sst_bytes", 0L) + log.diskBytes();
+    long used = engine.statistics().getOrDefault("sst_bytes", 0L) + raftLog.diskBytes();
     var space = measureSpace().limitedTo(config.capacityBytes(), used);
     var before = deps.disk.localUsage();
     deps.disk.updateLocalSpace(space.available(), space.total());
@@ -120,7 +120,7 @@ final class StoreTicker implements AutoCloseable {
         new StoreHeartbeatReporter.Space(
             space.total(), space.available(), used, now != DiskUsage.NORMAL));
     if (now != before) {
-      logger
+      log
           .atWarn()
           .addKeyValue("store", store)
           .addKeyValue("available_bytes", space.available())

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /// Runs a store, and restarts it within the process when a corrupt data file requires that: RocksDB
 /// rejects writes after a compaction has met one, and removes some files only while it is closed.
 final class ReopeningStore implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ReopeningStore.class);
+  private static final Logger log = LoggerFactory.getLogger(ReopeningStore.class);
 
   /// Two are expected for one file. More mean that restarting does not help.
   private static final int RESTARTS_PER_FILE_MAX = 4;
@@ -48,7 +48,7 @@ final class ReopeningStore implements AutoCloseable {
           fatal.complete(failure);
           return;
         }
-        LOG.atWarn()
+        log.atWarn()
             .addKeyValue("file", file)
             .addKeyValue("cause", failure.getMessage())
             .log("restarting the store within this process because of a corrupt data file");

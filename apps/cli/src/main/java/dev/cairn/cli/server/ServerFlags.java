@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 
 /// The configuration and logging flags that a store and PD share.
 final class ServerFlags {
-  private static final Logger LOG = LoggerFactory.getLogger(ServerFlags.class);
+  private static final Logger log = LoggerFactory.getLogger(ServerFlags.class);
 
   @Option(
       names = {"--config", "-C"},
@@ -88,7 +88,7 @@ final class ServerFlags {
       console.note("warning: " + ConfigDialect.warning(withoutEffect));
     }
     if (configCheck) {
-      Tls.open(tls, SystemEnv.create(), failure -> LOG.error("TLS check failed", failure)).close();
+      Tls.open(tls, SystemEnv.create(), failure -> log.error("TLS check failed", failure)).close();
       AccessControl.check(tls, rolesPath, auditLogPath, SystemEnv.create().disk());
     }
     if (printConfig) {
@@ -106,7 +106,7 @@ final class ServerFlags {
     } else {
       LogSetup.toFile(file, level);
       if (!withoutEffect.isEmpty()) {
-        LOG.atWarn().log(ConfigDialect.warning(withoutEffect));
+        log.atWarn().log(ConfigDialect.warning(withoutEffect));
       }
     }
     LogSetup.adjust(level, redacts);

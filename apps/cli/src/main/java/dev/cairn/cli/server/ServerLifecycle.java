@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps a server process running until a signal (SIGTERM or SIGINT, graceful) or a fatal error.
 public final class ServerLifecycle {
-  private static final Logger LOG = LoggerFactory.getLogger(ServerLifecycle.class);
+  private static final Logger log = LoggerFactory.getLogger(ServerLifecycle.class);
 
   private ServerLifecycle() {}
 
@@ -39,11 +39,11 @@ public final class ServerLifecycle {
     var inner = failure instanceof CompletionException ? failure.getCause() : null;
     var cause = inner == null ? failure : inner;
     if (isNormalExit.test(cause)) {
-      LOG.atInfo().log("shutting down: {}", cause.getMessage());
+      log.atInfo().log("shutting down: {}", cause.getMessage());
       closeOnce.run();
       return Exit.OK;
     }
-    LOG.atError()
+    log.atError()
         .setCause(cause)
         .log("fatal server error; the process exits. Fix the cause below, then restart it");
     closeOnce.run();
@@ -63,7 +63,7 @@ public final class ServerLifecycle {
         // Only the end of the input matters.
       }
     } catch (IOException e) {
-      LOG.atDebug()
+      log.atDebug()
           .setCause(e)
           .log("standard input failed; assuming that the parent process exited");
     }

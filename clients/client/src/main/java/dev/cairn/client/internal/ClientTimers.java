@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe.
 
 public final class ClientTimers implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ClientTimers.class);
+  private static final Logger log = LoggerFactory.getLogger(ClientTimers.class);
 
   private final Map<Long, CompletableFuture<@Nullable Void>> waiting = new ConcurrentHashMap<>();
   private final AtomicLong lastId = new AtomicLong();
@@ -26,7 +26,7 @@ public final class ClientTimers implements AutoCloseable {
   ClientTimers(EventLoops eventLoops) {
     this.loop =
         eventLoops.loop(
-            thrown -> LOG.error("the client's timers stopped because of a bug", thrown));
+            thrown -> log.error("the client's timers stopped because of a bug", thrown));
   }
 
   /// Completes after `delay`, or fails with [UnavailableException] when the client closes.

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread: its own loop, which it blocks; [#close] on any thread.
 public final class SlowScanCompactor implements AutoCloseable {
-  private static final Logger logger = LoggerFactory.getLogger(SlowScanCompactor.class);
+  private static final Logger log = LoggerFactory.getLogger(SlowScanCompactor.class);
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
   private static final Duration LONG_PAUSE_MIN = Duration.ofSeconds(30);
   private static final Duration FAILURE_PAUSE = Duration.ofSeconds(30);
@@ -89,7 +89,7 @@ public final class SlowScanCompactor implements AutoCloseable {
       return begin(compaction) && compaction.run();
     } catch (CairnException failure) {
       // If the engine is broken, the next write reports it.
-      logger
+      log
           .atWarn()
           .addKeyValue("cf", range.family().familyName())
           .setCause(failure)

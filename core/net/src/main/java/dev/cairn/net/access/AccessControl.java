@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// The roles file is reloaded every ten seconds. An invalid file is logged, and the previous roles
 /// stay in use. Thread-safe; only [#open] and [#close] block.
 public final class AccessControl implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
+  private static final Logger log = LoggerFactory.getLogger(AccessControl.class);
   private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(10);
   private static final Duration AUDIT_PERIOD = Duration.ofMinutes(1);
 
@@ -129,13 +129,13 @@ public final class AccessControl implements AutoCloseable {
       var loaded = readRoles(rolesPath, tls, disk);
       if (!loaded.equals(roles)) {
         roles = loaded;
-        LOG.atInfo().addKeyValue("file", rolesPath).log("reloaded the roles");
+        log.atInfo().addKeyValue("file", rolesPath).log("reloaded the roles");
       }
       reloadFailure = "";
     } catch (CairnException e) {
       var reason = String.valueOf(e.getMessage());
       if (!reason.equals(reloadFailure)) {
-        LOG.atWarn()
+        log.atWarn()
             .addKeyValue("reason", reason)
             .log("cannot reload the roles; the previous ones stay in use until the file is fixed");
       }

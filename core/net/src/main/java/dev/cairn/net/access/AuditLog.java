@@ -26,7 +26,7 @@ final class AuditLog {
   static final int DENIALS_PER_NAME_MAX = 20;
   static final int QUEUED_MAX = 10_000;
 
-  private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
+  private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
   private static final int ROUTE_CHARS_MAX = 200;
 
   private final Loop loop;
@@ -121,7 +121,7 @@ final class AuditLog {
 
   private void write(List<ObjectNode> lines) {
     if (!lines.isEmpty() && !tryAppend(lines)) {
-      lines.forEach(line -> LOG.atInfo().addKeyValue("event", line.toString()).log("audit"));
+      lines.forEach(line -> log.atInfo().addKeyValue("event", line.toString()).log("audit"));
     }
   }
 
@@ -135,7 +135,7 @@ final class AuditLog {
       file.append(text.toString());
       return true;
     } catch (IOException e) {
-      LOG.atError()
+      log.atError()
           .addKeyValue("file", file.path())
           .addKeyValue("reason", e.toString())
           .log("cannot write the audit log; its events go to this log until the file is writable");

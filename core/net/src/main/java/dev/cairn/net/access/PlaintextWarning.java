@@ -8,14 +8,14 @@ import org.slf4j.LoggerFactory;
 
 /// Warns about a port that other machines can use without TLS.
 public final class PlaintextWarning {
-  private static final Logger LOG = LoggerFactory.getLogger(PlaintextWarning.class);
+  private static final Logger log = LoggerFactory.getLogger(PlaintextWarning.class);
 
   private PlaintextWarning() {}
 
   /// Logs the warning if it applies to the resolved address that `flag` set.
   public static void logIfExposed(String flag, InetSocketAddress listen, Tls tls) {
     if (isExposed(listen, tls)) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("flag", flag)
           .addKeyValue("address", HostPort.of(listen))
           .log(

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Confined to the loop of [Readiness].
 final class CheckState {
-  private static final Logger LOG = LoggerFactory.getLogger(CheckState.class);
+  private static final Logger log = LoggerFactory.getLogger(CheckState.class);
   private static final Duration BACKOFF_MAX = Duration.ofSeconds(30);
 
   /// A failing check runs at least this often, as a caller may be waiting for it to pass.
@@ -120,11 +120,11 @@ final class CheckState {
     if (finding.isReady()) {
       if (hasWarned) {
         hasWarned = false;
-        LOG.atInfo().addKeyValue("check", check.name()).log("readiness check passes again");
+        log.atInfo().addKeyValue("check", check.name()).log("readiness check passes again");
       }
     } else if (!hasWarned && isWorthAWarning()) {
       hasWarned = true;
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("check", check.name())
           .addKeyValue("grade", check.grade())
           .addKeyValue("reason", finding.message())

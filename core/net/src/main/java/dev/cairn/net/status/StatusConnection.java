@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Confined to the event loop.
 final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
-  private static final Logger LOG = LoggerFactory.getLogger(StatusConnection.class);
+  private static final Logger log = LoggerFactory.getLogger(StatusConnection.class);
 
   /// How long the client may take to send a request or accept a response.
   private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -254,7 +254,7 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
   /// Logs only at debug level: broken client connections are routine.
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    LOG.atDebug()
+    log.atDebug()
         .addKeyValue("from", context.channel().remoteAddress())
         .addKeyValue("reason", cause)
         .log("status port connection failed");

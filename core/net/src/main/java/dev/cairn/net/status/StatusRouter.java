@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A POST must have a JSON content type, which a web page cannot send cross-origin. Thread-safe.
 final class StatusRouter {
-  private static final Logger LOG = LoggerFactory.getLogger(StatusRouter.class);
+  private static final Logger log = LoggerFactory.getLogger(StatusRouter.class);
 
   private final SortedMap<String, StatusRoute> routes = new TreeMap<>();
   private final Tls tls;
@@ -98,7 +98,7 @@ final class StatusRouter {
     try {
       return handler.answer(request);
     } catch (RuntimeException e) {
-      LOG.atError()
+      log.atError()
           .addKeyValue("path", path)
           .setCause(e)
           .log("status request failed with 500; the process keeps running; report this as a bug");

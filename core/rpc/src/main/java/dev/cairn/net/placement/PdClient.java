@@ -77,7 +77,7 @@ import org.slf4j.LoggerFactory;
 /// CLUSTER_MISMATCH if PD belongs to another cluster, [PdRefusedException] if the response header
 /// has an error, and REQUEST_FAILED otherwise.
 public final class PdClient implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(PdClient.class);
+  private static final Logger log = LoggerFactory.getLogger(PdClient.class);
 
   private final Env env;
   private final EventLoops ioThread;
@@ -120,7 +120,7 @@ public final class PdClient implements AutoCloseable {
   }
 
   private static void onLoopFailure(Throwable thrown) {
-    LOG.atError()
+    log.atError()
         .setCause(thrown)
         .log("PD client stopped because of a bug and can no longer reach PD; restart the process");
   }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// While the stream is disconnected or full, only the newest heartbeat per Region is kept.
 /// Thread-safe.
 public final class RegionHeartbeats {
-  private static final Logger LOG = LoggerFactory.getLogger(RegionHeartbeats.class);
+  private static final Logger log = LoggerFactory.getLogger(RegionHeartbeats.class);
 
   /// Called on the client's loop; must not block.
   public interface Listener {
@@ -74,7 +74,7 @@ public final class RegionHeartbeats {
     public void onMessage(RegionHeartbeatResponse message) {
       if (disconnected) {
         disconnected = false;
-        LOG.atInfo().log("region heartbeat stream to PD restored");
+        log.atInfo().log("region heartbeat stream to PD restored");
       }
       if (message.getRegionId() != 0) {
         listener.order(message);
@@ -90,7 +90,7 @@ public final class RegionHeartbeats {
     public void onDisconnect(String reason) {
       if (!disconnected) {
         disconnected = true;
-        LOG.atWarn()
+        log.atWarn()
             .addKeyValue("reason", reason)
             .log("region heartbeat stream to PD lost; buffering heartbeats and reconnecting");
       }

@@ -35,7 +35,7 @@ import org.slf4j.event.Level;
 /// ones stay open. Invalid files (partly written, expired, or with a mismatched key) are logged and
 /// the previous certificates stay in use. Thread-safe.
 public final class Tls implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
+  private static final Logger log = LoggerFactory.getLogger(Tls.class);
   private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(10);
   private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(14);
 
@@ -139,7 +139,7 @@ public final class Tls implements AutoCloseable {
       return false;
     }
     lastWarning = now;
-    LOG.atLevel(expired ? Level.ERROR : Level.WARN)
+    log.atLevel(expired ? Level.ERROR : Level.WARN)
         .addKeyValue("expires", expiry)
         .addKeyValue("file", config.certPath())
         .log(
@@ -155,14 +155,14 @@ public final class Tls implements AutoCloseable {
       var loaded = loader.get();
       if (!loaded.equals(credentials)) {
         install(loaded);
-        LOG.atInfo()
+        log.atInfo()
             .addKeyValue("expires", loaded.chain().get(0).getNotAfter().toInstant())
             .log("reloaded TLS certificates; they apply to new connections");
       }
       reloadFailing = false;
     } catch (CairnException | IOException | GeneralSecurityException failure) {
       if (!reloadFailing) {
-        LOG.atWarn()
+        log.atWarn()
             .addKeyValue("reason", failure.getMessage())
             .log(
                 "cannot reload TLS certificates; the previous ones stay in use until the files are fixed");

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /// The storage location of a full backup, as the command that writes it sees it.
 final class BackupLocation {
-  private static final Logger LOG = LoggerFactory.getLogger(BackupLocation.class);
+  private static final Logger log = LoggerFactory.getLogger(BackupLocation.class);
   private static final String DATA = "data/";
   private static final String LOG_BACKUP = "log/";
 
@@ -100,7 +100,7 @@ final class BackupLocation {
       storage.delete(ProgressFile.NAME);
       unlisted.stream().filter(BackupLocation::isDataFile).forEach(storage::delete);
     } catch (StorageException e) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("reason", e.getMessage())
           .log("the backup is complete, but unused files remain");
     }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// Holds back GC in all keyspaces at a backup's timestamp, with a global GC barrier that expires if
 /// the command dies. For one thread.
 final class GcHold {
-  private static final Logger LOG = LoggerFactory.getLogger(GcHold.class);
+  private static final Logger log = LoggerFactory.getLogger(GcHold.class);
 
   /// Also how long a backup that failed is sure to be resumable.
   private static final Duration TTL = Duration.ofMinutes(30);
@@ -107,7 +107,7 @@ final class GcHold {
   }
 
   private static void warn(String action, @Nullable String reason) {
-    LOG.atWarn()
+    log.atWarn()
         .addKeyValue("action", action)
         .addKeyValue("reason", reason)
         .log("cannot update the GC barrier of the backup");

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// The bounds are engine keys, as in TiKV. One compaction runs at a time, and a second call fails
 /// with ABORTED. Cancelling the call cancels the compaction.
 public final class CompactHandler implements AutoCloseable {
-  private static final Logger logger = LoggerFactory.getLogger(CompactHandler.class);
+  private static final Logger log = LoggerFactory.getLogger(CompactHandler.class);
   private static final int THREADS_MAX = 64;
 
   private final Engine engine;
@@ -110,10 +110,10 @@ public final class CompactHandler implements AutoCloseable {
   }
 
   private Status run(Compaction compaction, ColumnFamily family) {
-    logger.atInfo().addKeyValue("cf", family.familyName()).log("manual compaction started");
+    log.atInfo().addKeyValue("cf", family.familyName()).log("manual compaction started");
     try {
       boolean completed = compaction.run();
-      logger
+      log
           .atInfo()
           .addKeyValue("cf", family.familyName())
           .addKeyValue("completed", completed)
@@ -121,7 +121,7 @@ public final class CompactHandler implements AutoCloseable {
       // A caller that cancelled gets no response.
       return completed ? Status.OK : Status.UNAVAILABLE.withDescription("the store is stopping");
     } catch (CairnException failure) {
-      logger.atWarn().setCause(failure).log("manual compaction failed; check the disk");
+      log.atWarn().setCause(failure).log("manual compaction failed; check the disk");
       return Status.INTERNAL.withDescription(failure.getMessage());
     } finally {
       finish();

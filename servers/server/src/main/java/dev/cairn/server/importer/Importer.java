@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safe.
 public final class Importer {
-  private static final Logger LOG = LoggerFactory.getLogger(Importer.class);
+  private static final Logger log = LoggerFactory.getLogger(Importer.class);
   private static final Duration RETENTION = Duration.ofMinutes(15);
 
   private final Dependencies dependencies;
@@ -118,7 +118,7 @@ public final class Importer {
       try {
         dependencies.env().disk().delete(path(name));
       } catch (IOException failed) {
-        LOG.atWarn()
+        log.atWarn()
             .addKeyValue("file", path(name))
             .addKeyValue("reason", failed)
             .log("cannot delete an unused import file; it will be deleted at the next start");

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /// The log is rate-limited: when everything is slow, thousands of lines add no information and slow
 /// the store further. Thread-safe.
 public final class SlowLog implements CompletedRequest.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(SlowLog.class);
+  private static final Logger log = LoggerFactory.getLogger(SlowLog.class);
   private static final double NANOS_PER_MILLI = 1e6;
   private static final long NANOS_PER_SECOND = 1_000_000_000;
   private static final int LINES_PER_SECOND_MAX = 10;
@@ -62,7 +62,7 @@ public final class SlowLog implements CompletedRequest.Listener {
 
   private static void logRequest(CompletedRequest request, long suppressed) {
     var line =
-        LOG.atWarn()
+        log.atWarn()
             .addKeyValue("type", request.type())
             .addKeyValue("region", request.context().getRegionId())
             .addKeyValue("took_ms", request.duration().toMillis());

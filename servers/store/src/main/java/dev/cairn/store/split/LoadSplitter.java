@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread: the store ticker.
 public final class LoadSplitter {
-  private static final Logger logger = LoggerFactory.getLogger(LoadSplitter.class);
+  private static final Logger log = LoggerFactory.getLogger(LoadSplitter.class);
 
   private final Env env;
   private final RegionMap regions;
@@ -52,7 +52,7 @@ public final class LoadSplitter {
           case AutoSplitController.CheckResult.NoSplit _ -> {}
           case AutoSplitController.CheckResult.SplitAt(var key) -> requestSplit(region, key);
           case AutoSplitController.CheckResult.NoSplitKey _ ->
-              logger
+              log
                   .atDebug()
                   .addKeyValue("region", region.id())
                   .log("load-based split skipped: no split key would balance the load");
@@ -63,7 +63,7 @@ public final class LoadSplitter {
   }
 
   private void requestSplit(Region region, Key key) {
-    logger
+    log
         .atInfo()
         .addKeyValue("region", region.id())
         .addKeyValue("key", key)
@@ -78,7 +78,7 @@ public final class LoadSplitter {
 
   private static void onSplitFinished(long region, SplitOutcome outcome) {
     if (outcome instanceof SplitOutcome.Refused(var error)) {
-      logger
+      log
           .atInfo()
           .addKeyValue("region", region)
           .addKeyValue("reason", error.message())

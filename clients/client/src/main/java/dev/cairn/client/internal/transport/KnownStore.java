@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// The address and health of one store. Thread-safe.
 
 final class KnownStore {
-  private static final Logger LOG = LoggerFactory.getLogger(KnownStore.class);
+  private static final Logger log = LoggerFactory.getLogger(KnownStore.class);
   private static final long REFRESH_INTERVAL_NANOS = 200_000_000;
 
   private final long id;
@@ -51,9 +51,9 @@ final class KnownStore {
   private void onTransition(BreakerState state) {
     metrics.onBreakerTransition(id, state);
     if (state == BreakerState.OPEN) {
-      LOG.warn("circuit breaker opened; no request is sent until a probe succeeds: {}", describe());
+      log.warn("circuit breaker opened; no request is sent until a probe succeeds: {}", describe());
     } else if (state == BreakerState.CLOSED) {
-      LOG.info("circuit breaker closed: {}", describe());
+      log.info("circuit breaker closed: {}", describe());
     }
   }
 

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// Raw and transactional requests have separate streams. A store reports an undetermined commit by
 /// ending the stream, which transactions can retry but raw writes cannot.
 final class StoreConnection implements BatchStream.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(StoreConnection.class);
+  private static final Logger log = LoggerFactory.getLogger(StoreConnection.class);
   private static final String CLOSED = "the connection is closed";
 
   /// Limits how often all requests are checked for timeouts.
@@ -307,7 +307,7 @@ final class StoreConnection implements BatchStream.Listener {
   }
 
   private void onBug(Throwable thrown) {
-    LOG.error(
+    log.error(
         "the connection to {} stopped because of a bug and will be replaced",
         store.describe(),
         thrown);

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// The log is sealed with an empty batch when it is closed or idle; see [LogRecovery].
 public final class SegmentRaftLog implements RaftLog {
-  private static final Logger LOG = LoggerFactory.getLogger(SegmentRaftLog.class);
+  private static final Logger log = LoggerFactory.getLogger(SegmentRaftLog.class);
 
   private final SegmentTable segments;
   private final LogIndex index;
@@ -297,7 +297,7 @@ public final class SegmentRaftLog implements RaftLog {
       appender.seal();
     } catch (CairnException failed) {
       // No data is lost.
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("reason", failed.getMessage())
           .log(
               "failed to seal the Raft log on close; no data is lost, but corruption of its last batch would go undetected");
