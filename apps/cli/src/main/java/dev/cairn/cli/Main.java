@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "cairn",
     mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
+    versionProvider = VersionProvider.class,
     synopsisSubcommandLabel = "COMMAND",
     description = {
       "A distributed key-value database compatible with TiKV clients.",
@@ -158,7 +158,7 @@ public final class Main implements Runnable {
     commands.forEach(command -> line.addSubcommand(new CommandLine(command.type, factory)));
     line.getSubcommands()
         .values()
-        .forEach(sub -> sub.getCommandSpec().versionProvider(new Version()));
+        .forEach(sub -> sub.getCommandSpec().versionProvider(new VersionProvider()));
     addClusterFlagsToGroups(line);
     return line.setDefaultValueProvider(new InheritedOptionProvider())
         .setOut(console.out())

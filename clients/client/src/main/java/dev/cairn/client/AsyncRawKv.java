@@ -1,8 +1,8 @@
 package dev.cairn.client;
 
 import dev.cairn.client.internal.AsyncCalls;
-import dev.cairn.client.internal.raw.RawCommand;
 import dev.cairn.client.internal.raw.RawExecutor;
+import dev.cairn.client.internal.raw.RawOperation;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -147,7 +147,7 @@ public final class AsyncRawKv {
     return start(requests.deleteRange(range));
   }
 
-  private <T extends @Nullable Object> CompletableFuture<T> start(RawCommand<T> command) {
+  private <T extends @Nullable Object> CompletableFuture<T> start(RawOperation<T> command) {
     return calls.start(() -> executor.start(command));
   }
 }

@@ -1,9 +1,9 @@
 package dev.cairn.client;
 
 import dev.cairn.client.internal.AsyncCalls;
-import dev.cairn.client.internal.raw.RawCommand;
 import dev.cairn.client.internal.raw.RawCommands;
 import dev.cairn.client.internal.raw.RawExecutor;
+import dev.cairn.client.internal.raw.RawOperation;
 import dev.cairn.client.routing.KeyCodec;
 import java.time.Duration;
 import java.util.Collection;
@@ -179,7 +179,7 @@ public final class RawKv {
         range);
   }
 
-  private <T extends @Nullable Object> T await(RawCommand<T> command) {
+  private <T extends @Nullable Object> T await(RawOperation<T> command) {
     calls.checkOpen();
     return executor.await(command);
   }

@@ -1,8 +1,8 @@
 package dev.cairn.client;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.client.internal.raw.RawCommand;
 import dev.cairn.client.internal.raw.RawCommands;
+import dev.cairn.client.internal.raw.RawOperation;
 import dev.cairn.client.routing.KeyCodec;
 import java.time.Duration;
 import java.util.Collection;
@@ -26,102 +26,102 @@ final class RawRequests {
     this.codec = codec;
   }
 
-  RawCommand<Optional<byte[]>> get(byte[] key) {
+  RawOperation<Optional<byte[]>> get(byte[] key) {
     return commands.get(key(key)).map(value -> value.map(ByteString::toByteArray));
   }
 
-  RawCommand<Optional<String>> get(String key) {
+  RawOperation<Optional<String>> get(String key) {
     return commands.get(key(key)).map(value -> value.map(bytes -> Bytes.text(bytes, "value")));
   }
 
-  RawCommand<@Nullable Void> put(byte[] key, byte[] value) {
+  RawOperation<@Nullable Void> put(byte[] key, byte[] value) {
     return commands.put(key(key), Bytes.of(value, "value"), 0);
   }
 
-  RawCommand<@Nullable Void> put(String key, String value) {
+  RawOperation<@Nullable Void> put(String key, String value) {
     return commands.put(key(key), Bytes.of(value, "value"), 0);
   }
 
-  RawCommand<@Nullable Void> put(byte[] key, byte[] value, Duration ttl) {
+  RawOperation<@Nullable Void> put(byte[] key, byte[] value, Duration ttl) {
     return commands.put(key(key), Bytes.of(value, "value"), seconds(ttl));
   }
 
-  RawCommand<@Nullable Void> put(String key, String value, Duration ttl) {
+  RawOperation<@Nullable Void> put(String key, String value, Duration ttl) {
     return commands.put(key(key), Bytes.of(value, "value"), seconds(ttl));
   }
 
-  RawCommand<Optional<Duration>> ttl(byte[] key) {
+  RawOperation<Optional<Duration>> ttl(byte[] key) {
     return commands.ttl(key(key));
   }
 
-  RawCommand<Optional<Duration>> ttl(String key) {
+  RawOperation<Optional<Duration>> ttl(String key) {
     return commands.ttl(key(key));
   }
 
-  RawCommand<@Nullable Void> delete(byte[] key) {
+  RawOperation<@Nullable Void> delete(byte[] key) {
     return commands.delete(key(key));
   }
 
-  RawCommand<@Nullable Void> delete(String key) {
+  RawOperation<@Nullable Void> delete(String key) {
     return commands.delete(key(key));
   }
 
-  RawCommand<SwapResult> compareAndSwap(byte[] key, byte @Nullable [] expected, byte[] value) {
+  RawOperation<SwapResult> compareAndSwap(byte[] key, byte @Nullable [] expected, byte[] value) {
     return swap(key, expected, value, 0);
   }
 
-  RawCommand<SwapResult> compareAndSwap(String key, @Nullable String expected, String value) {
+  RawOperation<SwapResult> compareAndSwap(String key, @Nullable String expected, String value) {
     return swap(key, expected, value, 0);
   }
 
-  RawCommand<SwapResult> compareAndSwap(
+  RawOperation<SwapResult> compareAndSwap(
       byte[] key, byte @Nullable [] expected, byte[] value, Duration ttl) {
     return swap(key, expected, value, seconds(ttl));
   }
 
-  RawCommand<SwapResult> compareAndSwap(
+  RawOperation<SwapResult> compareAndSwap(
       String key, @Nullable String expected, String value, Duration ttl) {
     return swap(key, expected, value, seconds(ttl));
   }
 
-  RawCommand<List<KeyValue>> batchGet(Collection<byte[]> keys) {
+  RawOperation<List<KeyValue>> batchGet(Collection<byte[]> keys) {
     return read(Bytes.ofKeys(keys));
   }
 
-  RawCommand<Map<String, String>> batchGet(String... keys) {
+  RawOperation<Map<String, String>> batchGet(String... keys) {
     return read(Bytes.ofKeys(keys)).map(Bytes::textMap);
   }
 
-  RawCommand<@Nullable Void> batchPut(Collection<KeyValue> pairs) {
+  RawOperation<@Nullable Void> batchPut(Collection<KeyValue> pairs) {
     return write(pairs, 0);
   }
 
-  RawCommand<@Nullable Void> batchPut(Map<String, String> pairs) {
+  RawOperation<@Nullable Void> batchPut(Map<String, String> pairs) {
     return write(pairsOf(pairs), 0);
   }
 
-  RawCommand<@Nullable Void> batchPut(Collection<KeyValue> pairs, Duration ttl) {
+  RawOperation<@Nullable Void> batchPut(Collection<KeyValue> pairs, Duration ttl) {
     return write(pairs, seconds(ttl));
   }
 
-  RawCommand<@Nullable Void> batchPut(Map<String, String> pairs, Duration ttl) {
+  RawOperation<@Nullable Void> batchPut(Map<String, String> pairs, Duration ttl) {
     return write(pairsOf(pairs), seconds(ttl));
   }
 
-  RawCommand<@Nullable Void> batchDelete(Collection<byte[]> keys) {
+  RawOperation<@Nullable Void> batchDelete(Collection<byte[]> keys) {
     return commands.batchDelete(wire(Bytes.ofKeys(keys)));
   }
 
-  RawCommand<@Nullable Void> batchDelete(String... keys) {
+  RawOperation<@Nullable Void> batchDelete(String... keys) {
     return commands.batchDelete(wire(Bytes.ofKeys(keys)));
   }
 
-  RawCommand<@Nullable Void> deleteRange(Range range) {
+  RawOperation<@Nullable Void> deleteRange(Range range) {
     return commands.deleteRange(
         Objects.requireNonNull(range, "range is null").cursor(codec, false));
   }
 
-  private RawCommand<SwapResult> swap(
+  private RawOperation<SwapResult> swap(
       byte[] key, byte @Nullable [] expected, byte[] value, long ttlSeconds) {
     var previous = expected == null ? null : Bytes.of(expected, "expected");
     return commands
@@ -129,7 +129,7 @@ final class RawRequests {
         .map(SwapResult::new);
   }
 
-  private RawCommand<SwapResult> swap(
+  private RawOperation<SwapResult> swap(
       String key, @Nullable String expected, String value, long ttlSeconds) {
     var previous = expected == null ? null : Bytes.of(expected, "expected");
     return commands
@@ -137,13 +137,13 @@ final class RawRequests {
         .map(SwapResult::new);
   }
 
-  private RawCommand<List<KeyValue>> read(List<ByteString> keys) {
+  private RawOperation<List<KeyValue>> read(List<ByteString> keys) {
     return commands
         .batchGet(wire(keys))
         .map(pairs -> pairs.stream().map(pair -> KeyValue.fromWire(pair, codec)).toList());
   }
 
-  private RawCommand<@Nullable Void> write(Collection<KeyValue> pairs, long ttlSeconds) {
+  private RawOperation<@Nullable Void> write(Collection<KeyValue> pairs, long ttlSeconds) {
     return commands.batchPut(pairs.stream().map(pair -> pair.toWire(codec)).toList(), ttlSeconds);
   }
 

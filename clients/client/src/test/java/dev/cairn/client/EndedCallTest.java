@@ -10,7 +10,7 @@ import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.ConnectionConfig;
 import dev.cairn.client.internal.MicrometerMetrics;
-import dev.cairn.client.internal.transport.Delivery;
+import dev.cairn.client.internal.transport.SendOutcome;
 import dev.cairn.client.policy.CircuitBreakerPolicy;
 import dev.cairn.client.routing.RequestPolicy;
 import dev.cairn.net.channel.EventLoops;
@@ -165,7 +165,7 @@ final class EndedCallTest {
                 TikvGrpc.getRawGetMethod(),
                 RawGetRequest.getDefaultInstance(),
                 config.timeout());
-    assertThat(delivery.join().outcome()).isEqualTo(Delivery.Outcome.NOT_SENT);
+    assertThat(delivery.join().outcome()).isEqualTo(SendOutcome.Outcome.NOT_SENT);
     assertThat(cluster.meters.find("cairn.client.breaker.state").gauges()).isEmpty();
   }
 

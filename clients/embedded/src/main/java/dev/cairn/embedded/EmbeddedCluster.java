@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 /// store id throws [IllegalArgumentException], and calls on a closed cluster throw
 /// [IllegalStateException]. Methods that wait give up after two minutes.
 public final class EmbeddedCluster implements AutoCloseable {
-  private final ClusterSettings settings;
+  private final ServerSettings settings;
   private final RunningCluster running;
   private @Nullable CairnClient client;
   private boolean hadFault;
   private volatile boolean closed;
 
-  EmbeddedCluster(ClusterSettings settings, RunningCluster running) {
+  EmbeddedCluster(ServerSettings settings, RunningCluster running) {
     this.settings = settings;
     this.running = running;
   }

@@ -71,7 +71,7 @@ public final class EmbeddedClusterBuilder {
   /// Starts the cluster and returns when every Region has a leader and all its replicas. If that
   /// fails, nothing is left running.
   public EmbeddedCluster start() {
-    var settings = ClusterSettings.of(stores, apiVersion, ttl, storeSettings, pdSettings);
+    var settings = ServerSettings.of(stores, apiVersion, ttl, storeSettings, pdSettings);
     try {
       return new EmbeddedCluster(settings, new RunningCluster(settings, directory));
     } catch (CairnException e) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// The owner serializes the calls that change the state.
 final class EmbeddedStore implements AutoCloseable {
   private final LocalServers servers;
-  private final Function<String, ClusterSettings.StoreSettings> settings;
+  private final Function<String, ServerSettings.StoreSettings> settings;
   private final PartitionProxy inbound;
   private volatile @Nullable Running running;
   private volatile CountDownLatch diskResumed = new CountDownLatch(0);
@@ -29,7 +29,7 @@ final class EmbeddedStore implements AutoCloseable {
   /// `preferredPort` if it is free; 0 means any port.
   EmbeddedStore(
       LocalServers servers,
-      Function<String, ClusterSettings.StoreSettings> settings,
+      Function<String, ServerSettings.StoreSettings> settings,
       int preferredPort) {
     this.servers = servers;
     this.settings = settings;
@@ -69,7 +69,7 @@ final class EmbeddedStore implements AutoCloseable {
     if (isRunning()) {
       return;
     }
-    var own = settings.apply(ClusterSettings.HOST + inbound.address().getPort());
+    var own = settings.apply(ServerSettings.HOST + inbound.address().getPort());
     var outbound = new PartitionProxy();
     try {
       var server =

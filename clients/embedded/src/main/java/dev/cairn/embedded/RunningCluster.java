@@ -34,7 +34,7 @@ final class RunningCluster implements AutoCloseable {
   private final ReadinessWaiter waiter;
 
   /// Starts the cluster in `keptDirectory`, or in a temporary directory if that is null.
-  RunningCluster(ClusterSettings settings, @Nullable Path keptDirectory) {
+  RunningCluster(ServerSettings settings, @Nullable Path keptDirectory) {
     boolean ready = false;
     try {
       directory = keptDirectory == null ? createTemporaryDirectory() : keptDirectory;
@@ -97,7 +97,7 @@ final class RunningCluster implements AutoCloseable {
     }
   }
 
-  private void addStore(LocalServers servers, ClusterSettings settings, Path dataDir) {
+  private void addStore(LocalServers servers, ServerSettings settings, Path dataDir) {
     var store =
         new EmbeddedStore(
             servers,

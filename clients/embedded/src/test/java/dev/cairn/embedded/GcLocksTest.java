@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.raw.RawCommand;
 import dev.cairn.client.internal.raw.RawExecutor;
+import dev.cairn.client.internal.raw.RawOperation;
 import dev.cairn.client.internal.raw.RawOptions;
 import dev.cairn.client.internal.raw.RawRpc;
 import dev.cairn.client.internal.raw.RawSender;
@@ -119,6 +119,7 @@ final class GcLocksTest {
     var sender = new RawSender(connection, codec);
     return new RawExecutor(connection.router(), new RawOptions(TIMEOUT, TIMEOUT, true))
         .await(
-            new RawCommand<>("request", call -> sender.send(call, rpc, key(codec, "t1"), request)));
+            new RawOperation<>(
+                "request", call -> sender.send(call, rpc, key(codec, "t1"), request)));
   }
 }

@@ -506,7 +506,6 @@ public final class RaftNode {
         progress.isLearner());
   }
 
-
   /// @deprecated Use [#forceLeader].
   @Deprecated
   public boolean decideWithout(PeerSet lost) {

@@ -9,7 +9,7 @@ record LiveViews(
     OverviewView overview,
     TopologyView topology,
     RegionsView regions,
-    RegionView region,
+    RegionDetailView region,
     BackupView backup) {
 
   /// `scheme` is that of the members' URLs.
@@ -25,7 +25,7 @@ record LiveViews(
         new OverviewView(topology, census, backup),
         topology,
         new RegionsView(driver, census, new PageCursors(driver)),
-        new RegionView(driver, census, leader.peerLogs()),
+        new RegionDetailView(driver, census, leader.peerLogs()),
         backup);
   }
 

@@ -175,9 +175,9 @@ final class RegionsViewTest {
     var lag = cluster.views.region().answer(ViewCluster.request("id=10")).lag();
     assertThat(lag.peers())
         .containsExactly(
-            new RegionView.PeerLag("10001", "1", 105L, 100L, 0L),
-            new RegionView.PeerLag("10002", "2", 70L, 58L, 42L),
-            new RegionView.PeerLag("10003", "3", null, null, null));
+            new RegionDetailView.PeerLag("10001", "1", 105L, 100L, 0L),
+            new RegionDetailView.PeerLag("10002", "2", 70L, 58L, 42L),
+            new RegionDetailView.PeerLag("10003", "3", null, null, null));
     assertThat(lag.error()).isEqualTo("store 3: it did not respond in time");
   }
 

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /// One unreplicated Region that applies writes immediately, or when the test says so.
 final class DirectKv implements ReplicatedKv {
-  final MemoryEngine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
+  final MemoryEngine engine =
+      new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
   KeyRange range = KeyRange.ALL;
   long term = 5;
   DiskUsage diskUsage = DiskUsage.NORMAL;

@@ -51,7 +51,8 @@ final class RandomClient {
     this.forUpdateTs = isPessimistic ? startTs : 0;
     int count = 1 + world.random.nextInt(4);
     while (values.size() < count) {
-      String key = RandomTransactions.KEYS.get(world.random.nextInt(RandomTransactions.KEYS.size()));
+      String key =
+          RandomTransactions.KEYS.get(world.random.nextInt(RandomTransactions.KEYS.size()));
       values.put(key, value(key));
     }
     this.toPrewrite = new ArrayList<>(values.keySet());

@@ -53,7 +53,8 @@ final class PdReadinessTest {
             .withPeers(new PdPeers(FreePorts.nextUrl(), "", "", founder.clientUrl()));
     second =
         PdServer.start(
-            new Env(system.clock(), system.random(), system.disk(), threads), joining.withName("b"));
+            new Env(system.clock(), system.random(), system.disk(), threads),
+            joining.withName("b"));
     awaitStatus("/ready?level=full", 200);
   }
 

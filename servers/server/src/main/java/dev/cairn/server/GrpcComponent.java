@@ -31,7 +31,7 @@ import dev.cairn.server.grpc.TikvService;
 import dev.cairn.server.grpc.access.RequestAuthorizer;
 import dev.cairn.server.grpc.access.RequestPolicy;
 import dev.cairn.server.handler.ReadExecutor;
-import dev.cairn.server.importer.Importer;
+import dev.cairn.server.importer.SstImporter;
 import dev.cairn.server.pd.RequestCounts;
 import dev.cairn.server.raw.RawImportFormat;
 import dev.cairn.server.raw.RawRpcs;
@@ -214,8 +214,8 @@ final class GrpcComponent implements AutoCloseable {
     opened.push("import thread", loop::close);
     var directory = config.storage().dataDir().resolve("import");
     var importer =
-        Importer.open(
-            new Importer.Dependencies(
+        SstImporter.open(
+            new SstImporter.Dependencies(
                 gate, reads.pool(), loop, reads.quota(), () -> hasDiskSpace(gate), env, directory));
     var formats =
         new ImportService.Formats(

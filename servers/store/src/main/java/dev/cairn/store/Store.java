@@ -265,8 +265,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
 
   private void fail(Throwable cause) {
     if (failure.compareAndSet(null, cause)) {
-      log
-          .atError()
+      log.atError()
           .setCause(cause)
           .addKeyValue("store", id)
           .log("store stopped serving after a fatal error; fix the cause and restart it");

@@ -120,8 +120,7 @@ final class StoreTicker implements AutoCloseable {
         new StoreHeartbeatReporter.Space(
             space.total(), space.available(), used, now != DiskUsage.NORMAL));
     if (now != before) {
-      log
-          .atWarn()
+      log.atWarn()
           .addKeyValue("store", store)
           .addKeyValue("available_bytes", space.available())
           .addKeyValue("reserve_bytes", deps.disk.reserveBytes(space.total()))

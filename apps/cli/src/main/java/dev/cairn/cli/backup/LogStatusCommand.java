@@ -3,7 +3,7 @@ package dev.cairn.cli.backup;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.backup.cluster.LogIndexReader;
 import dev.cairn.backup.cluster.LogTaskAdmin;
-import dev.cairn.backup.restore.LogIndex;
+import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.SystemEnv;
@@ -133,7 +133,7 @@ final class LogStatusCommand implements Callable<Integer> {
     return report.getError().isEmpty() ? "ok" : "error";
   }
 
-  private int showLog(LogIndex index, String location) {
+  private int showLog(LogBackupIndex index, String location) {
     var header = index.header();
     var sizes = new HashMap<String, Long>();
     index

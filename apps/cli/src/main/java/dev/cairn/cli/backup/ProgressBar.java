@@ -1,6 +1,6 @@
 package dev.cairn.cli.backup;
 
-import dev.cairn.backup.cluster.Progress;
+import dev.cairn.backup.cluster.ProgressListener;
 import dev.cairn.cli.terminal.Console;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 
 /// Shows progress on standard error, with rate and ETA: redrawn in place on a terminal, otherwise
 /// as one line every few seconds. Thread-safe.
-final class ProgressBar implements Progress, AutoCloseable {
+final class ProgressBar implements ProgressListener, AutoCloseable {
   private static final int WIDTH = 24;
   private static final double MIB = 1 << 20;
 

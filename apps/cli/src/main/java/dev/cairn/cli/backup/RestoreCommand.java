@@ -2,7 +2,7 @@ package dev.cairn.cli.backup;
 
 import dev.cairn.backup.cluster.LogIndexReader;
 import dev.cairn.backup.cluster.RestoreJob;
-import dev.cairn.backup.restore.LogIndex;
+import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.backup.restore.RestoreSource;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.ClusterFlags;
@@ -137,7 +137,7 @@ public final class RestoreCommand extends CommandGroup {
     }
 
     /// A rerun keeps the time of the first run, although the checkpoint may have advanced since.
-    private static long latest(RestoreJob job, LogIndex index) {
+    private static long latest(RestoreJob job, LogBackupIndex index) {
       var unfinished = job.unfinished();
       return unfinished != null && unfinished.restoredTs() != unfinished.backupTs()
           ? unfinished.restoredTs()

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.full.BackupVerifier;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
@@ -245,7 +245,7 @@ final class FullBackupFixture implements AutoCloseable {
   List<String> records(Path location, List<FileRef> files) {
     try (var storage = Storages.open(new StorageConfig(location.toString(), ""), env)) {
       return files.stream()
-          .flatMap(file -> DataFile.read(storage, file).stream())
+          .flatMap(file -> RecordFile.read(storage, file).stream())
           .flatMap(batch -> batch.records().stream())
           .map(this::describe)
           .toList();

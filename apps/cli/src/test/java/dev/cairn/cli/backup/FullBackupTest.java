@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.cairn.backup.cluster.FullBackup;
-import dev.cairn.backup.cluster.Progress;
+import dev.cairn.backup.cluster.ProgressListener;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Keyspace;
 import dev.cairn.backup.full.ProgressFile;
@@ -68,7 +68,7 @@ final class FullBackupTest {
   private void backupWith(long bytesPerSecond, Runnable action) {
     var first = new AtomicBoolean(true);
     var progress =
-        new Progress() {
+        new ProgressListener() {
           @Override
           public void begin(String name, long totalUnits) {}
 

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import dev.cairn.backup.cluster.LogTaskStarter;
 import dev.cairn.backup.format.LogHeader;
-import dev.cairn.backup.restore.LogIndex;
+import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.backup.storage.MemoryStorage;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
@@ -174,7 +174,7 @@ final class LogBackupCommandTest {
     cairn(Exit.OK, "raw", "put", "key", "value");
     long checkpoint = json("flush").path("checkpoint_ts").asLong();
     try (var storage = Storages.open(new StorageConfig(location(), ""), env)) {
-      assertThat(LogIndex.read(storage).flushes())
+      assertThat(LogBackupIndex.read(storage).flushes())
           .anyMatch(flush -> !flush.files().isEmpty())
           .filteredOn(flush -> !flush.files().isEmpty())
           .allMatch(flush -> flush.maxTs() <= checkpoint);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.cairn.backup.cluster.Progress;
+import dev.cairn.backup.cluster.ProgressListener;
 import dev.cairn.backup.cluster.RestoreJob;
 import dev.cairn.backup.restore.RestoreSource;
 import dev.cairn.backup.storage.StorageConfig;
@@ -87,7 +87,7 @@ final class RestoreCluster implements AutoCloseable {
   /// Restores one part at a time, and runs `action` when `phase` begins.
   RestoreJob.Result restore(Path backup, String phase, Runnable action) {
     var progress =
-        new Progress() {
+        new ProgressListener() {
           @Override
           public void begin(String name, long totalUnits) {
             if (name.equals(phase)) {

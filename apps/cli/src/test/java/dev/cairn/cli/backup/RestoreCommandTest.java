@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Keyspace;
@@ -14,6 +13,7 @@ import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.format.Position;
 import dev.cairn.backup.format.RecordBatch;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
@@ -103,7 +103,7 @@ final class RestoreCommandTest {
       for (var range : List.of(new KeyRange(Key.EMPTY, MIDDLE), new KeyRange(MIDDLE, Key.EMPTY))) {
         var inside = records.stream().filter(record -> range.contains(key(record))).toList();
         var batch = new RecordBatch(POSITION, ts, inside);
-        var file = DataFile.write(storage, "data/" + segments.size(), List.of(batch));
+        var file = RecordFile.write(storage, "data/" + segments.size(), List.of(batch));
         long rawPairs = inside.stream().filter(BackupRecord.Raw.class::isInstance).count();
         segments.add(new Segment(range, POSITION, rawPairs, List.of(file)));
       }
@@ -327,7 +327,7 @@ final class RestoreCommandTest {
               new BackupRecord.Version(encoded("k"), BACKUP_TS + 10, bytes("second"), false),
               new BackupRecord.Version(encoded("k"), BACKUP_TS + 20, bytes("third"), false));
       var batch = new RecordBatch(new Position(1, 11, 0), checkpoint, changes);
-      var files = List.of(DataFile.write(storage, "log/data/1/0", List.of(batch)));
+      var files = List.of(RecordFile.write(storage, "log/data/1/0", List.of(batch)));
       var checkpoints = List.of(new FlushManifest.Checkpoint(KeyRange.ALL, checkpoint));
       var flush =
           new FlushManifest(

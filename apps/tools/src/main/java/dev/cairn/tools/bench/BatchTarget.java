@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.transport.Delivery;
+import dev.cairn.client.internal.transport.SendOutcome;
 import dev.cairn.client.internal.transport.StoreTransport;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
@@ -134,7 +134,7 @@ public final class BatchTarget implements BenchmarkTarget {
 
   /// Updates the Region cache, and returns the name of the error or null.
   private <R> @Nullable String onDelivery(
-      Target target, Operation<?, R> operation, Delivery<R> delivery) {
+      Target target, Operation<?, R> operation, SendOutcome<R> delivery) {
     var call = router.deadlineIn(TIMEOUT);
     var response = delivery.response();
     if (response == null) {

@@ -53,7 +53,8 @@ public final class ClusterConnection implements AutoCloseable {
     this.timers = new ClientTimers(eventLoops);
     this.pdCalls = new PdCalls(pd, timers);
     this.stores = new StoreDirectory(pd, env.clock(), config.breaker(), config.metrics());
-    this.router = new Router(env.clock(), env.random(), config.requests(), stores, config.metrics());
+    this.router =
+        new Router(env.clock(), env.random(), config.requests(), stores, config.metrics());
     this.loader = new RegionLoader(pd, pdCalls, router);
     this.regions = new LeaderRoutes(router, loader, stores, config.timeout());
     this.transport = openTransport();

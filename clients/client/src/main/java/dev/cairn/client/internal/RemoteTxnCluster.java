@@ -5,8 +5,8 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
-import dev.cairn.client.internal.transport.Delivery;
 import dev.cairn.client.internal.transport.Futures;
+import dev.cairn.client.internal.transport.SendOutcome;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
 import dev.cairn.client.txn.Rpc;
@@ -98,7 +98,7 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
         Futures.await(cluster.transport().send(to.getStoreId(), rpc.method(), request, timeout)));
   }
 
-  private static <R> Reply<R> toReply(Delivery<R> delivery) {
+  private static <R> Reply<R> toReply(SendOutcome<R> delivery) {
     return switch (delivery.outcome()) {
       case RESPONDED -> new Reply.Answered<>(Objects.requireNonNull(delivery.response()));
       case NOT_SENT -> new Reply.NotSent<>();
@@ -150,7 +150,7 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
 
   private <Q, R> CompletableFuture<List<Reply<R>>> sendAll(
       List<Peer> to, Rpc<Q, R> rpc, List<Q> requests, Duration timeout) {
-    var calls = new ArrayList<CompletableFuture<Delivery<R>>>();
+    var calls = new ArrayList<CompletableFuture<SendOutcome<R>>>();
     for (int i = 0; i < to.size(); i++) {
       calls.add(
           cluster.transport().send(to.get(i).getStoreId(), rpc.method(), requests.get(i), timeout));

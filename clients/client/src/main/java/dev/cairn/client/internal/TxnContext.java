@@ -26,7 +26,8 @@ public record TxnContext(
     Duration timeout,
     CallRunner calls) {
   /// A context for API V1 without threads of its own.
-  public static TxnContext of(TxnCluster cluster, Clock clock, RandomSource random, TxnConfig config) {
+  public static TxnContext of(
+      TxnCluster cluster, Clock clock, RandomSource random, TxnConfig config) {
     var router = new Router(clock, random);
     var client =
         new TxnClient(cluster, router, KeyCodec.TXN, config, TracerProvider.noop().get(""));

@@ -34,17 +34,21 @@ public final class Router {
   private final Clock clock;
   private final RandomSource random;
   private final RequestPolicy policy;
-  private final StoreHealth stores;
+  private final StoreAvailability stores;
   private final ClientMetrics metrics;
 
   /// Creates a router with the default policy and without circuit breakers or metrics.
   public Router(Clock clock, RandomSource random) {
-    this(clock, random, RequestPolicy.DEFAULT, StoreHealth.UNKNOWN, ClientMetrics.NONE);
+    this(clock, random, RequestPolicy.DEFAULT, StoreAvailability.UNKNOWN, ClientMetrics.NONE);
   }
 
   /// Creates a router with an empty cache.
   public Router(
-      Clock clock, RandomSource random, RequestPolicy policy, StoreHealth stores, ClientMetrics metrics) {
+      Clock clock,
+      RandomSource random,
+      RequestPolicy policy,
+      StoreAvailability stores,
+      ClientMetrics metrics) {
     this.clock = clock;
     this.random = random;
     this.policy = policy;

@@ -3,7 +3,7 @@ package dev.cairn.client.saga;
 import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.routing.ClientMetrics;
 import dev.cairn.client.saga.internal.Phase;
-import dev.cairn.client.saga.internal.Progress;
+import dev.cairn.client.saga.internal.RunProgress;
 import dev.cairn.client.saga.internal.RunRecord;
 import dev.cairn.net.channel.Backoff;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +92,7 @@ final class RunExecution {
     }
   }
 
-  private Progress afterSuccess(Progress progress) {
+  private RunProgress afterSuccess(RunProgress progress) {
     int step = progress.step();
     if (progress.phase() == Phase.COMPENSATING) {
       return step == 0
@@ -128,14 +128,14 @@ final class RunExecution {
     return true;
   }
 
-  private boolean advance(Progress next, long now) {
+  private boolean advance(RunProgress next, long now) {
     retries = 0;
     backoff.reset();
     return store(next, now);
   }
 
   /// Returns false if the run has another owner.
-  private boolean store(Progress progress, long now) {
+  private boolean store(RunProgress progress, long now) {
     var next = run.with(progress, now);
     boolean isOwner = context.store().update(next);
     if (isOwner) {

@@ -388,7 +388,7 @@ final class Committer {
   }
 
   private Next fail(KeyError error) {
-    if (failure.compareAndSet(null, KeyErrors.toException(error))) {
+    if (failure.compareAndSet(null, KeyErrorMapper.toException(error))) {
       hasWriteConflict = error.hasConflict() || error.hasLocked();
       isAborted = !error.getAbort().isEmpty();
     }
@@ -421,7 +421,7 @@ final class Committer {
             return new Committed(ts);
           }
           if (!response.getError().hasCommitTsExpired()) {
-            var reason = KeyErrors.toException(response.getError());
+            var reason = KeyErrorMapper.toException(response.getError());
             return wasUndetermined && !response.getError().getAbort().isEmpty()
                 ? unknown(reason)
                 : rollBackAsync(reason);

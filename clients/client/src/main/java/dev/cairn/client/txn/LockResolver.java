@@ -35,7 +35,7 @@ final class LockResolver {
     var txnStatus = new TxnStatusResolver<>(new StatusRpcs(deadline), readerTs, now).resolve(lock);
     if (txnStatus instanceof TxnStatus.Alive) {
       deadline.recordError(
-          "key " + KeyErrors.formatKey(lock.getKey()) + " is locked by a running transaction");
+          "key " + KeyErrorMapper.formatKey(lock.getKey()) + " is locked by a running transaction");
     }
     if (txnStatus instanceof TxnStatus.Decided decided) {
       long commitTs = decided.commitTs();
@@ -51,9 +51,9 @@ final class LockResolver {
   private static RejectedException unresolvable(LockInfo lock, KeyError error) {
     return new RejectedException(
         "cannot resolve the lock on key "
-            + KeyErrors.formatKey(lock.getKey())
+            + KeyErrorMapper.formatKey(lock.getKey())
             + ": "
-            + KeyErrors.format(error),
+            + KeyErrorMapper.format(error),
         null);
   }
 

@@ -155,10 +155,10 @@ final class PessimisticLocker {
       return Next.RETRY;
     }
     if (error.hasConflict()) {
-      deadline.recordError(KeyErrors.format(error));
+      deadline.recordError(KeyErrorMapper.format(error));
       return Next.RETRY;
     }
-    failure.compareAndSet(null, KeyErrors.toException(error));
+    failure.compareAndSet(null, KeyErrorMapper.toException(error));
     return Next.DONE;
   }
 

@@ -267,7 +267,7 @@ public final class Snapshot {
   private void resolveLocks(List<KeyError> errors, Backoff backoff, CallDeadline deadline) {
     for (var error : errors) {
       if (!error.hasLocked()) {
-        throw new RejectedException("cannot read: " + KeyErrors.format(error), null);
+        throw new RejectedException("cannot read: " + KeyErrorMapper.format(error), null);
       }
       resolveLocks(error.getLocked(), backoff, deadline);
     }

@@ -30,7 +30,6 @@ public record TxnConfig(
     return new TxnConfig(timeout, lockTtl, 0, false, linearizable);
   }
 
-
   /// @deprecated Use [#timeout()].
   @Deprecated
   public Duration patience() {

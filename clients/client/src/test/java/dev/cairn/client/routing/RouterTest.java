@@ -34,8 +34,8 @@ final class RouterTest {
       Region.newBuilder().setId(1).addPeers(peer(1)).addPeers(peer(2)).addPeers(peer(3)).build();
 
   private final Set<Long> open = new HashSet<>();
-  private final StoreHealth health =
-      new StoreHealth() {
+  private final StoreAvailability health =
+      new StoreAvailability() {
         @Override
         public boolean isAvailable(long store) {
           return !open.contains(store);

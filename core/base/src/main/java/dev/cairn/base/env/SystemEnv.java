@@ -8,7 +8,8 @@ public final class SystemEnv {
 
   /// The system's clock, random source, files and threads.
   public static Env create() {
-    return new Env(new SystemClock(), new SystemRandomSource(), new SystemDisk(), new SystemLoops());
+    return new Env(
+        new SystemClock(), new SystemRandomSource(), new SystemDisk(), new SystemLoops());
   }
 
   private static final class SystemClock implements Clock {

@@ -23,7 +23,6 @@ public record MemoryOptions(boolean hasWal, long flushAfterBytes) {
     }
   }
 
-
   /// @deprecated Use [#hasWal()].
   @Deprecated
   public boolean walled() {

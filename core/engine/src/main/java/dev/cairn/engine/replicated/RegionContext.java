@@ -83,7 +83,6 @@ public record RegionContext(
         region, store, peer, epoch, term, from, diskAtMost, readTerm, timestamp, stages);
   }
 
-
   /// @deprecated Use [#fencedBy].
   @Deprecated
   public RegionContext restingOn(RegionView view) {

@@ -69,7 +69,6 @@ public record RocksOptions(
         hasWal, blockCacheBytes, bytes, openFilesMax, backgroundJobsMax, tuning);
   }
 
-
   /// @deprecated Use [#withoutWal].
   @Deprecated
   public static RocksOptions unwalled() {

@@ -89,8 +89,7 @@ public final class SlowScanCompactor implements AutoCloseable {
       return begin(compaction) && compaction.run();
     } catch (CairnException failure) {
       // If the engine is broken, the next write reports it.
-      log
-          .atWarn()
+      log.atWarn()
           .addKeyValue("cf", range.family().familyName())
           .setCause(failure)
           .log("could not compact deleted data; scans across it stay slow until a later attempt");

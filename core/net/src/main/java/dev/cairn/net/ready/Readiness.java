@@ -192,7 +192,6 @@ public final class Readiness implements AutoCloseable {
     loop.close();
   }
 
-
   /// @deprecated Use [#checkNow].
   @Deprecated
   public void lookNow() {

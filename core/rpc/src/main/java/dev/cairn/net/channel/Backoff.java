@@ -27,7 +27,7 @@ public final class Backoff {
   /// @deprecated Pass a [RandomSource].
   @Deprecated
   public Backoff(Duration first, Duration max, Dice random) {
- this(first, max, (RandomSource) random);
+    this(first, max, (RandomSource) random);
   }
 
   /// The next wait.

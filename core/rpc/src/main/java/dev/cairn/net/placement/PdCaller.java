@@ -1,8 +1,8 @@
 package dev.cairn.net.placement;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.Backoff;

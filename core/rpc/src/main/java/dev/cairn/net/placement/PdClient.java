@@ -347,8 +347,8 @@ public final class PdClient implements AutoCloseable {
                         .setLimit(limit)
                         .build(),
                 ScanRegionsResponse::getHeader),
-// Long jobs, such as a restore, route all their requests by these results.
-PdRetries.forJob(config.callTimeout(), config.attemptTimeout()))
+            // Long jobs, such as a restore, route all their requests by these results.
+            PdRetries.forJob(config.callTimeout(), config.attemptTimeout()))
         .thenApply(ScanRegionsResponse::getRegionsList);
   }
 

@@ -1,7 +1,7 @@
 package dev.cairn.net.placement;
 
-import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.net.channel.Backoff;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.StatusText;

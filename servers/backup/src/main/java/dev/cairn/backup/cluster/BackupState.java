@@ -24,7 +24,7 @@ final class BackupState {
   private static final int LOCKS_MAX = 1024;
 
   private final ProgressFile start;
-  private final Progress progress;
+  private final ProgressListener progress;
   private final Clock clock;
   private final Coverage coverage = new Coverage();
   private final Map<Long, LockInfo> locks = new LinkedHashMap<>();
@@ -32,7 +32,7 @@ final class BackupState {
   private long progressNanos;
   private String retryReason = "";
 
-  BackupState(ProgressFile start, Progress progress, Clock clock) {
+  BackupState(ProgressFile start, ProgressListener progress, Clock clock) {
     this.start = start;
     this.progress = progress;
     this.clock = clock;

@@ -59,7 +59,7 @@ public final class FullBackup {
   private final ClusterConnection cluster;
   private final Env env;
   private final Options options;
-  private final Progress progress;
+  private final ProgressListener progress;
   private final BackupLocation location;
   private final GcHold gcHold;
   private final BackupState state;
@@ -69,7 +69,7 @@ public final class FullBackup {
       ClusterConnection cluster,
       Env env,
       Options options,
-      Progress progress,
+      ProgressListener progress,
       BackupLocation location,
       GcHold gcHold,
       BackupState state) {
@@ -85,7 +85,8 @@ public final class FullBackup {
 
   /// Blocks until the backup is complete. Throws [CairnException] if it fails; it can then be
   /// resumed, unless nothing was backed up.
-  public static Result run(ClusterConnection cluster, Env env, Options options, Progress progress) {
+  public static Result run(
+      ClusterConnection cluster, Env env, Options options, ProgressListener progress) {
     try (var storage = Storages.open(options.storage(), env)) {
       var location = new BackupLocation(storage);
       var earlier = location.inspect();

@@ -1,6 +1,6 @@
 package dev.cairn.backup.cluster;
 
-import dev.cairn.backup.restore.LogIndex;
+import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.backup.storage.ExternalStorage;
 
 /// Reads a log's index with many requests at a time, since a long log has many small manifests.
@@ -9,9 +9,9 @@ public final class LogIndexReader {
 
   private LogIndexReader() {}
 
-  /// Blocks; see [LogIndex#read(ExternalStorage)].
-  public static LogIndex read(ExternalStorage log) {
-    return LogIndex.read(
+  /// Blocks; see [LogBackupIndex#read(ExternalStorage)].
+  public static LogBackupIndex read(ExternalStorage log) {
+    return LogBackupIndex.read(
         log, (names, fetch) -> RestoreTasks.forEach(names, REQUESTS_AT_ONCE, fetch));
   }
 }

@@ -44,7 +44,7 @@ public final class RestoreJob {
   private final PdAdmin admin;
   private final Env env;
   private final Options options;
-  private final Progress progress;
+  private final ProgressListener progress;
   private final RestoreTarget target;
   private final RestoreJournal journal;
 
@@ -73,7 +73,11 @@ public final class RestoreJob {
       List<String> warnings) {}
 
   public RestoreJob(
-      ClusterConnection cluster, PdAdmin admin, Env env, Options options, Progress progress) {
+      ClusterConnection cluster,
+      PdAdmin admin,
+      Env env,
+      Options options,
+      ProgressListener progress) {
     this.cluster = cluster;
     this.admin = admin;
     this.env = env;

@@ -9,8 +9,8 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.raw.RawCall;
-import dev.cairn.client.internal.raw.RawCommand;
 import dev.cairn.client.internal.raw.RawExecutor;
+import dev.cairn.client.internal.raw.RawOperation;
 import dev.cairn.client.internal.raw.RawOptions;
 import dev.cairn.client.internal.raw.RawRpc;
 import dev.cairn.client.internal.raw.RawSender;
@@ -113,7 +113,7 @@ final class RestoreTarget {
   }
 
   /// The checksum of the pairs in `range` that are live at `liveAt`.
-  PairChecksum checksum(KeyRange range, long liveAt, Progress progress) {
+  PairChecksum checksum(KeyRange range, long liveAt, ProgressListener progress) {
     var sum = new PairChecksum();
     for (var family : FAMILIES) {
       scan(
@@ -154,7 +154,7 @@ final class RestoreTarget {
 
   private <T> T await(String what, Function<RawCall, CompletableFuture<T>> request) {
     try {
-      return executor.await(new RawCommand<>(what, request));
+      return executor.await(new RawOperation<>(what, request));
     } catch (RejectedException e) {
       if (String.valueOf(e.getMessage()).contains(Status.Code.UNIMPLEMENTED.name())) {
         throw new RejectedException(

@@ -1,6 +1,6 @@
 package dev.cairn.backup.full;
 
-import dev.cairn.backup.format.DataFile;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.KeyRange;
@@ -157,9 +157,11 @@ final class BackupJob {
       var prefix =
           "data/%d/%d-%016x"
               .formatted(
-                  store.id(), snapshot.view().region().id(), dependencies.env().random().nextLong());
+                  store.id(),
+                  snapshot.view().region().id(),
+                  dependencies.env().random().nextLong());
       return new SegmentWriter(snapshot, spec, dependencies.format(), throttle)
-          .write(storage, prefix, DataFile.targetBytes(dependencies.memoryBytes()));
+          .write(storage, prefix, RecordFile.targetBytes(dependencies.memoryBytes()));
     } catch (CancellationException _) {
       return busy(snapshot.range(), "the backup was cancelled");
     } catch (RuntimeException e) {

@@ -1,11 +1,11 @@
 package dev.cairn.backup.full;
 
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.Key;
@@ -106,7 +106,7 @@ public final class BackupVerifier {
     void read(FileRef file) {
       long records = 0;
       long bytes = 0;
-      for (var batch : DataFile.read(storage, file)) {
+      for (var batch : RecordFile.read(storage, file)) {
         for (var record : batch.records()) {
           var problem =
               batch.position().equals(segment.position())

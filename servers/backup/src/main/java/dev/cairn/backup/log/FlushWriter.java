@@ -1,12 +1,12 @@
 package dev.cairn.backup.log;
 
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.format.RecordBatch;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.scan.SnapshotWriter;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.bytes.RangeMax;
@@ -114,7 +114,7 @@ final class FlushWriter {
   }
 
   private FileRef writeFile(List<RecordBatch> batches, long flushTs, int number) {
-    return DataFile.write(
+    return RecordFile.write(
         storage, "log/data/%d/%016x-%d".formatted(store, flushTs, number), batches);
   }
 

@@ -1,6 +1,6 @@
 package dev.cairn.backup.log;
 
-import dev.cairn.backup.format.DataFile;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.replicated.Region;
@@ -283,7 +283,7 @@ final class LogSession implements Subscriptions.Scanner {
 
   /// Files are encoded outside the quota, since a flush must run when it is used up.
   private int fileBytes() {
-    return DataFile.targetBytes(deps.limits().get().memoryBytes());
+    return RecordFile.targetBytes(deps.limits().get().memoryBytes());
   }
 
   @Override

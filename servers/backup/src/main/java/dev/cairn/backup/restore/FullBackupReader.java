@@ -1,11 +1,11 @@
 package dev.cairn.backup.restore;
 
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.Key;
@@ -60,7 +60,7 @@ final class FullBackupReader {
   /// Passes each record of a segment to `sink`.
   void read(Segment segment, Consumer<BackupRecord> sink) {
     for (var file : segment.files()) {
-      for (var batch : DataFile.read(storage, file)) {
+      for (var batch : RecordFile.read(storage, file)) {
         batch.records().forEach(record -> validate(record, segment, file));
         batch.records().forEach(sink);
       }

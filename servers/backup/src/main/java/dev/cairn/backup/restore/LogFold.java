@@ -1,10 +1,10 @@
 package dev.cairn.backup.restore;
 
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.Position;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
@@ -53,7 +53,7 @@ final class LogFold {
   static LogFold of(
       FullBackupReader full,
       ExternalStorage log,
-      LogIndex index,
+      LogBackupIndex index,
       long ts,
       Engine scratch,
       long partBytes) {
@@ -106,7 +106,7 @@ final class LogFold {
   }
 
   private static void visit(ExternalStorage log, FileRef file, RecordVisitor visitor) {
-    for (var batch : DataFile.read(log, file)) {
+    for (var batch : RecordFile.read(log, file)) {
       for (int i = 0; i < batch.records().size(); i++) {
         visitor.visit(batch.records().get(i), batch.position().plus(i), batch.stamp());
       }

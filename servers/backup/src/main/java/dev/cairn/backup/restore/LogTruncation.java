@@ -23,7 +23,7 @@ public final class LogTruncation {
   static final String JOURNAL_NAME = "log/truncation.meta";
 
   private static final Pattern DATA_NAME =
-      Pattern.compile(LogIndex.DATA_DIRECTORY + "([0-9]+)/([0-9a-f]{16})-.*");
+      Pattern.compile(LogBackupIndex.DATA_DIRECTORY + "([0-9]+)/([0-9a-f]{16})-.*");
 
   /// What a truncation deleted, or would delete in a dry run.
   ///
@@ -42,11 +42,12 @@ public final class LogTruncation {
   /// log continues only full backups from `untilTs` on. Throws [StorageException], with nothing
   /// changed, if `untilTs` is after the log's checkpoint.
   public static Result truncate(ExternalStorage log, long untilTs, boolean dryRun) {
-    return truncate(log, LogIndex.read(log), untilTs, dryRun);
+    return truncate(log, LogBackupIndex.read(log), untilTs, dryRun);
   }
 
   /// The same, for a caller that has just read the `index` of `log`.
-  public static Result truncate(ExternalStorage log, LogIndex index, long untilTs, boolean dryRun) {
+  public static Result truncate(
+      ExternalStorage log, LogBackupIndex index, long untilTs, boolean dryRun) {
     long checkpoint = index.checkpoint();
     if (Timestamps.isAfter(untilTs, checkpoint)) {
       throw new StorageException(
@@ -78,11 +79,11 @@ public final class LogTruncation {
 
   /// Spares a store's newest flush if it has a scan. The store may take that flush for failed, and
   /// list the files of the scan again in its next one.
-  private static List<FlushManifest> obsoleteFlushes(LogIndex index, long untilTs) {
+  private static List<FlushManifest> obsoleteFlushes(LogBackupIndex index, long untilTs) {
     var newest = new HashMap<Long, Long>();
     index.flushes().forEach(flush -> newest.put(flush.store(), flush.flushTs()));
     return index.flushes().stream()
-        .filter(flush -> LogIndex.endsBy(flush, untilTs))
+        .filter(flush -> LogBackupIndex.endsBy(flush, untilTs))
         .filter(flush ->
             flush.images().isEmpty() || newest.getOrDefault(flush.store(), 0L) != flush.flushTs())
         .toList();
@@ -96,13 +97,13 @@ public final class LogTruncation {
 
   /// The unlisted files that no manifest will ever list: those of an interrupted truncation, and
   /// old ones of a session that has ended. Age alone proves nothing, as a scan can take any time.
-  private static List<String> leftovers(ExternalStorage log, LogIndex index, long untilTs) {
+  private static List<String> leftovers(ExternalStorage log, LogBackupIndex index, long untilTs) {
     var journal = JsonFile.read(log, JOURNAL_NAME, Journal.class);
     var interrupted = new HashSet<>(journal == null ? List.of() : journal.files());
     var listed = new HashSet<String>();
     index.flushes().forEach(flush -> flush.files().forEach(file -> listed.add(file.name())));
     var ended = endedSessions(index);
-    return log.list(LogIndex.DATA_DIRECTORY).stream()
+    return log.list(LogBackupIndex.DATA_DIRECTORY).stream()
         .filter(name -> !listed.contains(name))
         .filter(name -> interrupted.contains(name) || isAbandoned(name, ended, untilTs))
         .toList();
@@ -123,7 +124,7 @@ public final class LogTruncation {
   /// A flush without a previous one starts a new session only if it follows a flush that has one.
   /// Otherwise it may be the retry of a first flush. The new session may have written files long
   /// before its first flush, so the bound is a flush of the old one.
-  private static Map<String, Long> endedSessions(LogIndex index) {
+  private static Map<String, Long> endedSessions(LogBackupIndex index) {
     var continued = new HashMap<String, Long>();
     var ended = new HashMap<String, Long>();
     for (var flush : index.flushes()) {

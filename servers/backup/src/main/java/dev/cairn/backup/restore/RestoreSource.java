@@ -60,19 +60,19 @@ public final class RestoreSource {
 
   /// The same, for a caller that has read the `index` of `log`.
   public static RestoreSource point(
-      ExternalStorage full, ExternalStorage log, LogIndex index, long ts, Engine scratch) {
+      ExternalStorage full, ExternalStorage log, LogBackupIndex index, long ts, Engine scratch) {
     return fold(new FullBackupReader(full), log, index, ts, scratch, PART_BYTES);
   }
 
   static RestoreSource point(
       ExternalStorage full, ExternalStorage log, long ts, Engine scratch, long partBytes) {
-    return fold(new FullBackupReader(full), log, LogIndex.read(log), ts, scratch, partBytes);
+    return fold(new FullBackupReader(full), log, LogBackupIndex.read(log), ts, scratch, partBytes);
   }
 
   private static RestoreSource fold(
       FullBackupReader reader,
       ExternalStorage log,
-      LogIndex index,
+      LogBackupIndex index,
       long ts,
       Engine scratch,
       long partBytes) {

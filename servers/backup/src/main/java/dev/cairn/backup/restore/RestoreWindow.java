@@ -13,14 +13,14 @@ import dev.cairn.base.tso.Timestamps;
 /// @param lostManifest the missing flush manifest that ends the window early, or empty
 public record RestoreWindow(long from, long to, String lostManifest) {
   /// Throws [StorageException] if the log does not continue the full backup.
-  public static RestoreWindow of(FullManifest full, LogIndex log) {
+  public static RestoreWindow of(FullManifest full, LogBackupIndex log) {
     requireContinuation(full, log.header());
     boolean hasRaw = full.segments().stream().anyMatch(segment -> segment.rawPairs() > 0);
     long from = hasRaw ? full.finishedTs() : full.backupTs();
     var scan = log.firstUnsupportedScan(full.backupTs());
     long scanTs = scan.map(FlushManifest::flushTs).orElse(Timestamps.MAX);
     for (var gap : log.gaps()) {
-      if (!LogIndex.endsBy(gap.successor(), full.backupTs())
+      if (!LogBackupIndex.endsBy(gap.successor(), full.backupTs())
           && Timestamps.isBefore(gap.flushTs(), scanTs)) {
         // The later checkpoints of every store may rely on the lost flush.
         return new RestoreWindow(from, log.checkpointBefore(gap.flushTs()), gap.name());

@@ -1,10 +1,10 @@
 package dev.cairn.backup.scan;
 
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.Position;
 import dev.cairn.backup.format.RecordBatch;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +59,7 @@ public final class SnapshotWriter implements Consumer<BackupRecord> {
 
   private void writeFile() {
     var batch = new RecordBatch(position, stamp, records);
-    files.add(DataFile.write(storage, namePrefix + "-" + files.size(), List.of(batch)));
+    files.add(RecordFile.write(storage, namePrefix + "-" + files.size(), List.of(batch)));
     records = new ArrayList<>();
     bytes = 0;
   }

@@ -1,7 +1,7 @@
 package dev.cairn.backup.storage;
 
-import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.env.Disk;
+import dev.cairn.base.env.RandomSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

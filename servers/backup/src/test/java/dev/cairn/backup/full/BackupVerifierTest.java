@@ -3,12 +3,12 @@ package dev.cairn.backup.full;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.Position;
 import dev.cairn.backup.format.RecordBatch;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.MemoryStorage;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
@@ -34,7 +34,7 @@ final class BackupVerifierTest {
 
   private Segment segment(String start, String end, BackupRecord... records) {
     var batch = new RecordBatch(POSITION, BACKUP_TS, List.of(records));
-    var file = DataFile.write(storage, "data/" + start + "-" + end, List.of(batch));
+    var file = RecordFile.write(storage, "data/" + start + "-" + end, List.of(batch));
     return new Segment(range(start, end), POSITION, 0, List.of(file));
   }
 

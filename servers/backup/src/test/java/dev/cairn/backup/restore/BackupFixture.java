@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.FullManifest;
@@ -13,6 +12,7 @@ import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.format.Position;
 import dev.cairn.backup.format.RecordBatch;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.RegionBounds;
@@ -78,7 +78,7 @@ final class BackupFixture {
 
   Segment segment(KeyRange range, Position position, List<BackupRecord> records) {
     var file =
-        DataFile.write(full, "data/" + files++, List.of(new RecordBatch(position, 0, records)));
+        RecordFile.write(full, "data/" + files++, List.of(new RecordBatch(position, 0, records)));
     long rawPairs = records.stream().filter(BackupRecord.Raw.class::isInstance).count();
     return new Segment(range, position, rawPairs, List.of(file));
   }
@@ -99,7 +99,7 @@ final class BackupFixture {
   }
 
   FileRef dataFile(long store, long ts, List<RecordBatch> batches) {
-    return DataFile.write(log, "log/data/%d/%016x-%d".formatted(store, ts, files++), batches);
+    return RecordFile.write(log, "log/data/%d/%016x-%d".formatted(store, ts, files++), batches);
   }
 
   /// A flush whose checkpoint for all keys is its flush ts.

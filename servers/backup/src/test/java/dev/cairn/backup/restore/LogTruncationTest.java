@@ -24,12 +24,12 @@ final class LogTruncationTest {
 
     assertThat(LogTruncation.truncate(backup.log, 100, true)).isEqualTo(expected);
     assertThat(backup.log.list("")).isEqualTo(before);
-    assertThat(LogIndex.read(backup.log).header().truncatedTs()).isZero();
+    assertThat(LogBackupIndex.read(backup.log).header().truncatedTs()).isZero();
 
     assertThat(LogTruncation.truncate(backup.log, 100, false)).isEqualTo(expected);
     assertThat(backup.log.list(""))
         .containsExactly(kept.files().getFirst().name(), kept.objectName(), LogHeader.NAME);
-    assertThat(LogIndex.read(backup.log).gaps()).isEmpty();
+    assertThat(LogBackupIndex.read(backup.log).gaps()).isEmpty();
   }
 
   @Test
@@ -48,7 +48,7 @@ final class LogTruncationTest {
     LogTruncation.truncate(backup.log, 100, false);
     LogTruncation.truncate(backup.log, 50, false);
 
-    var index = LogIndex.read(backup.log);
+    var index = LogBackupIndex.read(backup.log);
     assertThat(index.flushes()).isEmpty();
     assertThat(index.checkpoint()).isEqualTo(100);
     assertThat(index.header().truncatedTs()).isEqualTo(100);
@@ -68,7 +68,7 @@ final class LogTruncationTest {
       crashed.log.failAfter(Integer.MAX_VALUE);
 
       assertThat(crashed.restore(200)).containsExactly("a/default=1");
-      var index = LogIndex.read(crashed.log);
+      var index = LogBackupIndex.read(crashed.log);
       assertThat(index.gaps()).isEmpty();
       index
           .flushes()

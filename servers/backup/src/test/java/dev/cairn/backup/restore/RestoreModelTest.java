@@ -21,7 +21,8 @@ final class RestoreModelTest {
       check(
           cluster, seed, random.nextLong(cluster.finishedTs(), cluster.checkpoint() + 1), 1 << 20);
       check(cluster, seed, cluster.checkpoint(), 30);
-      assertThat(LogIndex.read(cluster.backup.log).checkpoint()).isEqualTo(cluster.checkpoint());
+      assertThat(LogBackupIndex.read(cluster.backup.log).checkpoint())
+          .isEqualTo(cluster.checkpoint());
     }
   }
 

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 final class RawScannerTest {
   private static final Key TXN_KEY = StoredKeys.of("key".getBytes(UTF_8));
 
-  private final Engine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
+  private final Engine engine =
+      new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
 
   @AfterEach
   void close() {

@@ -2,7 +2,7 @@ package dev.cairn.coprocessor.json;
 
 import dev.cairn.coprocessor.collation.Utf8;
 import dev.cairn.coprocessor.number.Reals;
-import dev.cairn.coprocessor.time.Durations;
+import dev.cairn.coprocessor.time.TimeValues;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -41,7 +41,7 @@ public final class JsonPrinter {
                   + ":"
                   + Base64.getEncoder().encodeToString(value.content()));
       case DATE, DATETIME, TIMESTAMP -> quoted(value.dateTime(TIME_DIGITS).toString());
-      case TIME -> quoted(Durations.format(value.longValue(), TIME_DIGITS));
+      case TIME -> quoted(TimeValues.format(value.longValue(), TIME_DIGITS));
     }
   }
 

@@ -148,7 +148,7 @@ public final class DateTimes {
 
   /// The time of day as a TIME value with `fsp` fractional digits.
   public static long toDuration(DateTime time, int fsp) {
-    long nanos = time.microsOfDay() * Durations.MICROSECOND;
-    return time.fsp() == Math.max(fsp, 0) ? nanos : Durations.round(nanos, fsp);
+    long nanos = time.microsOfDay() * TimeValues.MICROSECOND;
+    return time.fsp() == Math.max(fsp, 0) ? nanos : TimeValues.round(nanos, fsp);
   }
 }

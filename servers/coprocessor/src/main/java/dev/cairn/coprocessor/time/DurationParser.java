@@ -79,7 +79,7 @@ public final class DurationParser {
     if (Math.abs(minutes) >= 60 || Math.abs(seconds) >= 60) {
       return Result.invalid(TimeErrors.truncated("time", Long.toString(Math.abs(number))));
     }
-    return Result.valid((number / 10_000 * 3600 + minutes * 60 + seconds) * Durations.SECOND);
+    return Result.valid((number / 10_000 * 3600 + minutes * 60 + seconds) * TimeValues.SECOND);
   }
 
   private Result read(int fsp, String original) {
@@ -97,12 +97,12 @@ public final class DurationParser {
       return Result.invalid(TimeErrors.truncated("time", original));
     }
     long nanos =
-        (Math.min(hours, Durations.HOURS_MAX + 1) * 3600 + minutes * 60 + seconds)
-                * Durations.SECOND
-            + micros * Durations.MICROSECOND;
-    if (hasExtraText || nanos > Durations.MAX) {
+        (Math.min(hours, TimeValues.HOURS_MAX + 1) * 3600 + minutes * 60 + seconds)
+                * TimeValues.SECOND
+            + micros * TimeValues.MICROSECOND;
+    if (hasExtraText || nanos > TimeValues.MAX) {
       return new Result(
-          sign * Math.min(nanos, Durations.MAX), false, TimeErrors.truncated("time", original));
+          sign * Math.min(nanos, TimeValues.MAX), false, TimeErrors.truncated("time", original));
     }
     return Result.valid(sign * nanos);
   }

@@ -22,16 +22,16 @@ public record Interval(
       case MONTH -> new Interval(0, count, 0, 0, null);
       case WEEK -> new Interval(0, 0, count * 7, 0, null);
       case DAY -> new Interval(0, 0, count, 0, null);
-      case HOUR -> ofClock(count, Durations.HOUR);
-      case MINUTE -> ofClock(count, Durations.MINUTE);
-      case SECOND -> ofClock(count, Durations.SECOND);
-      case MICROSECOND -> ofClock(count, Durations.MICROSECOND);
+      case HOUR -> ofClock(count, TimeValues.HOUR);
+      case MINUTE -> ofClock(count, TimeValues.MINUTE);
+      case SECOND -> ofClock(count, TimeValues.SECOND);
+      case MICROSECOND -> ofClock(count, TimeValues.MICROSECOND);
       default -> throw new IllegalArgumentException(unit + " is a compound unit");
     };
   }
 
   private static Interval ofClock(long count, long unitNanos) {
-    long perDay = Durations.DAY / unitNanos;
+    long perDay = TimeValues.DAY / unitNanos;
     return new Interval(0, 0, count / perDay, count % perDay * unitNanos, null);
   }
 
@@ -86,15 +86,15 @@ public record Interval(
     }
     long limit =
         switch (unit) {
-          case MICROSECOND -> Durations.MAX / 1000;
-          case SECOND -> Durations.MAX + Durations.SECOND - 1;
-          default -> Durations.MAX;
+          case MICROSECOND -> TimeValues.MAX / 1000;
+          case SECOND -> TimeValues.MAX + TimeValues.SECOND - 1;
+          default -> TimeValues.MAX;
         };
-    long total = days * Durations.DAY + nanos;
+    long total = days * TimeValues.DAY + nanos;
     boolean isTooLong =
         years != 0
             || months != 0
-            || exceeds(days, Durations.HOURS_MAX / 24)
+            || exceeds(days, TimeValues.HOURS_MAX / 24)
             || exceeds(total, limit);
     if (problem != null && (unit.isCompound() || !isTooLong)) {
       throw problem;

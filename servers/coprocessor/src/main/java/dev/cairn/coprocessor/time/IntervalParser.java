@@ -49,7 +49,7 @@ public final class IntervalParser {
       var digits = text.substring(point + 1, Math.min(text.length(), point + 1 + DateTime.FSP_MAX));
       int micros = Digits.parseFraction(digits, DateTime.FSP_MAX);
       if (unit == IntervalUnit.SECOND) {
-        nanos = sign * Durations.MICROSECOND * micros;
+        nanos = sign * TimeValues.MICROSECOND * micros;
       } else {
         count += micros >= 500_000 ? sign : 0;
         problem = problem == null ? TimeErrors.truncated("DECIMAL", text) : problem;
@@ -83,7 +83,7 @@ public final class IntervalParser {
       fields[field] = integer(sign + digits + "0".repeat(padding));
     }
     var clock = Interval.of(fields[3] * 3600 + fields[4] * 60 + fields[5], IntervalUnit.SECOND);
-    long nanos = clock.nanos() + fields[6] * Durations.MICROSECOND;
+    long nanos = clock.nanos() + fields[6] * TimeValues.MICROSECOND;
     return new Interval(fields[0], fields[1], fields[2] + clock.days(), nanos, problem);
   }
 

@@ -64,13 +64,13 @@ public enum IntervalUnit {
   /// day. Time zones play no part.
   public long between(DateTime from, DateTime to) {
     long micros =
-        (DayNumbers.of(to) - DayNumbers.of(from)) * (Durations.DAY / Durations.MICROSECOND)
+        (DayNumbers.of(to) - DayNumbers.of(from)) * (TimeValues.DAY / TimeValues.MICROSECOND)
             + to.microsOfDay()
             - from.microsOfDay();
     var step = Interval.of(1, this);
     long months = step.years() * 12 + step.months();
     if (months == 0) {
-      return micros / ((step.days() * Durations.DAY + step.nanos()) / Durations.MICROSECOND);
+      return micros / ((step.days() * TimeValues.DAY + step.nanos()) / TimeValues.MICROSECOND);
     }
     return (micros < 0 ? -wholeMonths(to, from) : wholeMonths(from, to)) / months;
   }

@@ -13,7 +13,7 @@ import dev.cairn.coprocessor.expression.Constant;
 import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.json.Json;
 import dev.cairn.coprocessor.number.Reals;
-import dev.cairn.coprocessor.time.Durations;
+import dev.cairn.coprocessor.time.TimeValues;
 import dev.cairn.coprocessor.type.SqlType;
 import dev.cairn.coprocessor.type.TypeCode;
 import java.nio.charset.StandardCharsets;
@@ -106,7 +106,7 @@ public final class Calls {
       case DECIMAL -> column.getDecimal(row).toString();
       case STRING -> new String(column.getBytes(row), StandardCharsets.UTF_8);
       case DATETIME -> column.getDateTime(row).toString();
-      case DURATION -> Durations.format(column.getLong(row), Math.max(0, type.decimals()));
+      case DURATION -> TimeValues.format(column.getLong(row), Math.max(0, type.decimals()));
       case JSON -> new String(Json.toText(column.getBytes(row)), StandardCharsets.UTF_8);
       case VECTOR -> HexFormat.of().formatHex(column.getBytes(row));
     };

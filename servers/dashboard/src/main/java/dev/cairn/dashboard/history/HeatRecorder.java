@@ -44,7 +44,7 @@ final class HeatRecorder {
     this.recordedUntil = startTime;
   }
 
-  void record(KeyRange range, Flow flow, Interval interval) {
+  void record(KeyRange range, Flow flow, TimeSpan interval) {
     var cutRange = HeatColumn.cut(range);
     long from = Math.max(interval.from(), Math.max(startTime, recordedUntil - OPEN_MILLIS));
     if (flow.isEmpty() || from >= interval.to()) {

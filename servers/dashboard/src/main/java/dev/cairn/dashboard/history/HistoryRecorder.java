@@ -60,7 +60,7 @@ public final class HistoryRecorder {
       implements Report {}
 
   private record TrafficReport(
-      EarlyFlows.Leader leader, KeyRange range, Flow flow, Interval interval) implements Report {}
+      EarlyFlows.Leader leader, KeyRange range, Flow flow, TimeSpan interval) implements Report {}
 
   private record ElectionReport(Election election) implements Report {}
 
@@ -133,7 +133,7 @@ public final class HistoryRecorder {
     // A split or merge is reported at once, so the traffic went to the range before it.
     var range = takeRangeBeforeSplit(previous == null ? info : previous);
     if (!flow.isEmpty()) {
-      var interval = new Interval(now - Math.max(1, period.toMillis()), now);
+      var interval = new TimeSpan(now - Math.max(1, period.toMillis()), now);
       var source = new EarlyFlows.Leader(info.id(), leader.store());
       enqueue(new TrafficReport(source, HeatColumn.cut(range), flow, interval));
     }

@@ -43,7 +43,7 @@ final class SeriesRecorder {
 
   /// Records a report that arrived at `time`. Returns the interval since the store's previous one,
   /// or null if it is the first since the store or this leader started.
-  @Nullable Interval record(long store, RequestTotals totals, long time) {
+  @Nullable TimeSpan record(long store, RequestTotals totals, long time) {
     if (openFrom == 0) {
       openFrom = SERIES.stepStart(time + FIRST_REPORTS_MILLIS + SERIES.stepMillis() - 1);
     }
@@ -62,7 +62,7 @@ final class SeriesRecorder {
     }
     long wait = Math.clamp(2 * (to - from), WAIT_MIN_MILLIS, WAIT_MAX_MILLIS);
     stores.put(store, new LastReport(totals, to, time + wait));
-    var interval = new Interval(from, to);
+    var interval = new TimeSpan(from, to);
     spread(amounts, interval);
     return interval;
   }
@@ -82,7 +82,7 @@ final class SeriesRecorder {
     return restarted ? null : amounts;
   }
 
-  private void spread(double[] amounts, Interval interval) {
+  private void spread(double[] amounts, TimeSpan interval) {
     long from = Math.max(interval.from(), interval.to() - WAIT_MAX_MILLIS);
     long first = Math.max(openFrom, SERIES.stepStart(from));
     for (long start = first; start < interval.to(); start += SERIES.stepMillis()) {

@@ -48,7 +48,7 @@ final class HistoryTest {
       for (int i = 0; i < 250; i++) {
         region = (region + 7919) % REGIONS;
         var range = new KeyRange(longKey(region), longKey(region + 1));
-        heat.record(range, Flow.of(60, 60, 1, 1), new Interval(now - 60_000, now));
+        heat.record(range, Flow.of(60, 60, 1, 1), new TimeSpan(now - 60_000, now));
       }
       for (int i = 0; i < 5; i++) {
         history.put(HistoryTable.EVENTS, event(now - i, "é".repeat(10_000)));

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 final class GcTestRegion implements RegionView, ReplicatedKv, AutoCloseable {
   private static final String LONG = "long ".repeat(100);
 
-  private final Engine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
+  private final Engine engine =
+      new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
   private final Region region = new Region(7, KeyRange.ALL, new Epoch(1, 3), List.of());
   private final List<Integer> batches = new ArrayList<>();
   private @Nullable RegionError rejection;

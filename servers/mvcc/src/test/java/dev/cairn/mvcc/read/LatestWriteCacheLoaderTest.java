@@ -19,7 +19,8 @@ final class LatestWriteCacheLoaderTest {
   private static final long STARTED = Timestamps.ofMillis(1_800_000_000_000L);
   private static final int KEYS = 5_000;
 
-  private final Engine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
+  private final Engine engine =
+      new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
   private final ManualLoop loop = new ManualLoop();
 
   @AfterEach

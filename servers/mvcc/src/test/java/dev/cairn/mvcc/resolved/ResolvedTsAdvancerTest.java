@@ -37,7 +37,8 @@ import org.junit.jupiter.api.Test;
 
 /// Runs on a store that leads the keys below `m` and from `t` on.
 final class ResolvedTsAdvancerTest {
-  private final Engine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
+  private final Engine engine =
+      new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
   private final ConcurrencyManager memory = new ConcurrencyManager();
   private final ManualLoop loop = new ManualLoop();
   private final List<Long> reported = new ArrayList<>();

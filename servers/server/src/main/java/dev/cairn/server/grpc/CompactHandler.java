@@ -113,8 +113,7 @@ public final class CompactHandler implements AutoCloseable {
     log.atInfo().addKeyValue("cf", family.familyName()).log("manual compaction started");
     try {
       boolean completed = compaction.run();
-      log
-          .atInfo()
+      log.atInfo()
           .addKeyValue("cf", family.familyName())
           .addKeyValue("completed", completed)
           .log("manual compaction ended");

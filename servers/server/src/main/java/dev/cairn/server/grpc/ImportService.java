@@ -4,7 +4,7 @@ import static java.util.Comparator.comparing;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.server.handler.RegionRequests;
-import dev.cairn.server.importer.Importer;
+import dev.cairn.server.importer.SstImporter;
 import dev.cairn.server.raw.RawImportFormat;
 import dev.cairn.server.txn.DuplicateScan;
 import dev.cairn.server.txn.TxnImportFormat;
@@ -46,7 +46,7 @@ import kvproto.kvrpcpb.Context;
 /// The import mode is only recorded and forced partition ranges are ignored: the engine is not
 /// tuned for an import.
 public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
-  private final Importer importer;
+  private final SstImporter importer;
   private final ImportStream.Target target;
   private final Formats formats;
   private final DuplicateScan duplicates;
@@ -57,7 +57,7 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
 
   /// @param onUnexpected receives exceptions that a call threw; the call fails with INTERNAL
   public ImportService(
-      Importer importer,
+      SstImporter importer,
       Formats formats,
       DuplicateScan duplicates,
       Consumer<RuntimeException> onUnexpected) {

@@ -1,7 +1,7 @@
 package dev.cairn.server.grpc;
 
 import dev.cairn.server.importer.ImportFormat;
-import dev.cairn.server.importer.Importer;
+import dev.cairn.server.importer.SstImporter;
 import dev.cairn.server.importer.StagedFile;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -24,7 +24,7 @@ final class ImportStream<Q, B, R> implements StreamObserver<Q> {
   private static final int UUID_BYTES = 16;
   private static final String WRITE_CF_SUFFIX = ".write";
 
-  private final Importer importer;
+  private final SstImporter importer;
   private final Consumer<RuntimeException> onUnexpected;
   private final ServerCallStreamObserver<R> call;
   private final Protocol<Q, B, R> protocol;
@@ -50,7 +50,7 @@ final class ImportStream<Q, B, R> implements StreamObserver<Q> {
   /// The importer that receives the files.
   ///
   /// @param onUnexpected receives exceptions that a message caused; the call fails with INTERNAL
-  record Target(Importer importer, Consumer<RuntimeException> onUnexpected) {}
+  record Target(SstImporter importer, Consumer<RuntimeException> onUnexpected) {}
 
   ImportStream(Target target, StreamObserver<R> call, Protocol<Q, B, R> protocol) {
     this.importer = target.importer();

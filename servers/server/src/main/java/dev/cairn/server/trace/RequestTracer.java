@@ -37,7 +37,11 @@ public final class RequestTracer implements CompletedRequest.Listener {
   /// @param slowLog decides which requests are slow
   /// @param ratio the share of other requests to export, 0 to 1; may change at any time
   public RequestTracer(
-      OtlpTraceExporter exporter, SlowLog slowLog, DoubleSupplier ratio, Clock clock, RandomSource random) {
+      OtlpTraceExporter exporter,
+      SlowLog slowLog,
+      DoubleSupplier ratio,
+      Clock clock,
+      RandomSource random) {
     this.tracer = exporter.tracer();
     this.slowLog = slowLog;
     this.ratio = ratio;

@@ -7,7 +7,7 @@ import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
 import dev.cairn.server.importer.ImportFormat;
-import dev.cairn.server.importer.Importer;
+import dev.cairn.server.importer.SstImporter;
 import dev.cairn.server.importer.StagedFile;
 import java.io.IOException;
 import java.util.List;
@@ -44,7 +44,7 @@ public record TxnImportFormat(TxnRules rules) implements ImportFormat<WriteBatch
   }
 
   /// Returns the format for the uploaded SST file that `meta` describes.
-  public ImportFormat<ByteString> forUploadedSst(SSTMeta meta, Importer.TempFile tempFile)
+  public ImportFormat<ByteString> forUploadedSst(SSTMeta meta, SstImporter.TempFile tempFile)
       throws IOException {
     return new UploadedSst(rules, meta, tempFile);
   }

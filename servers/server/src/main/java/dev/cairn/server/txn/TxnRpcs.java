@@ -1,8 +1,8 @@
 package dev.cairn.server.txn;
 
 import com.google.protobuf.Message;
-import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.env.Loops;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.mvcc.Flashback;

@@ -10,7 +10,7 @@ import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
 import dev.cairn.server.importer.ImportFormat;
-import dev.cairn.server.importer.Importer;
+import dev.cairn.server.importer.SstImporter;
 import dev.cairn.server.importer.StagedFile;
 import java.io.IOException;
 import java.util.Arrays;
@@ -28,13 +28,13 @@ final class UploadedSst implements ImportFormat<ByteString> {
 
   private final TxnRules rules;
   private final SSTMeta meta;
-  private final Importer.TempFile tempFile;
+  private final SstImporter.TempFile tempFile;
   private final Disk.File file;
   private final CRC32 checksum = new CRC32();
   private long length;
 
   /// @param meta describes the complete file
-  UploadedSst(TxnRules rules, SSTMeta meta, Importer.TempFile tempFile) throws IOException {
+  UploadedSst(TxnRules rules, SSTMeta meta, SstImporter.TempFile tempFile) throws IOException {
     this.rules = rules;
     this.meta = meta;
     this.tempFile = tempFile;

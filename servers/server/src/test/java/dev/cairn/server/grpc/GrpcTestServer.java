@@ -24,7 +24,7 @@ import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.handler.ReadExecutor;
-import dev.cairn.server.importer.Importer;
+import dev.cairn.server.importer.SstImporter;
 import dev.cairn.server.raw.RawImportFormat;
 import dev.cairn.server.raw.RawRpcs;
 import dev.cairn.server.raw.RawRules;
@@ -179,8 +179,8 @@ final class GrpcTestServer implements AutoCloseable {
     try {
       imports = Files.createTempDirectory("imports");
       var load =
-          Importer.open(
-              new Importer.Dependencies(
+          SstImporter.open(
+              new SstImporter.Dependencies(
                   kv, readPool, timers, admission, () -> hasRoom, env, imports));
       return new ImportService(
           load,

@@ -48,7 +48,8 @@ final class ScriptedKv implements ReplicatedKv {
       new Region(2, new KeyRange(Key.of("b"), Key.of("y")), new Epoch(1, 4), List.of(LEADER));
 
   private final List<String> counted = new CopyOnWriteArrayList<>();
-  private final Engine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
+  private final Engine engine =
+      new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
   private final Queue<Runnable> held = new ArrayDeque<>();
   private volatile @Nullable RegionError rejection;
   private volatile @Nullable RegionError changed;

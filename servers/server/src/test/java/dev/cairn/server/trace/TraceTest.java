@@ -65,7 +65,8 @@ final class TraceTest {
     try (var collector =
         new OtlpTraceExporter(new RecordingExporter(), "cairn-store", "127.0.0.1:20160")) {
       var slow = new SlowLog(() -> slowFrom);
-      new RequestTracer(collector, slow, () -> ratio, env.clock(), env.random()).onCompleted(request);
+      new RequestTracer(collector, slow, () -> ratio, env.clock(), env.random())
+          .onCompleted(request);
     }
     return received.stream().collect(Collectors.toMap(SpanData::getName, Function.identity()));
   }

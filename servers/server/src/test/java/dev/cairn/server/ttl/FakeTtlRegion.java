@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /// An in-memory Region that applies deletions immediately.
 final class FakeTtlRegion implements RegionView, ReplicatedKv, AutoCloseable {
-  private final Engine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
+  private final Engine engine =
+      new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
   private final Region region;
   private final RawFormat format;
   private final List<WriteCommand.DeleteExpired> commands = new ArrayList<>();

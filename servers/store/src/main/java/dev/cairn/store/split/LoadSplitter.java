@@ -52,8 +52,7 @@ public final class LoadSplitter {
           case AutoSplitController.CheckResult.NoSplit _ -> {}
           case AutoSplitController.CheckResult.SplitAt(var key) -> requestSplit(region, key);
           case AutoSplitController.CheckResult.NoSplitKey _ ->
-              log
-                  .atDebug()
+              log.atDebug()
                   .addKeyValue("region", region.id())
                   .log("load-based split skipped: no split key would balance the load");
         }
@@ -63,8 +62,7 @@ public final class LoadSplitter {
   }
 
   private void requestSplit(Region region, Key key) {
-    log
-        .atInfo()
+    log.atInfo()
         .addKeyValue("region", region.id())
         .addKeyValue("key", key)
         .log("load-based split triggered");
@@ -78,8 +76,7 @@ public final class LoadSplitter {
 
   private static void onSplitFinished(long region, SplitOutcome outcome) {
     if (outcome instanceof SplitOutcome.Refused(var error)) {
-      log
-          .atInfo()
+      log.atInfo()
           .addKeyValue("region", region)
           .addKeyValue("reason", error.message())
           .log("load-based split failed");

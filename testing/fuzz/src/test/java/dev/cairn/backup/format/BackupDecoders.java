@@ -27,7 +27,8 @@ public final class BackupDecoders {
   public static List<Decoder> all() {
     var storage = new MemoryStorage();
     var files =
-        List.of(DataFile.write(storage, NAME, List.of(new RecordBatch(POSITION, 100, records()))));
+        List.of(
+            RecordFile.write(storage, NAME, List.of(new RecordBatch(POSITION, 100, records()))));
     byte[] file = storage.read(NAME);
     byte[] zeros = Envelope.seal(Envelope.Kind.DATA, new byte[100_000], 100_000);
     var segments = List.of(new FullManifest.Segment(Samples.RANGE, POSITION, 1, files));
@@ -90,7 +91,7 @@ public final class BackupDecoders {
   private static void readData(byte[] payload) {
     byte[] file = Envelope.seal(Envelope.Kind.DATA, payload, payload.length);
     var _ =
-        DataFile.read(
+        RecordFile.read(
             storageWith(file),
             new FileRef(NAME, file.length, Envelope.checksum(file), 0, 0, false));
   }

@@ -1,6 +1,6 @@
 package dev.cairn.it.backup;
 
-import dev.cairn.backup.restore.LogIndex;
+import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.SystemEnv;
@@ -28,9 +28,9 @@ interface Destination {
   void releaseFlushes(Member store, Future<?> flush) throws IOException;
 
   /// Reads the log's manifests from the storage.
-  default LogIndex readLog() {
+  default LogBackupIndex readLog() {
     try (var log = Storages.open(new StorageConfig(logUrl(), keyFile()), SystemEnv.create())) {
-      return LogIndex.read(log);
+      return LogBackupIndex.read(log);
     }
   }
 }

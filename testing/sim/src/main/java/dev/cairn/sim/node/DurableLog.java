@@ -3,11 +3,11 @@ package dev.cairn.sim.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.Position;
 import dev.cairn.backup.format.RecordBatch;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
@@ -74,7 +74,7 @@ public final class DurableLog {
       return;
     }
     var manifest = Objects.requireNonNull(JsonFile.read(storage, name, FlushManifest.class));
-    manifest.files().forEach(file -> DataFile.read(storage, file).forEach(this::add));
+    manifest.files().forEach(file -> RecordFile.read(storage, file).forEach(this::add));
     manifest.images().forEach(image -> cleared.raise(image.range(), image.position()));
     var contents = "flush: " + manifest.checkpoints() + " " + manifest.images();
     trace.event("storage", Kind.ARRIVES, 0, manifest.store(), contents);

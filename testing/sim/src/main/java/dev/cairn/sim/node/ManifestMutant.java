@@ -1,9 +1,9 @@
 package dev.cairn.sim.node;
 
-import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.MemoryStorage;
 import java.util.List;
@@ -49,7 +49,7 @@ final class ManifestMutant extends ForwardingStorage {
 
   /// Only in a snapshot do all records share one position.
   private boolean isScan(FileRef file) {
-    return DataFile.read(log.storage(), file).stream()
+    return RecordFile.read(log.storage(), file).stream()
         .allMatch(batch -> batch.position().plus(1).equals(batch.position()));
   }
 

@@ -27,7 +27,7 @@ public final class Fiber {
   private Fiber(SimProcess process, String name, Runnable body) {
     this.world = process.machine().world();
     this.process = process;
-    this.thread = VirtualThreads.create(name, this::schedule, () -> run(body));
+    this.thread = ScheduledThreads.create(name, this::schedule, () -> run(body));
   }
 
   static Fiber start(SimProcess process, String name, Runnable body) {

@@ -1,6 +1,6 @@
 package dev.cairn.sim.workload;
 
-import dev.cairn.backup.restore.LogIndex;
+import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.backup.restore.RestoreSource;
 import dev.cairn.backup.restore.RestoreWindow;
 import dev.cairn.backup.storage.ExternalStorage;
@@ -106,7 +106,7 @@ public final class BackupScenario {
     step = "taking the full backup";
     var earlier = raw.lastAcknowledged(_ -> true);
     var full = operator.takeFullBackup();
-    windowStart = RestoreWindow.of(full, LogIndex.read(backup.log().storage())).from();
+    windowStart = RestoreWindow.of(full, LogBackupIndex.read(backup.log().storage())).from();
     earlier.forEach(write -> write.markBackedUp(windowStart));
     boolean pauses = client.random().nextBoolean(0.3);
     while (!clientsDone) {

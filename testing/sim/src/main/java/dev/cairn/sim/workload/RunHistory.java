@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /// The histories of all workloads of one run, and the checkers that apply to them.
 final class RunHistory {
-  private final HistoryRecorder recorder;
+  private final RegisterRecorder recorder;
   private final List<ListTransaction> transactions = new ArrayList<>();
   private final List<BankChecker.BalanceRead> balanceReads = new ArrayList<>();
   private final Set<String> added = new TreeSet<>();
@@ -31,11 +31,11 @@ final class RunHistory {
   private final TxnHistory transactional = new TxnHistory();
   private final AtomicInteger transactionNumbers = new AtomicInteger();
 
-  RunHistory(HistoryRecorder recorder) {
+  RunHistory(RegisterRecorder recorder) {
     this.recorder = recorder;
   }
 
-  HistoryRecorder recorder() {
+  RegisterRecorder recorder() {
     return recorder;
   }
 

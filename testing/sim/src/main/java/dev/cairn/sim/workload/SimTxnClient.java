@@ -33,7 +33,8 @@ final class SimTxnClient {
     var env = Objects.requireNonNull(client.machine().process()).env();
     boolean commitsTooEarly = client.cluster().mutant() == Mutant.COMMIT_TOO_EARLY;
     this.transactions =
-        new TxnClient(new SimTxnCluster(client, commitsTooEarly), env.clock(), env.random(), config);
+        new TxnClient(
+            new SimTxnCluster(client, commitsTooEarly), env.clock(), env.random(), config);
   }
 
   /// The public API for a client. Its timeout is short, so that commits end undetermined often.

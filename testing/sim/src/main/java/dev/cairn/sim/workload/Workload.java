@@ -18,7 +18,7 @@ public interface Workload {
       SimulatedCluster cluster,
       SimMachine machine,
       SimRawClient session,
-      HistoryRecorder recorder,
+      RegisterRecorder recorder,
       SeededRandom random,
       long thinkNanos,
       Control control) {

@@ -51,7 +51,7 @@ public final class WorkloadRunner {
   public WorkloadRunner(SimulatedCluster cluster, SeededRandom random) {
     this.cluster = cluster;
     this.random = random;
-    this.histories = new RunHistory(new HistoryRecorder(cluster));
+    this.histories = new RunHistory(new RegisterRecorder(cluster));
     int regions = cluster.topology().regions();
     int count = (int) random.between(1, KEYS_MAX);
     for (int i = 0; i < count; i++) {

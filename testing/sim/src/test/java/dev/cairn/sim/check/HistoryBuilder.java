@@ -112,7 +112,10 @@ final class HistoryBuilder {
       free[client] = completedAt + 1;
       planned.add(
           new Planned(
-              invokedAt + random.nextLong(completedAt - invokedAt), invokedAt, completedAt, client));
+              invokedAt + random.nextLong(completedAt - invokedAt),
+              invokedAt,
+              completedAt,
+              client));
     }
     planned.sort(Comparator.comparingLong(Planned::effectAt));
     Optional<String> held = Optional.empty();

@@ -40,7 +40,8 @@ final class CrashDrillTest {
   @ParameterizedTest
   @EnumSource
   void aCrashLosesNothingWithFreshSeeds(CrashDrill.CrashPoint change) {
-    assertClean(change, Long.getLong("sim.seed", SystemEnv.create().random().nextLong() >>> 24), 50);
+    assertClean(
+        change, Long.getLong("sim.seed", SystemEnv.create().random().nextLong() >>> 24), 50);
   }
 
   private static void assertClean(CrashDrill.CrashPoint change, long first, int seeds) {

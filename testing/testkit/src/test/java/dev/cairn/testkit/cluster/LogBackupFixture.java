@@ -3,10 +3,10 @@ package dev.cairn.testkit.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.log.LogBackupLimits;
 import dev.cairn.backup.log.LogBackupWorker;
 import dev.cairn.backup.log.LogReport;
@@ -80,7 +80,7 @@ final class LogBackupFixture implements LogTaskGateway, ExternalStorage {
     var found = new ArrayList<String>();
     for (var flush : flushes()) {
       for (var file : flush.files()) {
-        for (var batch : DataFile.read(objects, file)) {
+        for (var batch : RecordFile.read(objects, file)) {
           for (var record : batch.records()) {
             if (record instanceof BackupRecord.Raw(_, var key, var value)) {
               found.add(

@@ -6,17 +6,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.backup.format.DataFile;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.format.RecordBatch;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.log.FlushResult;
 import dev.cairn.backup.log.LogBackupLimits;
 import dev.cairn.backup.log.LogReport;
 import dev.cairn.backup.log.RangeDeletionGuard;
 import dev.cairn.backup.log.RegionCheckpoint;
-import dev.cairn.backup.restore.LogIndex;
+import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RegionError;
@@ -276,7 +276,7 @@ final class LogBackupTest {
 
     var files = backup.flushes().getLast().files();
     assertThat(files).extracting(FileRef::records).containsExactly(2L, 2L, 2L, 1L);
-    var batches = files.stream().flatMap(file -> DataFile.read(backup, file).stream()).toList();
+    var batches = files.stream().flatMap(file -> RecordFile.read(backup, file).stream()).toList();
     var first = batches.getFirst().position();
     assertThat(batches)
         .extracting(RecordBatch::position)
@@ -293,11 +293,11 @@ final class LogBackupTest {
 
     assertThat(backup.flushes().stream().skip(1).flatMap(flush -> flush.files().stream()))
         .allMatch(file -> file.dataBytes() < 2 << 20)
-        .flatMap(file -> DataFile.read(backup, file))
+        .flatMap(file -> RecordFile.read(backup, file))
         .flatMap(RecordBatch::records)
         .filteredOn(BackupRecord.Version.class::isInstance)
         .hasSize(7);
-    assertThat(LogIndex.read(backup).checkpoint()).isGreaterThan(committed);
+    assertThat(LogBackupIndex.read(backup).checkpoint()).isGreaterThan(committed);
     until(() -> backup.worker.stats().bufferedBytes() == 0);
   }
 
@@ -311,7 +311,7 @@ final class LogBackupTest {
     put("first", large);
     long written = backup.tso.get();
 
-    until(() -> LogIndex.read(backup).checkpoint() > written);
+    until(() -> LogBackupIndex.read(backup).checkpoint() > written);
     assertThat(backup.rawRecords()).contains("first=" + large);
     backup.duringScan = () -> {};
     assertThat(flush()).isEqualTo(SUCCESS);
@@ -331,7 +331,7 @@ final class LogBackupTest {
     backup.duringScan.run();
 
     until(() -> backup.flushes().size() > 2);
-    assertThat(LogIndex.read(backup).checkpoint()).isEqualTo(startTs);
+    assertThat(LogBackupIndex.read(backup).checkpoint()).isEqualTo(startTs);
     backup.duringScan = () -> {};
   }
 

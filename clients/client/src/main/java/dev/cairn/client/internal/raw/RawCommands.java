@@ -46,26 +46,26 @@ public final class RawCommands {
     this.codec = codec;
   }
 
-  private <Q, R> RawCommand<R> single(
+  private <Q, R> RawOperation<R> single(
       String name, RawRpc<Q, R> rpc, ByteString key, Function<Context.Builder, Q> request) {
-    return new RawCommand<>(name, call -> sender.send(call, rpc, key, request));
+    return new RawOperation<>(name, call -> sender.send(call, rpc, key, request));
   }
 
-  private <Q, R> RawCommand<List<R>> batch(
+  private <Q, R> RawOperation<List<R>> batch(
       String name,
       RawRpc<Q, R> rpc,
       List<KvPair> pairs,
       BiFunction<Context.Builder, List<KvPair>, Q> request) {
-    return new RawCommand<>(
+    return new RawOperation<>(
         name, call -> new RawBatch<>(sender, rpc, request).run(call, pairs, codec, router));
   }
 
-  private static <T> RawCommand<@Nullable Void> withoutResult(RawCommand<T> command) {
+  private static <T> RawOperation<@Nullable Void> withoutResult(RawOperation<T> command) {
     return command.<@Nullable Void>map(result -> null);
   }
 
   /// Reads the value of a key.
-  public RawCommand<Optional<ByteString>> get(ByteString key) {
+  public RawOperation<Optional<ByteString>> get(ByteString key) {
     return single(
             "get",
             RawRpc.GET,
@@ -76,7 +76,7 @@ public final class RawCommands {
   }
 
   /// Reads the remaining TTL of a key.
-  public RawCommand<Optional<Duration>> ttl(ByteString key) {
+  public RawOperation<Optional<Duration>> ttl(ByteString key) {
     return single(
             "ttl",
             RawRpc.GET_TTL,
@@ -89,7 +89,7 @@ public final class RawCommands {
   }
 
   /// Sets the value of a key.
-  public RawCommand<@Nullable Void> put(ByteString key, ByteString value, long ttlSeconds) {
+  public RawOperation<@Nullable Void> put(ByteString key, ByteString value, long ttlSeconds) {
     return withoutResult(
         single(
             "put",
@@ -105,7 +105,7 @@ public final class RawCommands {
   }
 
   /// Sets the value of a key if it is `expected`, where null means that the key does not exist.
-  public RawCommand<RawCASResponse> compareAndSwap(
+  public RawOperation<RawCASResponse> compareAndSwap(
       ByteString key, @Nullable ByteString expected, ByteString value, long ttlSeconds) {
     return single(
         "compare-and-swap",
@@ -123,7 +123,7 @@ public final class RawCommands {
   }
 
   /// Deletes a key.
-  public RawCommand<@Nullable Void> delete(ByteString key) {
+  public RawOperation<@Nullable Void> delete(ByteString key) {
     return withoutResult(
         single(
             "delete",
@@ -133,7 +133,7 @@ public final class RawCommands {
   }
 
   /// Reads the keys that exist, in key order.
-  public RawCommand<List<KvPair>> batchGet(List<ByteString> keys) {
+  public RawOperation<List<KvPair>> batchGet(List<ByteString> keys) {
     return batch(
             "batch get",
             RawRpc.BATCH_GET,
@@ -153,7 +153,7 @@ public final class RawCommands {
   }
 
   /// Writes pairs. Not atomic.
-  public RawCommand<@Nullable Void> batchPut(List<KvPair> pairs, long ttlSeconds) {
+  public RawOperation<@Nullable Void> batchPut(List<KvPair> pairs, long ttlSeconds) {
     List<Long> ttls = ttlSeconds == 0 ? List.of() : List.of(ttlSeconds);
     return withoutResult(
         batch(
@@ -169,7 +169,7 @@ public final class RawCommands {
   }
 
   /// Deletes keys. Not atomic.
-  public RawCommand<@Nullable Void> batchDelete(List<ByteString> keys) {
+  public RawOperation<@Nullable Void> batchDelete(List<ByteString> keys) {
     return withoutResult(
         batch(
             "batch delete",
@@ -191,8 +191,8 @@ public final class RawCommands {
   }
 
   /// Deletes the range of a forward cursor, one Region after the other.
-  public RawCommand<@Nullable Void> deleteRange(ScanCursor range) {
-    return new RawCommand<>("delete range", call -> deleteRange(call, range));
+  public RawOperation<@Nullable Void> deleteRange(ScanCursor range) {
+    return new RawOperation<>("delete range", call -> deleteRange(call, range));
   }
 
   private CompletableFuture<@Nullable Void> deleteRange(RawCall call, ScanCursor range) {
@@ -224,9 +224,9 @@ public final class RawCommands {
   }
 
   /// Reads up to `limit` pairs from the next Region of an unfinished cursor.
-  public RawCommand<ScanPage> scanPage(ScanCursor cursor, int limit, boolean keysOnly) {
+  public RawOperation<ScanPage> scanPage(ScanCursor cursor, int limit, boolean keysOnly) {
     var source = new PageRequest(cursor, limit, keysOnly);
-    return new RawCommand<>(
+    return new RawOperation<>(
         "scan",
         call ->
             sender

@@ -21,12 +21,12 @@ public final class RawExecutor {
   }
 
   /// Starts an operation. The future usually completes on an event loop.
-  public <T extends @Nullable Object> CompletableFuture<T> start(RawCommand<T> command) {
+  public <T extends @Nullable Object> CompletableFuture<T> start(RawOperation<T> command) {
     return start(command, newCall(command));
   }
 
   /// Runs an operation and waits for it. An interrupt stops its retries.
-  public <T extends @Nullable Object> T await(RawCommand<T> command) {
+  public <T extends @Nullable Object> T await(RawOperation<T> command) {
     if (Thread.currentThread().isInterrupted()) {
       throw new InterruptedCallException("interrupted", null);
     }
@@ -43,12 +43,12 @@ public final class RawExecutor {
     }
   }
 
-  private RawCall newCall(RawCommand<?> command) {
+  private RawCall newCall(RawOperation<?> command) {
     return new RawCall(command.name(), router.deadlineIn(options.timeout()), options);
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> start(
-      RawCommand<T> command, RawCall call) {
+      RawOperation<T> command, RawCall call) {
     long start = router.clock().monotonicNanos();
     return CompletableFuture.completedFuture(call)
         .thenCompose(command.body())

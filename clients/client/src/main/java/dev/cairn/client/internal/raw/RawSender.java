@@ -5,8 +5,8 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.transport.Delivery;
 import dev.cairn.client.internal.transport.Futures;
+import dev.cairn.client.internal.transport.SendOutcome;
 import dev.cairn.client.policy.ReadMode;
 import dev.cairn.client.routing.ClientMetrics;
 import dev.cairn.client.routing.KeyCodec;
@@ -170,7 +170,7 @@ public final class RawSender {
           delivery -> onDelivery(target, delivery));
     }
 
-    private void onDelivery(Target target, Delivery<R> delivery) {
+    private void onDelivery(Target target, SendOutcome<R> delivery) {
       var response = delivery.response();
       // First, because a store repeats some of these errors as Region errors for other clients.
       var error = response == null ? "" : rpc.error().apply(response);

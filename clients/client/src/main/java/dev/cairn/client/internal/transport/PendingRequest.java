@@ -1,6 +1,6 @@
 package dev.cairn.client.internal.transport;
 
-import dev.cairn.client.internal.transport.Delivery.Outcome;
+import dev.cairn.client.internal.transport.SendOutcome.Outcome;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 import kvproto.tikvpb.BatchCommandsRequest.Request;
@@ -17,7 +17,7 @@ final class PendingRequest<Q, R> {
   /// message size limit of the store would end the stream.
   private static final int BATCHED_BYTES_MAX = 256 << 10;
 
-  final CompletableFuture<Delivery<R>> result = new CompletableFuture<>();
+  final CompletableFuture<SendOutcome<R>> result = new CompletableFuture<>();
   final MethodDescriptor<Q, R> method;
   final Q request;
   final long permit;
@@ -60,15 +60,15 @@ final class PendingRequest<Q, R> {
         || response.getCmdCase().getNumber() != envelope.getCmdCase().getNumber()) {
       fail("the store sent an empty response; see its log");
     } else {
-      result.complete(Delivery.of(command.getter().apply(response)));
+      result.complete(SendOutcome.of(command.getter().apply(response)));
     }
   }
 
   void fail(String reason) {
-    result.complete(Delivery.failed(isSent ? Outcome.NO_RESPONSE : Outcome.NOT_SENT, reason));
+    result.complete(SendOutcome.failed(isSent ? Outcome.NO_RESPONSE : Outcome.NOT_SENT, reason));
   }
 
   void reject(String reason) {
-    result.complete(Delivery.failed(Outcome.REJECTED, reason));
+    result.complete(SendOutcome.failed(Outcome.REJECTED, reason));
   }
 }

@@ -172,7 +172,7 @@ final class StoreConnection implements BatchStream.Listener {
               if (response == null) {
                 onEnd(status, List.of(request), false);
               } else if (onSuccess(request)) {
-                request.result.complete(Delivery.of(response));
+                request.result.complete(SendOutcome.of(response));
               }
             });
     request.call = call;

@@ -4,7 +4,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.client.policy.BreakerState;
 import dev.cairn.client.policy.CircuitBreakerPolicy;
 import dev.cairn.client.routing.ClientMetrics;
-import dev.cairn.client.routing.StoreHealth;
+import dev.cairn.client.routing.StoreAvailability;
 import dev.cairn.net.placement.PdClient;
 import java.util.Collections;
 import java.util.Map;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// The addresses and circuit breakers of the stores that a client has used. Thread-safe; no method
 /// blocks.
 
-public final class StoreDirectory implements StoreHealth, AutoCloseable {
+public final class StoreDirectory implements StoreAvailability, AutoCloseable {
   private final Map<Long, KnownStore> stores = new ConcurrentHashMap<>();
   private final PdClient pd;
   private final Clock clock;

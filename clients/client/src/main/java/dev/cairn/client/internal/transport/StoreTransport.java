@@ -25,7 +25,7 @@ public final class StoreTransport implements AutoCloseable {
 
   /// Sends a request once, unless the circuit breaker of the store is open. The future always
   /// completes normally, at the latest 20 ms after `timeout`, and usually on an event loop.
-  public <Q, R> CompletableFuture<Delivery<R>> send(
+  public <Q, R> CompletableFuture<SendOutcome<R>> send(
       long storeId, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
     var store = stores.store(storeId);
     var connection = connections.get(storeId);
@@ -47,8 +47,9 @@ public final class StoreTransport implements AutoCloseable {
     return pending.result;
   }
 
-  private static <R> CompletableFuture<Delivery<R>> notSent(String reason) {
-    return CompletableFuture.completedFuture(Delivery.failed(Delivery.Outcome.NOT_SENT, reason));
+  private static <R> CompletableFuture<SendOutcome<R>> notSent(String reason) {
+    return CompletableFuture.completedFuture(
+        SendOutcome.failed(SendOutcome.Outcome.NOT_SENT, reason));
   }
 
   private static boolean isCurrent(@Nullable StoreConnection connection, KnownStore store) {

@@ -41,7 +41,7 @@ public final class KeySpace<T> {
   }
 
   /// The leases under `root`, by run id. Exactly the unfinished runs have one.
-  static KeySpace<Lease> leases(String root) {
+  static KeySpace<RunLease> leases(String root) {
     var prefix = root + "lease/";
     return new KeySpace<>(
         prefix, RecordFormat::encode, (id, value) -> RecordFormat.decodeLease(prefix + id, value));

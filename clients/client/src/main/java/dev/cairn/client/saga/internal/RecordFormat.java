@@ -48,7 +48,7 @@ public final class RecordFormat {
     return out.toByteArray();
   }
 
-  static byte[] encode(Lease lease) {
+  static byte[] encode(RunLease lease) {
     var out = begin();
     out.writeLong(lease.token());
     out.writeLong(lease.expiresMillis());
@@ -67,8 +67,8 @@ public final class RecordFormat {
     return decode(key, value, in -> readRun(id, in));
   }
 
-  static Lease decodeLease(String key, byte[] value) {
-    return decode(key, value, in -> new Lease(in.getLong(), in.getLong()));
+  static RunLease decodeLease(String key, byte[] value) {
+    return decode(key, value, in -> new RunLease(in.getLong(), in.getLong()));
   }
 
   /// Decodes the value of a barrier key.
@@ -92,7 +92,7 @@ public final class RecordFormat {
             in.getLong(),
             in.getLong(),
             in.getLong(),
-            new Progress(
+            new RunProgress(
                 byCode(Phase.values(), phase -> phase.code, in.get()),
                 in.getInt(),
                 readText(in),

@@ -16,7 +16,7 @@ public record RunRecord(
     long timeoutMillis,
     long token,
     long updatedMillis,
-    Progress progress) {
+    RunProgress progress) {
 
   /// A new run, owned by the caller that got `timestamp`.
   public static RunRecord create(
@@ -29,7 +29,7 @@ public record RunRecord(
         timeoutMillis,
         timestamp,
         Timestamps.physicalMillis(timestamp),
-        Progress.START);
+        RunProgress.START);
   }
 
   /// The same run with another owner.
@@ -39,7 +39,7 @@ public record RunRecord(
   }
 
   /// The same run with other progress.
-  public RunRecord with(Progress next, long nowMillis) {
+  public RunRecord with(RunProgress next, long nowMillis) {
     return new RunRecord(id, signature, input, startTs, timeoutMillis, token, nowMillis, next);
   }
 

@@ -15,7 +15,7 @@ import java.util.Optional;
 public final class TxnRunStore implements RunStore {
   private final Transactions txn;
   private final KeySpace<RunRecord> runs;
-  private final KeySpace<Lease> leases;
+  private final KeySpace<RunLease> leases;
 
   /// A store whose keys begin with `prefix`.
   public TxnRunStore(Transactions txn, String prefix) {
@@ -55,14 +55,14 @@ public final class TxnRunStore implements RunStore {
         && run.token() < timestamp
         && leases
             .get(transaction, run.id())
-            .orElse(Lease.RELEASED)
+            .orElse(RunLease.RELEASED)
             .isExpired(Timestamps.physicalMillis(timestamp));
   }
 
   private RunRecord claim(KvTransaction transaction, RunRecord run, Duration lease) {
     long expires = Timestamps.physicalMillis(transaction.startTimestamp()) + lease.toMillis();
     runs.put(transaction, run.id(), run);
-    leases.put(transaction, run.id(), new Lease(run.token(), expires));
+    leases.put(transaction, run.id(), new RunLease(run.token(), expires));
     return run;
   }
 
@@ -84,20 +84,20 @@ public final class TxnRunStore implements RunStore {
 
   @Override
   public boolean renew(RunRecord run, long expiresMillis) {
-    return replaceLease(run, new Lease(run.token(), expiresMillis));
+    return replaceLease(run, new RunLease(run.token(), expiresMillis));
   }
 
   @Override
   public void release(RunRecord run) {
-    var unused = replaceLease(run, Lease.RELEASED);
+    var unused = replaceLease(run, RunLease.RELEASED);
   }
 
-  private boolean replaceLease(RunRecord run, Lease next) {
+  private boolean replaceLease(RunRecord run, RunLease next) {
     return IdempotentCommits.transact(
         txn,
         transaction -> {
           boolean isOwner =
-              leases.get(transaction, run.id()).orElse(Lease.RELEASED).token() == run.token();
+              leases.get(transaction, run.id()).orElse(RunLease.RELEASED).token() == run.token();
           if (isOwner) {
             leases.put(transaction, run.id(), next);
           }

@@ -32,13 +32,13 @@ final class RecordFormatTest {
             4,
             5,
             6,
-            new Progress(Phase.COMPENSATING, 1, "f", "e"));
+            new RunProgress(Phase.COMPENSATING, 1, "f", "e"));
     assertThat(RecordFormat.encode(run)).isEqualTo(RUN);
     assertThat(RecordFormat.decodeRun("key", "id", RUN)).isEqualTo(run);
 
     var lease = hex("01 0000000000000007 0000000000000008");
-    assertThat(RecordFormat.encode(new Lease(7, 8))).isEqualTo(lease);
-    assertThat(RecordFormat.decodeLease("key", lease)).isEqualTo(new Lease(7, 8));
+    assertThat(RecordFormat.encode(new RunLease(7, 8))).isEqualTo(lease);
+    assertThat(RecordFormat.decodeLease("key", lease)).isEqualTo(new RunLease(7, 8));
 
     var barrier = new BarrierRecord(BarrierRecord.State.CANCELLED, 9);
     assertThat(RecordFormat.encode(barrier)).isEqualTo(hex("01 03 0000000000000009"));

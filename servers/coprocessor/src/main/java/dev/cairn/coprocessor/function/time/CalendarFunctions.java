@@ -124,7 +124,7 @@ final class CalendarFunctions {
           if (pattern.length == 1 && pattern[0] == '0') {
             row.setArgument(1);
           } else if (!isZeroNumber && checkDay(call, time)) {
-            Arguments.setFormatted(row, time, 1);
+            TimeArguments.setFormatted(row, time, 1);
           }
         });
   }
@@ -141,7 +141,7 @@ final class CalendarFunctions {
   private static Expression timestampDiff(Call unchecked) {
     var call =
         unchecked.expect(EvalType.INT, EvalType.STRING, EvalType.DATETIME, EvalType.DATETIME);
-    var unit = Arguments.unit(call, 0);
+    var unit = TimeArguments.unit(call, 0);
     if (unit.isCompound()) {
       throw RequestException.malformed("TIMESTAMPDIFF cannot take the unit " + unit);
     }

@@ -9,8 +9,8 @@ import dev.cairn.coprocessor.expression.ScalarFunction;
 import dev.cairn.coprocessor.function.cast.StringResults;
 import dev.cairn.coprocessor.number.ResultTypes;
 import dev.cairn.coprocessor.time.DateTimes;
-import dev.cairn.coprocessor.time.Durations;
 import dev.cairn.coprocessor.time.NumericDates;
+import dev.cairn.coprocessor.time.TimeValues;
 import dev.cairn.coprocessor.type.EvalType;
 import dev.cairn.coprocessor.type.TypeCode;
 import java.math.BigDecimal;
@@ -47,7 +47,8 @@ final class CastsFromTime {
       return call.strict(
           row -> row.setInteger(DateTimes.onDayOf(now, zone, row.integer(0), 0).year()));
     }
-    return call.strict(row -> row.setInteger(Durations.toLong(Durations.round(row.integer(0), 0))));
+    return call.strict(
+        row -> row.setInteger(TimeValues.toLong(TimeValues.round(row.integer(0), 0))));
   }
 
   private static ScalarFunction toReal(EvalType from) {
@@ -71,7 +72,7 @@ final class CastsFromTime {
               var text =
                   from == EvalType.DATETIME
                       ? row.dateTime(0).toString()
-                      : Durations.format(row.integer(0), call.argumentType(0).decimals());
+                      : TimeValues.format(row.integer(0), call.argumentType(0).decimals());
               StringResults.set(row, text, call);
             });
   }
@@ -80,6 +81,6 @@ final class CastsFromTime {
     var type = call.argumentType(0);
     return type.evalType() == EvalType.DATETIME
         ? NumericDates.toNumber(row.dateTime(0))
-        : Durations.toNumber(row.integer(0), type.decimals());
+        : TimeValues.toNumber(row.integer(0), type.decimals());
   }
 }

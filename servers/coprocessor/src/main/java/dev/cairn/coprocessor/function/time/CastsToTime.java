@@ -10,10 +10,10 @@ import dev.cairn.coprocessor.time.DateTime;
 import dev.cairn.coprocessor.time.DateTimeParser;
 import dev.cairn.coprocessor.time.DateTimes;
 import dev.cairn.coprocessor.time.DurationParser;
-import dev.cairn.coprocessor.time.Durations;
 import dev.cairn.coprocessor.time.NumericDates;
 import dev.cairn.coprocessor.time.SqlMode;
 import dev.cairn.coprocessor.time.TimeErrors;
+import dev.cairn.coprocessor.time.TimeValues;
 import dev.cairn.coprocessor.type.EvalType;
 import dev.cairn.coprocessor.type.TypeCode;
 import java.util.function.BiFunction;
@@ -55,7 +55,7 @@ final class CastsToTime {
         table,
         ScalarFuncSig.CastStringAsDuration,
         EvalType.STRING,
-        (call, row) -> parseDuration(call, Arguments.text(row, 0)));
+        (call, row) -> parseDuration(call, TimeArguments.text(row, 0)));
     table.add(
         "cast",
         ScalarFuncSig.CastTimeAsDuration,
@@ -69,7 +69,7 @@ final class CastsToTime {
         call ->
             call.expect(EvalType.DURATION, EvalType.DURATION)
                 .strict(row ->
-                    row.setInteger(Durations.round(row.integer(0), call.type().decimals()))));
+                    row.setInteger(TimeValues.round(row.integer(0), call.type().decimals()))));
   }
 
   private static void toDateTime(
@@ -83,7 +83,7 @@ final class CastsToTime {
         unchecked -> {
           var call = unchecked.expect(EvalType.DATETIME, from);
           return call.strict(
-              Arguments.reporting(
+              TimeArguments.reporting(
                   call, row -> row.setDateTime(fit(call, parser.apply(call, row)))));
         });
   }
@@ -113,7 +113,8 @@ final class CastsToTime {
   private static DateTime fromString(Call call, Row row) {
     var type = call.type();
     var time =
-        DateTimeParser.parse(Arguments.text(row, 0), type.code(), type.decimals(), call.context());
+        DateTimeParser.parse(
+            TimeArguments.text(row, 0), type.code(), type.decimals(), call.context());
     if (time.isZero() && SqlMode.NO_ZERO_DATE.isOn(call.context())) {
       throw TimeErrors.incorrectDateTime(time.toString());
     }

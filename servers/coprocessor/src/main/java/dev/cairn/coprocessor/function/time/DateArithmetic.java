@@ -51,7 +51,7 @@ final class DateArithmetic {
   private DateArithmetic(Call call, boolean subtracts) {
     this.call = call;
     this.context = call.context();
-    this.unit = Arguments.unit(call, 2);
+    this.unit = TimeArguments.unit(call, 2);
     this.subtracts = subtracts;
     this.now = context.now();
   }
@@ -89,7 +89,8 @@ final class DateArithmetic {
     int dateIndex = call.rowByRow() ? 0 : 1;
     return call.withArguments(call.rowByRow() ? List.of(date, interval) : List.of(interval, date))
         .eager(
-            Arguments.reporting(call, row -> apply(row, dateIndex, interval(row, 1 - dateIndex))));
+            TimeArguments.reporting(
+                call, row -> apply(row, dateIndex, interval(row, 1 - dateIndex))));
   }
 
   /// The first argument, with a string or a number read as a date.
@@ -99,7 +100,7 @@ final class DateArithmetic {
       return call.argument(0);
     }
     return call.step(0, SqlType.of(TypeCode.DATETIME))
-        .strict(Arguments.reporting(call, row -> row.setDateTime(parseDate(row))));
+        .strict(TimeArguments.reporting(call, row -> row.setDateTime(parseDate(row))));
   }
 
   /// The second argument, with a string or a decimal reduced to the text that the unit takes.
@@ -140,7 +141,7 @@ final class DateArithmetic {
 
   private DateTime parseDate(Row row) {
     return switch (call.argumentType(0).evalType()) {
-      case STRING -> parseDate(Arguments.text(row, 0));
+      case STRING -> parseDate(TimeArguments.text(row, 0));
       case INT -> NumericDates.parse(row.integer(0), context);
       case REAL -> parseDate(row.real(0));
       default -> parseDate(row.decimal(0).value());
@@ -182,7 +183,7 @@ final class DateArithmetic {
   private Interval interval(Row row, int index) {
     var type = call.argumentType(1);
     return switch (type.evalType()) {
-      case STRING, DECIMAL -> IntervalParser.parse(Arguments.text(row, index), unit);
+      case STRING, DECIMAL -> IntervalParser.parse(TimeArguments.text(row, index), unit);
       case REAL -> IntervalParser.parse(intervalText(row.real(index), type.decimals()), unit);
       default ->
           type.isUnsigned() && row.integer(index) < 0
@@ -192,7 +193,7 @@ final class DateArithmetic {
   }
 
   private String intervalText(Row row) {
-    var text = Arguments.text(row, 0);
+    var text = TimeArguments.text(row, 0);
     if (unit != IntervalUnit.SECOND) {
       return unit.isCompound() ? text : IntervalParser.integerPrefix(text, context);
     }

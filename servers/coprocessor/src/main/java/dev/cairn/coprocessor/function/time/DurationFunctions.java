@@ -6,7 +6,7 @@ import dev.cairn.coprocessor.expression.Row;
 import dev.cairn.coprocessor.expression.ScalarFunction;
 import dev.cairn.coprocessor.number.Reals;
 import dev.cairn.coprocessor.time.DurationParser;
-import dev.cairn.coprocessor.time.Durations;
+import dev.cairn.coprocessor.time.TimeValues;
 import dev.cairn.coprocessor.type.EvalType;
 import java.util.Locale;
 import java.util.function.LongToIntFunction;
@@ -17,16 +17,16 @@ final class DurationFunctions {
   private DurationFunctions() {}
 
   static void register(FunctionTable table) {
-    table.add("hour", ScalarFuncSig.Hour, field(Durations::hour));
-    table.add("minute", ScalarFuncSig.Minute, field(Durations::minute));
-    table.add("second", ScalarFuncSig.Second, field(Durations::second));
-    table.add("microsecond", ScalarFuncSig.MicroSecond, field(Durations::microsecond));
+    table.add("hour", ScalarFuncSig.Hour, field(TimeValues::hour));
+    table.add("minute", ScalarFuncSig.Minute, field(TimeValues::minute));
+    table.add("second", ScalarFuncSig.Second, field(TimeValues::second));
+    table.add("microsecond", ScalarFuncSig.MicroSecond, field(TimeValues::microsecond));
     table.add(
         "time_to_sec",
         ScalarFuncSig.TimeToSec,
         call ->
             call.expect(EvalType.INT, EvalType.DURATION)
-                .strict(row -> row.setInteger(row.integer(0) / Durations.SECOND)));
+                .strict(row -> row.setInteger(row.integer(0) / TimeValues.SECOND)));
     table.add(
         "maketime",
         ScalarFuncSig.MakeTime,
@@ -50,9 +50,10 @@ final class DurationFunctions {
     if (minute < 0 || minute >= 60 || second < 0 || second >= 60) {
       return;
     }
-    long limited = Math.clamp(hour, -Durations.HOURS_MAX, Durations.HOURS_MAX);
-    if (limited != hour || (Math.abs(hour) == Durations.HOURS_MAX && minute == 59 && second > 59)) {
-      row.setInteger(Long.signum(hour) * Durations.MAX);
+    long limited = Math.clamp(hour, -TimeValues.HOURS_MAX, TimeValues.HOURS_MAX);
+    if (limited != hour
+        || (Math.abs(hour) == TimeValues.HOURS_MAX && minute == 59 && second > 59)) {
+      row.setInteger(Long.signum(hour) * TimeValues.MAX);
       return;
     }
     // TiDB goes through text, so seconds that it prints with an exponent are an error.

@@ -87,7 +87,7 @@ final class UnixTimeFunctions {
         .eager(row -> {
           var time = fromSeconds(call, row);
           if (time != null) {
-            Arguments.setFormatted(row, time, 1);
+            TimeArguments.setFormatted(row, time, 1);
           }
         });
   }

@@ -131,7 +131,7 @@ public final class ClientPort implements AutoCloseable {
       TsoAllocator oracle, PdService.Threads threads, Consumer<Throwable> onFatal) {
     var calls = new RpcDispatcher(follower.membership.clusterId(), () -> false, threads, onFatal);
     port.replaceServices(
-        server -> follower.addTo(server, out -> new TsoStream(calls, oracle, out)));
+        server -> follower.addTo(server, out -> new TsoStreamHandler(calls, oracle, out)));
   }
 
   /// Starts serving as leader.

@@ -225,7 +225,7 @@ public final class PdService extends PDGrpc.PDImplBase {
 
   @Override
   public StreamObserver<TsoRequest> tso(StreamObserver<TsoResponse> out) {
-    return new TsoStream(dispatcher, oracle, out);
+    return new TsoStreamHandler(dispatcher, oracle, out);
   }
 
   @Override

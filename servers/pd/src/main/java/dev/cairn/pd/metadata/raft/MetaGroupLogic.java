@@ -44,7 +44,7 @@ final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, M
   private final GroupInbox<Command, MemberChangeEntry> inbox;
   private final Dependencies dependencies;
   private final ProposalBatcher proposals = new ProposalBatcher();
-  private final RaftLogCompactor logCompactor;
+  private final MetaLogCompactor logCompactor;
   private final ConfigurationTracker members;
   private final MemberLivenessTracker liveness;
   private final LeaderTransferDriver leaderTransfer;
@@ -95,7 +95,7 @@ final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, M
     this.leaderTransfer = new LeaderTransferDriver(group, liveness);
     this.lease = newLease();
     this.logCompactor =
-        new RaftLogCompactor(dependencies.storage(), dependencies.log(), dependencies.snapshots());
+        new MetaLogCompactor(dependencies.storage(), dependencies.log(), dependencies.snapshots());
   }
 
   private Lease newLease() {

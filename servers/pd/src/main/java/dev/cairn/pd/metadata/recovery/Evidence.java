@@ -27,11 +27,11 @@ final class Evidence {
 
   private final RecoveryRequest request;
   private final MetaView base;
-  private final List<StoreReport> reports;
-  private final RegionMap regions;
+  private final List<DecodedSurvey> reports;
+  private final NewestRegions regions;
 
   /// `base` is the older metadata: a file's, a surviving member's, or none.
-  Evidence(RecoveryRequest request, MetaView base, List<StoreReport> reports) {
+  Evidence(RecoveryRequest request, MetaView base, List<DecodedSurvey> reports) {
     this.request = request;
     this.base = base;
     this.reports = List.copyOf(reports);
@@ -40,24 +40,24 @@ final class Evidence {
     for (var entry : base.range(MetaKeys.REGIONS, Integer.MAX_VALUE)) {
       replicas.add(MetapbCodec.decodeRegion(entry.key(), entry.value()));
     }
-    this.regions = new RegionMap(replicas);
+    this.regions = new NewestRegions(replicas);
   }
 
   RecoveryRequest request() {
     return request;
   }
 
-  List<StoreReport> reports() {
+  List<DecodedSurvey> reports() {
     return reports;
   }
 
-  RegionMap regions() {
+  NewestRegions regions() {
     return regions;
   }
 
   /// The highest value in any survey, or 0.
   long highest(ToLongFunction<StoreSurvey> value) {
-    return reports.stream().map(StoreReport::survey).mapToLong(value).max().orElse(0);
+    return reports.stream().map(DecodedSurvey::survey).mapToLong(value).max().orElse(0);
   }
 
   long highestTimestamp() {
@@ -66,7 +66,7 @@ final class Evidence {
 
   GcSafePoints safePoints() {
     return reports.stream()
-        .map(StoreReport::survey)
+        .map(DecodedSurvey::survey)
         .map(survey -> new GcSafePoints(survey.safePoint(), survey.keyspaceSafePoints()))
         .reduce(GcSafePoints.NONE, GcSafePoints::merge);
   }
@@ -100,7 +100,7 @@ final class Evidence {
     if (ahead.compareTo(AHEAD_MAX) > 0 && !request.allowFutureTimestamp()) {
       obstacles.add(
           "timestamp %s is %d hours ahead of PD's clock: correct the clock, or add --allow-future-timestamp to continue from there"
-              .formatted(StoreReport.describe(highestTimestamp()), ahead.toHours()));
+              .formatted(DecodedSurvey.describe(highestTimestamp()), ahead.toHours()));
     }
     long level = highest(StoreSurvey::formatLevel);
     if (level > FormatLevel.SUPPORTED.number()) {

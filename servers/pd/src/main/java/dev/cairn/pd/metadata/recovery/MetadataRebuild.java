@@ -148,7 +148,8 @@ final class MetadataRebuild {
             tsoBound * ForcedCluster.IDS_PER_MILLI);
     commit.put(MetaKeys.TSO_BOUND, tsoBound).put(MetaKeys.ID_BOUND, idBound);
     findings.add("new ids start at " + idBound);
-    findings.add("new timestamps start at " + StoreReport.describe(Timestamps.ofMillis(tsoBound)));
+    findings.add(
+        "new timestamps start at " + DecodedSurvey.describe(Timestamps.ofMillis(tsoBound)));
   }
 
   private long stored(Key key) {
@@ -254,7 +255,7 @@ final class MetadataRebuild {
   private void raiseSafePoints() {
     var found = evidence.safePoints();
     long clusterWide = raise(MetaKeys.CLUSTER_GC, found.clusterWide());
-    findings.add("GC safe point: " + StoreReport.describe(clusterWide));
+    findings.add("GC safe point: " + DecodedSurvey.describe(clusterWide));
     if (LogBackupTasks.failIfPassed(meta, found.max(), commit)) {
       findings.add(
           "warning: GC has passed the saved checkpoint of the log backup task, which is now paused;"
@@ -270,7 +271,7 @@ final class MetadataRebuild {
           }
           findings.add(
               "GC safe point of keyspace %d: %s"
-                  .formatted(id, StoreReport.describe(raise(keys, point))));
+                  .formatted(id, DecodedSurvey.describe(raise(keys, point))));
         });
   }
 

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 /// the stores report again to the next leader. Not thread-safe.
 final class SurveyCollector {
   private final Map<Long, Set<Long>> contacts = new TreeMap<>();
-  private final Map<Long, List<StoreReport>> reports = new TreeMap<>();
+  private final Map<Long, List<DecodedSurvey>> reports = new TreeMap<>();
 
   /// Returns whether the store is new.
   boolean addContact(long cluster, long store) {
@@ -23,7 +23,7 @@ final class SurveyCollector {
   /// Replaces the store's report from the same source; one from an old copy of its directory must
   /// not hide a newer one. Throws [IllegalArgumentException] if it is malformed.
   void add(StoreSurvey survey) {
-    var report = StoreReport.of(survey);
+    var report = DecodedSurvey.of(survey);
     addContact(survey.cluster(), survey.store());
     var known = reports.computeIfAbsent(survey.cluster(), _ -> new ArrayList<>());
     known.removeIf(old ->
@@ -44,7 +44,7 @@ final class SurveyCollector {
     return contacts.getOrDefault(cluster, Set.of());
   }
 
-  List<StoreReport> reports(long cluster) {
+  List<DecodedSurvey> reports(long cluster) {
     return List.copyOf(reports.getOrDefault(cluster, List.of()));
   }
 

@@ -2,8 +2,8 @@ package dev.cairn.pd.service.etcd;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Clock;
-import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;

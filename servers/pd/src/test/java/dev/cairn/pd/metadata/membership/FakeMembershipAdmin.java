@@ -2,8 +2,8 @@ package dev.cairn.pd.metadata.membership;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.env.Loops;
+import dev.cairn.base.env.RandomSource;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;

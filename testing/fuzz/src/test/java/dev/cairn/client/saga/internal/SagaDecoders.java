@@ -19,7 +19,7 @@ public final class SagaDecoders {
             5_000,
             1,
             2_000,
-            Progress.START);
+            RunProgress.START);
     var barrier = new BarrierRecord(BarrierRecord.State.APPLIED, 2_000);
     return List.of(
         new Decoder(
@@ -28,7 +28,7 @@ public final class SagaDecoders {
             input -> RecordFormat.decodeRun("key", "id", input)),
         new Decoder(
             "saga-lease",
-            List.of(RecordFormat.encode(new Lease(1, 2_000))),
+            List.of(RecordFormat.encode(new RunLease(1, 2_000))),
             input -> RecordFormat.decodeLease("key", input)),
         new Decoder(
             "saga-barrier",

@@ -4,12 +4,12 @@ import dev.cairn.server.StoreServer;
 import picocli.CommandLine.IVersionProvider;
 
 /// Provides the output of `--version`.
-final class Version implements IVersionProvider {
-  Version() {}
+final class VersionProvider implements IVersionProvider {
+  VersionProvider() {}
 
   @Override
   public String[] getVersion() {
-    var version = Version.class.getPackage().getImplementationVersion();
+    var version = VersionProvider.class.getPackage().getImplementationVersion();
     return new String[] {
       "cairn " + (version == null ? "(not packaged)" : version),
       "compatible with TiKV " + StoreServer.REPORTED_VERSION,

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /// The header and the flush manifests of a log backup, as of one moment. Immutable.
-public final class LogIndex {
+public final class LogBackupIndex {
   static final String DATA_DIRECTORY = "log/data/";
 
   private static final Pattern MANIFEST_NAME =
@@ -38,7 +38,7 @@ public final class LogIndex {
   /// @param successor the flush that names it as its previous one
   public record Gap(String name, long flushTs, FlushManifest successor) {}
 
-  private LogIndex(LogHeader header, NavigableMap<String, FlushManifest> byName) {
+  private LogBackupIndex(LogHeader header, NavigableMap<String, FlushManifest> byName) {
     this.header = header;
     this.flushes = List.copyOf(byName.values());
     this.gaps =
@@ -52,13 +52,13 @@ public final class LogIndex {
 
   /// Reads the index, also while stores flush. Throws [StorageException] if there is no log backup
   /// or a manifest is invalid. A lost manifest is not an error here; see [#gaps].
-  public static LogIndex read(ExternalStorage log) {
+  public static LogBackupIndex read(ExternalStorage log) {
     return read(log, List::forEach);
   }
 
   /// The same, with `forEach` to fetch the manifests. It may run its action on several threads, and
   /// returns once all names are done.
-  public static LogIndex read(
+  public static LogBackupIndex read(
       ExternalStorage log, BiConsumer<List<String>, Consumer<String>> forEach) {
     long taskStartTs = readHeader(log).startTs();
     var byName = new ConcurrentSkipListMap<String, FlushManifest>();
@@ -85,7 +85,7 @@ public final class LogIndex {
       pending = missed;
     }
     // A truncation writes the header first, so this one accounts for all that it has deleted.
-    return new LogIndex(readHeader(log), byName);
+    return new LogBackupIndex(readHeader(log), byName);
   }
 
   private static LogHeader readHeader(ExternalStorage log) {

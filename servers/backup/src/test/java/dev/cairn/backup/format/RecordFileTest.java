@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class DataFileTest {
+final class RecordFileTest {
   private static final KeyRange RANGE = new KeyRange(Key.of("a"), Key.of("b"));
   private static final List<RecordBatch> BATCHES =
       List.of(
@@ -57,35 +57,35 @@ final class DataFileTest {
   }
 
   private void assertRefused(FileRef ref, String reason) {
-    assertThatThrownBy(() -> DataFile.read(storage, ref))
+    assertThatThrownBy(() -> RecordFile.read(storage, ref))
         .isInstanceOf(StorageException.class)
         .hasMessageContaining(reason);
   }
 
   @Test
   void everyKindOfRecordIsWrittenAndReadInVersionOne() {
-    var ref = DataFile.write(storage, "f", BATCHES);
+    var ref = RecordFile.write(storage, "f", BATCHES);
     assertThat(Envelope.open(Envelope.Kind.DATA, storage.read("f"), "")).isEqualTo(hex(PAYLOAD));
-    assertThat(DataFile.read(storage, ref)).usingRecursiveComparison().isEqualTo(BATCHES);
+    assertThat(RecordFile.read(storage, ref)).usingRecursiveComparison().isEqualTo(BATCHES);
   }
 
   @Test
   void theReferenceDescribesTheFile() {
-    var ref = DataFile.write(storage, "f", BATCHES);
+    var ref = RecordFile.write(storage, "f", BATCHES);
     byte[] file = storage.read("f");
     assertThat(ref).isEqualTo(new FileRef("f", file.length, Envelope.checksum(file), 6, 7, true));
   }
 
   @Test
   void aFileMayBeEmpty() {
-    var ref = DataFile.write(storage, "f", List.of());
-    assertThat(DataFile.read(storage, ref)).isEmpty();
+    var ref = RecordFile.write(storage, "f", List.of());
+    assertThat(RecordFile.read(storage, ref)).isEmpty();
     assertThat(ref.hasRangeDeletions()).isFalse();
   }
 
   @Test
   void everyTruncationAndAFlippedBitInEveryByteAreReported() {
-    var ref = DataFile.write(storage, "f", BATCHES);
+    var ref = RecordFile.write(storage, "f", BATCHES);
     byte[] intact = storage.read("f");
     for (int i = 0; i < intact.length; i++) {
       byte[] flipped = intact.clone();
@@ -99,8 +99,8 @@ final class DataFileTest {
 
   @Test
   void aMissingOrReplacedFileIsReported() {
-    var ref = DataFile.write(storage, "f", BATCHES);
-    DataFile.write(storage, "f", BATCHES.subList(0, 1));
+    var ref = RecordFile.write(storage, "f", BATCHES);
+    RecordFile.write(storage, "f", BATCHES.subList(0, 1));
     assertRefused(ref, "not the file that the manifest lists");
     storage.delete("f");
     assertRefused(ref, "is missing");

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Records the register history of one run.
-public final class HistoryRecorder {
+public final class RegisterRecorder {
   private final SimulatedCluster cluster;
   private final List<RegisterOperation> operations = new ArrayList<>();
   private final Map<Integer, Invocation> inFlight = new TreeMap<>();
@@ -20,7 +20,7 @@ public final class HistoryRecorder {
   private record Invocation(int client, long at, RegisterCall call) {}
 
   /// Uses the cluster's virtual time and trace.
-  public HistoryRecorder(SimulatedCluster cluster) {
+  public RegisterRecorder(SimulatedCluster cluster) {
     this.cluster = cluster;
   }
 

@@ -1,9 +1,9 @@
 package dev.cairn.client.routing;
 
 /// What the transport knows about stores. Thread-safe; no method blocks.
-public interface StoreHealth {
+public interface StoreAvailability {
   /// For a transport without circuit breakers.
-  StoreHealth UNKNOWN = new StoreHealth() {};
+  StoreAvailability UNKNOWN = new StoreAvailability() {};
 
   /// Whether the circuit breaker of the store would admit a request now.
   default boolean isAvailable(long store) {

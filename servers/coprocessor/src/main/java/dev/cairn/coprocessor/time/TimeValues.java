@@ -3,7 +3,7 @@ package dev.cairn.coprocessor.time;
 import java.math.BigDecimal;
 
 /// TIME values, which are signed numbers of nanoseconds. The fields are those of the magnitude.
-public final class Durations {
+public final class TimeValues {
   public static final long MICROSECOND = 1000;
   public static final long SECOND = 1_000_000_000;
   public static final long MINUTE = 60 * SECOND;
@@ -14,7 +14,7 @@ public final class Durations {
   /// `838:59:59`.
   public static final long MAX = (HOURS_MAX + 1) * HOUR - SECOND;
 
-  private Durations() {}
+  private TimeValues() {}
 
   public static int hour(long nanos) {
     return (int) Math.abs(nanos / HOUR);

@@ -19,18 +19,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-final class LogIndexTest {
+final class LogBackupIndexTest {
   private final BackupFixture backup = new BackupFixture();
 
   @Test
   void theCheckpointIsTheLowestOfTheHighestForEachKey() {
     reach(1, 100, range("", "m"), 90);
-    assertThat(LogIndex.read(backup.log).checkpoint()).isEqualTo(BackupFixture.START_TS);
+    assertThat(LogBackupIndex.read(backup.log).checkpoint()).isEqualTo(BackupFixture.START_TS);
 
     reach(2, 110, range("k", ""), 70);
     reach(1, 120, range("k", ""), 60);
 
-    assertThat(LogIndex.read(backup.log).checkpoint()).isEqualTo(70);
+    assertThat(LogBackupIndex.read(backup.log).checkpoint()).isEqualTo(70);
   }
 
   @Test
@@ -39,7 +39,7 @@ final class LogIndexTest {
     var second = backup.flush(1, 200);
     backup.log.hiddenFromListings.add(first.objectName());
 
-    var index = LogIndex.read(backup.log);
+    var index = LogBackupIndex.read(backup.log);
 
     assertThat(index.flushes()).containsExactly(first, second);
     assertThat(index.gaps()).isEmpty();
@@ -72,7 +72,7 @@ final class LogIndexTest {
 
   @Test
   void aLocationWithoutAHeaderHasNoLog() {
-    assertThatThrownBy(() -> LogIndex.read(new MemoryStorage()))
+    assertThatThrownBy(() -> LogBackupIndex.read(new MemoryStorage()))
         .hasMessageContaining("there is no log backup");
   }
 
@@ -90,7 +90,7 @@ final class LogIndexTest {
         .forEach((message, manifest) -> {
           JsonFile.write(backup.log, name, manifest);
 
-          assertThatThrownBy(() -> LogIndex.read(backup.log))
+          assertThatThrownBy(() -> LogBackupIndex.read(backup.log))
               .isInstanceOf(StorageException.class)
               .hasMessageContainingAll(name, message);
           assertThatThrownBy(() -> LogIndexReader.read(backup.log))

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// A store's survey with its records decoded.
 ///
 /// @param registration null unless the store is running
-record StoreReport(
+record DecodedSurvey(
     StoreSurvey survey,
     @Nullable StoreMeta registration,
     List<Region> regions,
     List<Region> formerRegions) {
   /// Throws [IllegalArgumentException] if a record is malformed.
-  static StoreReport of(StoreSurvey survey) {
+  static DecodedSurvey of(StoreSurvey survey) {
     try {
       var registration =
           survey.registration().isEmpty()
@@ -28,7 +28,7 @@ record StoreReport(
               : MetapbCodec.fromProto(
                   kvproto.metapb.Store.parseFrom(
                       Base64.getDecoder().decode(survey.registration())));
-      return new StoreReport(
+      return new DecodedSurvey(
           survey, registration, decode(survey.regions()), decode(survey.formerRegions()));
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException("malformed survey of store " + survey.store(), e);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// key, start, end, value = length(4) byte{length}      a value of length -1 is a deletion
 /// family  = 0 default, 1 lock, 2 write
 /// ```
-public final class DataFile {
+public final class RecordFile {
   /// Writers start a new file at this many bytes of keys and values, or at [#targetBytes].
   public static final int TARGET_BYTES = 8 << 20;
 
@@ -43,7 +43,7 @@ public final class DataFile {
   private static final List<ColumnFamily> FAMILIES =
       List.of(ColumnFamily.DEFAULT, ColumnFamily.LOCK, ColumnFamily.WRITE);
 
-  private DataFile() {}
+  private RecordFile() {}
 
   /// The size at which writers that share `memoryBytes` start a new file.
   public static int targetBytes(long memoryBytes) {

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 /// stores delete their files after [#RETENTION]. A restart deletes all files.
 ///
 /// Thread-safe.
-public final class Importer {
-  private static final Logger log = LoggerFactory.getLogger(Importer.class);
+public final class SstImporter {
+  private static final Logger log = LoggerFactory.getLogger(SstImporter.class);
   private static final Duration RETENTION = Duration.ofMinutes(15);
 
   private final Dependencies dependencies;
@@ -62,15 +62,15 @@ public final class Importer {
     private volatile long ingestedOffset;
   }
 
-  private Importer(Dependencies dependencies) {
+  private SstImporter(Dependencies dependencies) {
     this.dependencies = dependencies;
   }
 
   /// Empties the import directory and opens the importer.
-  public static Importer open(Dependencies dependencies) throws IOException {
+  public static SstImporter open(Dependencies dependencies) throws IOException {
     dependencies.env().disk().deleteRecursively(dependencies.directory());
     dependencies.env().disk().createDirectories(dependencies.directory());
-    return new Importer(dependencies);
+    return new SstImporter(dependencies);
   }
 
   private Path path(String file) {

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 /// @param body starts the requests; it does not block
 /// @param <T> the result type
 
-public record RawCommand<T extends @Nullable Object>(
+public record RawOperation<T extends @Nullable Object>(
     String name, Function<RawCall, CompletableFuture<T>> body) {
   /// The same operation with a converted result.
-  public <U extends @Nullable Object> RawCommand<U> map(Function<T, U> converter) {
-    return new RawCommand<>(name, call -> body.apply(call).thenApply(converter));
+  public <U extends @Nullable Object> RawOperation<U> map(Function<T, U> converter) {
+    return new RawOperation<>(name, call -> body.apply(call).thenApply(converter));
   }
 }

@@ -7,7 +7,7 @@ import dev.cairn.multiraft.group.Group;
 /// lagging member can catch up without a snapshot.
 ///
 /// Thread: the group's poller.
-final class RaftLogCompactor {
+final class MetaLogCompactor {
   private static final int CHECK_INTERVAL_TICKS = 100;
   private static final long RETAINED_ENTRIES = 10_000;
   private static final long RETAINED_BYTES_MAX = 32L << 20;
@@ -18,7 +18,7 @@ final class RaftLogCompactor {
   private final MetaSnapshotManager snapshots;
   private int ticks;
 
-  RaftLogCompactor(ReplicaStorage storage, RaftLog log, MetaSnapshotManager snapshots) {
+  MetaLogCompactor(ReplicaStorage storage, RaftLog log, MetaSnapshotManager snapshots) {
     this.storage = storage;
     this.log = log;
     this.snapshots = snapshots;

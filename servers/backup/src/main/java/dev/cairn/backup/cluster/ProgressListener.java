@@ -1,7 +1,7 @@
 package dev.cairn.backup.cluster;
 
 /// Receives the progress of a long operation. Thread-safe.
-public interface Progress {
+public interface ProgressListener {
   /// Starts a phase with `totalUnits` of work, and ends the previous one.
   void begin(String name, long totalUnits);
 

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /// The configuration of an embedded cluster's servers: defaults for tests, then the user's
 /// settings, then the addresses and directories.
-record ClusterSettings(int stores, ApiVersion apiVersion, StoreServerConfig store, PdSettings pd) {
+record ServerSettings(int stores, ApiVersion apiVersion, StoreServerConfig store, PdSettings pd) {
   static final String HOST = "127.0.0.1:";
 
   private static final long HEAP_BYTES_MAX = 512L << 20;
@@ -84,7 +84,7 @@ record ClusterSettings(int stores, ApiVersion apiVersion, StoreServerConfig stor
   record StoreSettings(StoreServerConfig config, MemoryPlan memory) {}
 
   /// Throws [IllegalArgumentException] for an unknown or reserved key and for an invalid value.
-  static ClusterSettings of(
+  static ServerSettings of(
       int stores,
       ApiVersion apiVersion,
       boolean ttl,
@@ -99,7 +99,7 @@ record ClusterSettings(int stores, ApiVersion apiVersion, StoreServerConfig stor
     storeValues.putAll(store);
     var pdValues = new HashMap<>(PD_DEFAULTS);
     pdValues.putAll(pd);
-    return new ClusterSettings(
+    return new ServerSettings(
         stores,
         apiVersion,
         bind("store", TikvDialect.INSTANCE, StoreServerConfig.DEFAULT, storeValues),
@@ -129,7 +129,7 @@ record ClusterSettings(int stores, ApiVersion apiVersion, StoreServerConfig stor
       var withoutEffect = new TreeSet<String>();
       var bound = dialect.bind(base, withoutEffect, ConfigSource.flags(flags));
       if (!withoutEffect.isEmpty()) {
-        LoggerFactory.getLogger(ClusterSettings.class).warn(ConfigDialect.warning(withoutEffect));
+        LoggerFactory.getLogger(ServerSettings.class).warn(ConfigDialect.warning(withoutEffect));
       }
       return bound;
     } catch (CairnException e) {

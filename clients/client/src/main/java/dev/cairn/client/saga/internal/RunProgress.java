@@ -6,22 +6,22 @@ package dev.cairn.client.saga.internal;
 ///   once the run is finished
 /// @param failure why the run is compensated; empty if it is not
 /// @param lastError why the last call of `step` failed; empty if none did
-public record Progress(Phase phase, int step, String failure, String lastError) {
+public record RunProgress(Phase phase, int step, String failure, String lastError) {
   /// The progress of a new run.
-  public static final Progress START = new Progress(Phase.RUNNING, 0, "", "");
+  public static final RunProgress START = new RunProgress(Phase.RUNNING, 0, "", "");
 
   /// Moves on to a step that has not failed yet.
-  public Progress at(Phase nextPhase, int nextStep) {
-    return new Progress(nextPhase, nextStep, failure, "");
+  public RunProgress at(Phase nextPhase, int nextStep) {
+    return new RunProgress(nextPhase, nextStep, failure, "");
   }
 
   /// Stays at the step after a failed call.
-  public Progress withError(String error) {
-    return new Progress(phase, step, failure, error);
+  public RunProgress withError(String error) {
+    return new RunProgress(phase, step, failure, error);
   }
 
   /// Begins to compensate with the current step, because an earlier call of it may have had effect.
-  public Progress abort(String reason) {
-    return new Progress(Phase.COMPENSATING, step, reason, "");
+  public RunProgress abort(String reason) {
+    return new RunProgress(Phase.COMPENSATING, step, reason, "");
   }
 }

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// The newest version of each key's Region among replicas that may lag or be stale.
-final class RegionMap {
+final class NewestRegions {
   private static final Comparator<Region> NEWEST_FIRST =
       Comparator.<Region>comparingLong(region -> region.epoch().version())
           .thenComparingLong(region -> region.epoch().confVer())
@@ -24,7 +24,7 @@ final class RegionMap {
   private final TreeMap<Key, Region> byStart = new TreeMap<>();
   private final Map<Long, Region> byId = new HashMap<>();
 
-  RegionMap(List<Region> replicas) {
+  NewestRegions(List<Region> replicas) {
     for (var region : replicas.stream().sorted(NEWEST_FIRST).toList()) {
       if (!region.peers().isEmpty() && !byId.containsKey(region.id()) && !overlaps(region)) {
         byStart.put(region.range().start(), region);

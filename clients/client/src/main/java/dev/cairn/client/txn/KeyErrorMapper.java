@@ -9,8 +9,8 @@ import dev.cairn.client.error.RejectedException;
 import kvproto.kvrpcpb.KeyError;
 
 /// Converts key errors to exceptions with readable messages.
-final class KeyErrors {
-  private KeyErrors() {}
+final class KeyErrorMapper {
+  private KeyErrorMapper() {}
 
   /// The exception for a write or lock request that failed with `error`.
   static CairnException toException(KeyError error) {

@@ -13,8 +13,8 @@ import dev.cairn.coprocessor.time.TimeErrors;
 import java.nio.charset.StandardCharsets;
 
 /// Reads the arguments of date and time functions.
-final class Arguments {
-  private Arguments() {}
+final class TimeArguments {
+  private TimeArguments() {}
 
   static String text(Row row, int argument) {
     return new String(row.bytes(argument), StandardCharsets.UTF_8);

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// One Region, with the log position of each peer as its store reports it now.
-record RegionView(PlacementDriver driver, RegionCensusCache censusCache, PeerLogReader logs)
+record RegionDetailView(PlacementDriver driver, RegionCensusCache censusCache, PeerLogReader logs)
     implements DashboardView {
   private static final Duration WAIT_MAX = Duration.ofMillis(400);
 

@@ -7,12 +7,12 @@ import java.util.concurrent.Executor;
 
 /// Creates virtual threads with a custom scheduler. The JDK has no public API for this, so the JVM
 /// must be started with [#OPTION].
-final class VirtualThreads {
+final class ScheduledThreads {
   static final String OPTION = "--add-opens=java.base/java.lang=ALL-UNNAMED";
 
   private static final MethodHandle NEW = find();
 
-  private VirtualThreads() {}
+  private ScheduledThreads() {}
 
   private static MethodHandle find() {
     try {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// @param reason empty if the store responded
 /// @param <R> the response type
 
-public record Delivery<R>(Outcome outcome, @Nullable R response, String reason) {
+public record SendOutcome<R>(Outcome outcome, @Nullable R response, String reason) {
   /// The possible results.
   public enum Outcome {
     /// The store responded.
@@ -21,11 +21,11 @@ public record Delivery<R>(Outcome outcome, @Nullable R response, String reason) 
     REJECTED
   }
 
-  static <R> Delivery<R> of(R response) {
-    return new Delivery<>(Outcome.RESPONDED, response, "");
+  static <R> SendOutcome<R> of(R response) {
+    return new SendOutcome<>(Outcome.RESPONDED, response, "");
   }
 
-  static <R> Delivery<R> failed(Outcome outcome, String reason) {
-    return new Delivery<>(outcome, null, reason);
+  static <R> SendOutcome<R> failed(Outcome outcome, String reason) {
+    return new SendOutcome<>(outcome, null, reason);
   }
 }

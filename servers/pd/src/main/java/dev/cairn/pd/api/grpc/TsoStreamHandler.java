@@ -19,7 +19,7 @@ import kvproto.pdpb.TsoResponse;
 ///
 /// Requests are served on the receiving thread. A request waits, with those behind it, for a timer
 /// if [TsoThrottle] delays it, and on the commit pool if the oracle must save its bound.
-final class TsoStream implements StreamObserver<TsoRequest> {
+final class TsoStreamHandler implements StreamObserver<TsoRequest> {
   private static final int WAITING_MAX = 10_000;
 
   private final RpcDispatcher dispatcher;
@@ -34,7 +34,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
   private boolean halfClosed;
   private boolean ended;
 
-  TsoStream(RpcDispatcher dispatcher, TsoAllocator oracle, StreamObserver<TsoResponse> out) {
+  TsoStreamHandler(RpcDispatcher dispatcher, TsoAllocator oracle, StreamObserver<TsoResponse> out) {
     this.dispatcher = dispatcher;
     this.oracle = oracle;
     this.throttle = new TsoThrottle(oracle);
