@@ -264,10 +264,6 @@ public final class MultiRaft<C, R> implements AutoCloseable {
     return actors.size();
   }
 
-  /// The ids of the open groups.
-  public List<Long> groups() {
-    return List.copyOf(actors.keySet());
-  }
 
   /// Stops polling the group and closes its mailbox.
   public void closeGroup(long group) {

@@ -273,10 +273,6 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     }
   }
 
-  /// The fatal error that stopped the store, or null.
-  public @Nullable Throwable failure() {
-    return failure.get();
-  }
 
   @Override
   public void write(RegionContext context, WriteCommand command, WriteListener callback) {

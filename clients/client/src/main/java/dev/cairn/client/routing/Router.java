@@ -61,10 +61,6 @@ public final class Router {
     return clock;
   }
 
-  /// The random source of the client.
-  public RandomSource random() {
-    return random;
-  }
 
   /// The metrics of the client.
   public ClientMetrics metrics() {

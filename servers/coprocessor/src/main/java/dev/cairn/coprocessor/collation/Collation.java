@@ -54,9 +54,6 @@ public enum Collation {
     return CollationId.of(type).sqlName().endsWith("_ci");
   }
 
-  public boolean isBinary() {
-    return this == BINARY;
-  }
 
   /// Whether trailing spaces are ignored.
   public boolean padsSpaces() {

@@ -18,9 +18,7 @@ public record SqlType(
     TypeCode code, int flags, int length, int decimals, int collation, List<String> elements) {
   public static final int UNSPECIFIED = -1;
   public static final int NOT_NULL_FLAG = 1;
-  public static final int PRIMARY_KEY_FLAG = 1 << 1;
   public static final int UNSIGNED_FLAG = 1 << 5;
-  public static final int ZEROFILL_FLAG = 1 << 6;
   public static final int BINARY_FLAG = 1 << 7;
   public static final int PARSE_TO_JSON_FLAG = 1 << 18;
   public static final int BOOLEAN_FLAG = 1 << 19;

@@ -43,9 +43,6 @@ public final class StartupGate
     target = new Target(store, receiver);
   }
 
-  public boolean isOpen() {
-    return target != null;
-  }
 
   /// The store; null until it has started.
   public @Nullable Store store() {

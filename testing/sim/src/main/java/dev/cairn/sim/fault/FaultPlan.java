@@ -53,9 +53,6 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
     meanNanos = meanNanos.isEmpty() ? Map.of() : new EnumMap<>(meanNanos);
   }
 
-  public static FaultPlan none() {
-    return new FaultPlan(Map.of());
-  }
 
   /// A random subset of the default kinds at random rates; occasionally empty.
   public static FaultPlan random(SeededRandom random) {

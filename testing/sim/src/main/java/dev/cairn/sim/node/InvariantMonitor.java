@@ -200,10 +200,6 @@ public final class InvariantMonitor {
     }
   }
 
-  /// The number of distinct Region and log index pairs with a checksum.
-  public int checksums() {
-    return checksums.values().stream().mapToInt(TreeMap::size).sum();
-  }
 
   /// Requests a checksum of every Region whose peers have not been compared yet.
   public void takeChecksums() {

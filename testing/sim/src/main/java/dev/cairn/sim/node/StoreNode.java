@@ -541,9 +541,4 @@ public final class StoreNode implements RaftEndpoint {
     memory = emptyEngine();
   }
 
-  /// Whether the engine holds no user data.
-  public boolean isEmpty() {
-    return memory.approximateSize(ColumnFamily.DEFAULT, KeyRange.ALL) == 0
-        && memory.approximateSize(ColumnFamily.WRITE, KeyRange.ALL) == 0;
-  }
 }

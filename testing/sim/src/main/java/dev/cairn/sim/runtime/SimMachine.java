@@ -82,9 +82,6 @@ public final class SimMachine {
     return clock.monotonicNanos();
   }
 
-  public long wallMillis() {
-    return clock.wallMillis();
-  }
 
   /// Makes the clock run `rate` times as fast as virtual time.
   public void drift(double rate) {

@@ -60,10 +60,6 @@ public final class RaftReceiver implements AutoCloseable {
     this.loop = env.loops().open("snap-recv", onFatal);
   }
 
-  /// The number of snapshots being received.
-  public int receiving() {
-    return receiving.get();
-  }
 
   /// `Tikv/BatchRaft`.
   public StreamObserver<BatchRaftMessage> batchRaft(StreamObserver<Done> responses) {

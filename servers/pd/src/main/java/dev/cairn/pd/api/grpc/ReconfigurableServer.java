@@ -162,10 +162,6 @@ final class ReconfigurableServer implements AutoCloseable {
     return Objects.requireNonNull(server.activePort()).localAddress().getPort();
   }
 
-  /// The event loops, which outgoing calls may share.
-  EventLoopGroup eventLoops() {
-    return eventLoops;
-  }
 
   @Override
   public void close() {
