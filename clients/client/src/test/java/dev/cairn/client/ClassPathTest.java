@@ -38,7 +38,7 @@ final class ClassPathTest {
     var entries =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
             .filter(entry -> !entry.isEmpty() && !entry.endsWith("test-classes"))
-.filter(entry -> !entry.endsWith("-tests.jar"))
+            .filter(entry -> !entry.endsWith("-tests.jar"))
             .toList();
     assertThat(entries).anyMatch(entry -> entry.contains("grpc-netty"));
     for (var entry : entries) {

@@ -264,7 +264,6 @@ public final class MultiRaft<C, R> implements AutoCloseable {
     return actors.size();
   }
 
-
   /// Stops polling the group and closes its mailbox.
   public void closeGroup(long group) {
     var actor = actors.remove(group);

@@ -154,7 +154,7 @@ public final class PdServer implements AutoCloseable {
     Consumer<Throwable> onFatal = thrown -> onFatalError(failure, thrown);
     var tls = openTls(env, config, onFatal, resources);
 
-    var directory = DataDirectory.open(env.disk(), config.dataDir());
+    var directory = new DataDirectory(env.disk(), config.dataDir());
     resources.add(directory::close);
     var commitPool = env.loops().pool("pd-durable", DURABLE_THREADS, DURABLE_QUEUE_MAX, onFatal);
     resources.add(commitPool::close);

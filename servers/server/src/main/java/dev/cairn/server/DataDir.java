@@ -1,16 +1,12 @@
 package dev.cairn.server;
 
 import dev.cairn.base.env.Disk;
-import dev.cairn.base.env.LineFile;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.base.format.FormatLevel;
-import dev.cairn.base.format.MarkedDirectory;
-import dev.cairn.base.format.MarkerFormat;
+import dev.cairn.engine.LockedDirectory;
 import dev.cairn.engine.replicated.RawFormat;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
@@ -24,82 +20,13 @@ import java.util.function.BooleanSupplier;
 /// cluster=<decimal>       once they are known
 /// store=<decimal>
 /// ```
-///
-/// A directory with a marker of another kind, or with files but no marker, is rejected and left
-/// untouched.
-final class DataDir implements MarkedDirectory, AutoCloseable {
-  private static final String MARKER = "CAIRN";
+final class DataDir extends LockedDirectory {
   private static final String KIND = "store";
   private static final int FIRST_VERSION = 1;
   private static final String RAW = "raw";
 
-  /// Entries that an empty directory may contain: the lock, a half-written marker and a mount
-  /// point's `lost+found`.
-  private static final List<String> IGNORED_ENTRIES =
-      List.of("LOCK.cairn", MARKER + ".new", "lost+found");
-
-  private final Disk disk;
-  private final Path path;
-  private final LineFile marker;
-  private final Disk.Lock lock;
-  private final MarkerFormat format;
-  private volatile FormatLevel markedLevel = FormatLevel.LEVEL_1;
-
-  private DataDir(Disk disk, Path path, Disk.Lock lock) {
-    this.disk = disk;
-    this.path = path;
-    this.marker = new LineFile(disk, path, MARKER);
-    this.lock = lock;
-    this.format = new MarkerFormat(path, FIRST_VERSION);
-  }
-
-  /// Locks the directory, creating it if it is missing. Throws [CairnException] with
-  /// DATA_DIR_IN_USE, DATA_DIR_FOREIGN, DATA_VERSION_UNKNOWN or DISK_FAILED.
-  static DataDir open(Disk disk, Path path) {
-    try {
-      disk.createDirectories(path);
-      var directory = new DataDir(disk, path, disk.lock(path));
-      boolean checked = false;
-      try {
-        directory.check();
-        checked = true;
-      } finally {
-        if (!checked) {
-          directory.lock.close();
-        }
-      }
-      return directory;
-    } catch (IOException e) {
-      throw diskFailure(path, e);
-    }
-  }
-
-  private void check() throws IOException {
-    if (!marker.exists()) {
-      for (String name : disk.list(path)) {
-        if (!IGNORED_ENTRIES.contains(name)) {
-          throw new CairnException(
-              ErrorCode.DATA_DIR_FOREIGN,
-              "data directory "
-                  + path
-                  + " contains '"
-                  + name
-                  + "' but no CAIRN marker file; use an empty directory");
-        }
-      }
-      marker.write(Map.of("kind", KIND, "version", Integer.toString(FIRST_VERSION)));
-      return;
-    }
-    var lines = marker.read();
-    if (!KIND.equals(lines.get("kind"))) {
-      throw new CairnException(
-          ErrorCode.DATA_DIR_FOREIGN,
-          "data directory "
-              + path
-              + " does not belong to a store: its CAIRN file contains "
-              + lines);
-    }
-    markedLevel = format.parse(lines);
+  DataDir(Disk disk, Path path) {
+    super(disk, path, KIND, FIRST_VERSION);
   }
 
   /// Records the raw format. Rejects a change of format if there is data; `holdsData` is called
@@ -197,38 +124,6 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
             Map.of(
                 "cluster", Long.toUnsignedString(cluster), "store", Long.toUnsignedString(store)));
       }
-    } catch (IOException e) {
-      throw diskFailure(path, e);
-    }
-  }
-
-  @Override
-  public FormatLevel markedLevel() {
-    return markedLevel;
-  }
-
-  @Override
-  public synchronized void mark(FormatLevel level) {
-    if (markedLevel.includes(level)) {
-      return;
-    }
-    try {
-      marker.amend(format.lines(level));
-    } catch (IOException e) {
-      throw diskFailure(path, e);
-    }
-    markedLevel = level;
-  }
-
-  static CairnException diskFailure(Path path, IOException e) {
-    return new CairnException(
-        ErrorCode.DISK_FAILED, "data directory " + path + ": " + e.getMessage(), e);
-  }
-
-  @Override
-  public void close() {
-    try {
-      lock.close();
     } catch (IOException e) {
       throw diskFailure(path, e);
     }

@@ -32,7 +32,7 @@ public final class StoppedStore {
           path + " keeps its Raft log elsewhere; start the store, which then reports by itself");
     }
     var memory = StoreServer.plan(config);
-    try (var dataDir = DataDir.open(disk, path);
+    try (var dataDir = new DataDir(disk, path);
         var engine = RocksEngine.open(engineDir, ComponentConfigs.engine(config, memory));
         var log = SegmentRaftLog.open(disk, logDir, ComponentConfigs.raftLog(config, memory))) {
       return new Surveyor(engine, log, dataDir.hasKeyspaces(), dataDir.markedLevel())

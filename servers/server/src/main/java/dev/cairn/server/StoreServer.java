@@ -185,7 +185,7 @@ public final class StoreServer implements AutoCloseable {
     var config = context.config();
     // Loading the native library takes about as long as reaching PD, so the two overlap.
     env.loops().spawn("load-engine", RocksLibrary::preload);
-    var dataDir = DataDir.open(env.disk(), config.storage().dataDir());
+    var dataDir = new DataDir(env.disk(), config.storage().dataDir());
     teardown.push("data directory", dataDir::close);
     var format = new StoreFormat(dataDir, formatLevel, env.loops(), this::fail);
     teardown.push("format marker", format::close);

@@ -35,34 +35,34 @@ final class DataDirTest {
 
   @Test
   void aDirectoryIsLockedExclusively() {
-    var first = DataDir.open(disk, root);
-    assertRefused(ErrorCode.DATA_DIR_IN_USE, () -> DataDir.open(disk, root));
+    var first = new DataDir(disk, root);
+    assertRefused(ErrorCode.DATA_DIR_IN_USE, () -> new DataDir(disk, root));
     first.close();
-    DataDir.open(disk, root).close();
+    new DataDir(disk, root).close();
   }
 
   @Test
   void unknownFilesAreLeftUntouched() throws IOException {
     Files.writeString(root.resolve("thesis.tex"), "chapter one");
-    assertRefused(ErrorCode.DATA_DIR_FOREIGN, () -> DataDir.open(disk, root));
+    assertRefused(ErrorCode.DATA_DIR_FOREIGN, () -> new DataDir(disk, root));
     assertThat(root.resolve("CAIRN")).doesNotExist();
   }
 
   @Test
   void aForeignKindOrVersionIsReported() throws IOException {
     Files.writeString(root.resolve("CAIRN"), "kind=pd\nversion=1\ncluster=5\n");
-    assertRefused(ErrorCode.DATA_DIR_FOREIGN, () -> DataDir.open(disk, root));
+    assertRefused(ErrorCode.DATA_DIR_FOREIGN, () -> new DataDir(disk, root));
     Files.writeString(root.resolve("CAIRN"), "kind=store\nversion=2\n");
-    assertRefused(ErrorCode.DATA_VERSION_UNKNOWN, () -> DataDir.open(disk, root));
+    assertRefused(ErrorCode.DATA_VERSION_UNKNOWN, () -> new DataDir(disk, root));
   }
 
   @Test
   void aStoreKeepsItsClusterAndItsId() {
-    try (var dir = DataDir.open(disk, root)) {
+    try (var dir = new DataDir(disk, root)) {
       dir.checkCluster(7);
       dir.claim(7, 3);
     }
-    try (var dir = DataDir.open(disk, root)) {
+    try (var dir = new DataDir(disk, root)) {
       dir.checkCluster(7);
       dir.claim(7, 3);
       assertRefused(ErrorCode.CLUSTER_MISMATCH, () -> dir.checkCluster(8));
@@ -73,14 +73,14 @@ final class DataDirTest {
 
   @Test
   void theRawFormatCannotChangeOnceThereIsData() {
-    try (var dir = DataDir.open(disk, root)) {
+    try (var dir = new DataDir(disk, root)) {
       dir.checkRawFormat(RawFormat.V1, () -> true);
       assertRefused(
           ErrorCode.CONFIG_INVALID, () -> dir.checkRawFormat(RawFormat.V1TTL, () -> true));
       dir.checkRawFormat(RawFormat.V1TTL, () -> false);
       dir.claim(7, 3);
     }
-    try (var dir = DataDir.open(disk, root)) {
+    try (var dir = new DataDir(disk, root)) {
       dir.checkRawFormat(RawFormat.V1TTL, () -> true);
       assertThatThrownBy(() -> dir.checkRawFormat(RawFormat.V2, () -> true))
           .hasMessageContaining("V1TTL (api-version = 1, enable-ttl = true)")
@@ -95,7 +95,7 @@ final class DataDirTest {
   @Test
   void anInterruptedFirstStartIsResumed() throws IOException {
     Files.writeString(root.resolve("CAIRN.new"), "kin");
-    try (var dir = DataDir.open(disk, root)) {
+    try (var dir = new DataDir(disk, root)) {
       dir.claim(7, 3);
     }
     assertThat(root.resolve("CAIRN")).content().contains("kind=store", "cluster=7", "store=3");

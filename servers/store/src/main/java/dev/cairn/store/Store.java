@@ -273,7 +273,6 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     }
   }
 
-
   @Override
   public void write(RegionContext context, WriteCommand command, WriteListener callback) {
     kv.write(context, command, callback);

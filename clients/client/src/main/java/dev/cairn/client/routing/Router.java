@@ -61,7 +61,6 @@ public final class Router {
     return clock;
   }
 
-
   /// The metrics of the client.
   public ClientMetrics metrics() {
     return metrics;

@@ -54,7 +54,6 @@ public enum Collation {
     return CollationId.of(type).sqlName().endsWith("_ci");
   }
 
-
   /// Whether trailing spaces are ignored.
   public boolean padsSpaces() {
     return this != BINARY && this != UNPADDED_BIN;

@@ -43,7 +43,6 @@ public final class StartupGate
     target = new Target(store, receiver);
   }
 
-
   /// The store; null until it has started.
   public @Nullable Store store() {
     var current = target;

@@ -53,7 +53,6 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
     meanNanos = meanNanos.isEmpty() ? Map.of() : new EnumMap<>(meanNanos);
   }
 
-
   /// A random subset of the default kinds at random rates; occasionally empty.
   public static FaultPlan random(SeededRandom random) {
     var picked = new EnumMap<FaultKind, Long>(FaultKind.class);

@@ -200,7 +200,6 @@ public final class InvariantMonitor {
     }
   }
 
-
   /// Requests a checksum of every Region whose peers have not been compared yet.
   public void takeChecksums() {
     for (var node : cluster.stores()) {

@@ -540,5 +540,4 @@ public final class StoreNode implements RaftEndpoint {
     machine.disk().wipe();
     memory = emptyEngine();
   }
-
 }

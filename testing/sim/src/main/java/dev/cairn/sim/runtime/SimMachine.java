@@ -82,7 +82,6 @@ public final class SimMachine {
     return clock.monotonicNanos();
   }
 
-
   /// Makes the clock run `rate` times as fast as virtual time.
   public void drift(double rate) {
     clock.drift(rate);

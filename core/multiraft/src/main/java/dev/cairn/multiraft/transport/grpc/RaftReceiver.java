@@ -60,7 +60,6 @@ public final class RaftReceiver implements AutoCloseable {
     this.loop = env.loops().open("snap-recv", onFatal);
   }
 
-
   /// `Tikv/BatchRaft`.
   public StreamObserver<BatchRaftMessage> batchRaft(StreamObserver<Done> responses) {
     return new MessageObserver<>(responses) {

@@ -162,7 +162,6 @@ final class ReconfigurableServer implements AutoCloseable {
     return Objects.requireNonNull(server.activePort()).localAddress().getPort();
   }
 
-
   @Override
   public void close() {
     server.stop().join();
