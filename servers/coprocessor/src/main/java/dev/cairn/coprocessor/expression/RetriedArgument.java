@@ -13,6 +13,8 @@ import java.util.function.Supplier;
 ///   on first use
 public record RetriedArgument(Expression vectorized, Supplier<Expression> rowByRow)
     implements Expression {
+  // An application may bring Guava's Android variant, whose Supplier does not extend the JDK's.
+  @SuppressWarnings("UnnecessaryMethodReference")
   public RetriedArgument {
     rowByRow = Suppliers.memoize(rowByRow::get)::get;
   }
