@@ -41,8 +41,8 @@
     <java.client.release>17</java.client.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <test.jvm.args>--add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
-    <!-- Most modules' tests end before the optimizing JIT compiler pays off. Those that compute for long clear this. -->
-    <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
+    <!-- Less inlining shortens the warm-up, as in the launcher. The modules with long simulations clear this. -->
+    <test.jit.args>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6</test.jit.args>
     <!-- The default test tier, as JUnit tag expressions; the profiles below select the others (docs/internals/testing.md). -->
     <unit.tags>!(full | soak)</unit.tags>
     <it.tags>smoke &amp; !(full | soak)</it.tags>
