@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.jspecify.annotations.Nullable;
 
-/// Limits a store's raw writes in flight to what it completes in [#WAIT_MILLIS_MAX]. The memory
-/// quota alone admits seconds of small writes, which an overloaded store would finish only after
-/// their clients have timed out.
+/// Limits a store's raw, or its transactional, writes in flight to what it completes in
+/// [#WAIT_MILLIS_MAX]. The memory quota alone admits seconds of small writes, which an overloaded
+/// store would finish only after their clients have timed out.
 ///
 /// Up to [#WRITES_MIN] are always admitted, so bursts and slow disks are not affected. So are a few
 /// for each Region, so that writes stuck in one Region do not stop the others.

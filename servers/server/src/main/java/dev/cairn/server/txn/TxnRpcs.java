@@ -12,6 +12,7 @@ import dev.cairn.mvcc.concurrency.BoundedTso;
 import dev.cairn.mvcc.concurrency.MaxTsLimit;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.net.access.Permission;
+import dev.cairn.server.admission.WriteQueueLimit;
 import dev.cairn.server.error.Refusals;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RequestHandler;
@@ -181,6 +182,7 @@ public final class TxnRpcs {
         new TxnWriteAdmission(
             transactions,
             reads.quota(),
+            new WriteQueueLimit(reads.clock()),
             rules,
             dependencies.pool(),
             read.guard(),

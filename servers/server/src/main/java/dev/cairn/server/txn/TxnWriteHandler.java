@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.PrewriteRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Handles any transactional write request by running its [Command] on the scheduler.
@@ -79,6 +80,11 @@ final class TxnWriteHandler<Q extends MessageLite, R> implements RequestHandler<
         || command instanceof AcquirePessimisticLock;
   }
 
+  /// Such a prewrite replaces locks that its transaction holds, and with 1PC releases them.
+  private static boolean isPessimisticPrewrite(MessageLite request) {
+    return request instanceof PrewriteRequest prewrite && prewrite.getForUpdateTs() != 0;
+  }
+
   @Override
   public void handle(Q request, ResponseCallback<R> callback) {
     var txnCommand = command.apply(request);
@@ -111,7 +117,10 @@ final class TxnWriteHandler<Q extends MessageLite, R> implements RequestHandler<
         .run(
             checked,
             () ->
-                writer.<R>admit(
+                writer.admitCommand(
+                    requestContext.getRegionId(),
+                    txnCommand,
+                    createsLocks(txnCommand) && !isPessimisticPrewrite(request),
                     request.getSerializedSize(),
                     done ->
                         execute(
