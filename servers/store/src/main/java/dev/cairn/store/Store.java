@@ -22,6 +22,7 @@ import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.store.corruption.DamagedRegions;
 import dev.cairn.store.disk.DiskUsageTracker;
 import dev.cairn.store.flow.FlowControl;
+import dev.cairn.store.flow.FollowerFlowControl;
 import dev.cairn.store.flow.WritePacer;
 import dev.cairn.store.fsm.RaftMessageRouter;
 import dev.cairn.store.fsm.StoreOperations;
@@ -42,6 +43,7 @@ import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.pd.StoreReadinessState;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.peer.PreAdminHook;
+import dev.cairn.store.peer.ReadDelegate;
 import dev.cairn.store.peer.RegionMap;
 import dev.cairn.store.read.ReplicaReads;
 import dev.cairn.store.region.StoreSafePoints;
@@ -85,6 +87,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   private final RegionMap regions = new RegionMap();
   private final StoreHealth health;
   private final FlowControl flow;
+  private final FollowerFlowControl followerFlow;
   private final MultiRaft<PeerMessage, ApplyResult> multiRaft;
   private final SnapshotManager snapshots;
   private final Loops.Pool flusher;
@@ -135,6 +138,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     String name = "store-" + id;
     var pacer = new WritePacer(env.clock(), () -> env.loops().open(name + "-pacer", this::fail));
     this.flow = new FlowControl(config.flow(), env.random(), pacer);
+    this.followerFlow = createFollowerFlow(env);
     this.multiRaft =
         new MultiRaft<>(
             name, env, config.multiRaft(), engine, deps.log(), deps.transport(), this::fail);
@@ -148,7 +152,12 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     var livenessLoop = env.loops().open(name + "-liveness", this::fail);
     this.liveness =
         new StoreLiveness(
-            services, config.multiRaft(), livenessLoop, config.flush(), maintenance::requestFlush);
+            services,
+            config.multiRaft(),
+            livenessLoop,
+            config.flush(),
+            maintenance::requestFlush,
+            flow::debtPercent);
     var checksums = new RegionChecksumCache(engine);
     this.operations =
         new StoreOperations(
@@ -162,9 +171,26 @@ public final class Store implements ReplicatedKv, AutoCloseable {
         new RaftMessageRouter(
             operations, liveness, replicaReads, evictor, damaged, absentPeerPool, backlogMax);
     var writer = new WriteSubmitter(services, flow, backlogMax);
-    this.kv = new RaftKv(services, writer, evictor, liveness, damaged, () -> failure.get() != null);
+    this.kv =
+        new RaftKv(
+            services,
+            writer,
+            followerFlow,
+            evictor,
+            liveness,
+            damaged,
+            () -> failure.get() != null);
     this.inspection = new Inspection(engine, deps.log(), regions, checksums);
     this.ticker = createTicker(deps, config);
+  }
+
+  private FollowerFlowControl createFollowerFlow(Env env) {
+    return new FollowerFlowControl(
+        id,
+        health.remotes(),
+        () -> regions.leaders().stream().map(ReadDelegate::region).toList(),
+        new WritePacer(
+            env.clock(), () -> env.loops().open("store-" + id + "-follower-pacer", this::fail)));
   }
 
   private SnapshotManager openSnapshots(Dependencies deps, StoreConfig config) throws IOException {
@@ -214,6 +240,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
             heartbeats,
             services.disk(),
             flow,
+            followerFlow,
             loadSplitter,
             maintenance::reclaimSpace,
             maintenance::compactLogs);
@@ -447,6 +474,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   public void close() {
     health.close();
     ticker.close();
+    followerFlow.pacer().close();
     flow.pacer().close();
     liveness.close();
     absentPeerPool.close();

@@ -8,6 +8,7 @@ import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.store.disk.DiskSpace;
 import dev.cairn.store.disk.DiskUsageTracker;
 import dev.cairn.store.flow.FlowControl;
+import dev.cairn.store.flow.FollowerFlowControl;
 import dev.cairn.store.heartbeat.StoreHeartbeatReporter;
 import dev.cairn.store.load.LoadSplitLimits;
 import dev.cairn.store.pd.PdGateway;
@@ -53,6 +54,7 @@ final class StoreTicker implements AutoCloseable {
       StoreHeartbeatReporter heartbeats,
       DiskUsageTracker disk,
       FlowControl flow,
+      FollowerFlowControl followerFlow,
       LoadSplitter loadSplitter,
       Runnable reclaim,
       Consumer<Set<Long>> compactLogs) {}
@@ -72,8 +74,7 @@ final class StoreTicker implements AutoCloseable {
     // The first check runs on this thread, so that the first heartbeat has the disk space.
     runPeriodically(DISK_CHECK_INTERVAL, this::checkDiskSpace);
     if (deps.flow.isEnabled()) {
-      loop.execute(() ->
-          runPeriodically(FLOW_CONTROL_INTERVAL, () -> deps.flow.update(engine.statistics())));
+      loop.execute(() -> runPeriodically(FLOW_CONTROL_INTERVAL, this::updateFlowControl));
     }
     loop.execute(() -> runPeriodically(RAFT_LOG_GC_INTERVAL, this::gcRaftLog));
     loop.execute(() -> runPeriodically(RECLAIM_INTERVAL, this::reclaim));
@@ -83,6 +84,11 @@ final class StoreTicker implements AutoCloseable {
   private void runPeriodically(Duration interval, Runnable task) {
     task.run();
     loop.schedule(interval, () -> runPeriodically(interval, task));
+  }
+
+  private void updateFlowControl() {
+    deps.flow.update(engine.statistics());
+    deps.followerFlow.update();
   }
 
   /// A rarely written Region keeps its few entries for long, which pins everything written to the

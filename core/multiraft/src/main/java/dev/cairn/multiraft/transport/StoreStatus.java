@@ -9,8 +9,15 @@ import dev.cairn.engine.replicated.DiskUsage;
 /// @param zone its zone label, empty if it has none
 /// @param diskUsage how full its disk is; hibernated Regions send no other message that tells
 /// @param pd whether it reaches PD
+/// @param debtPercent its compaction debt, from 0 (it delays no write, or its release does not
+///   report this) to 100 (it rejects all)
 public record StoreStatus(
-    long diskLatencyMillis, boolean diskHung, String zone, DiskUsage diskUsage, PdConnection pd) {
+    long diskLatencyMillis,
+    boolean diskHung,
+    String zone,
+    DiskUsage diskUsage,
+    PdConnection pd,
+    int debtPercent) {
   /// The state of a store's connection to PD.
   public enum PdConnection {
     /// Recently changed, or not reported by the store's release.
@@ -29,15 +36,19 @@ public record StoreStatus(
 
   /// Of a store that says nothing about PD.
   public StoreStatus(long diskLatencyMillis, boolean diskHung, String zone, DiskUsage diskUsage) {
-    this(diskLatencyMillis, diskHung, zone, diskUsage, PdConnection.UNKNOWN);
+    this(diskLatencyMillis, diskHung, zone, diskUsage, PdConnection.UNKNOWN, 0);
   }
 
   public StoreStatus with(DiskUsage usage) {
-    return new StoreStatus(diskLatencyMillis, diskHung, zone, usage, pd);
+    return new StoreStatus(diskLatencyMillis, diskHung, zone, usage, pd, debtPercent);
   }
 
   public StoreStatus with(PdConnection connection) {
-    return new StoreStatus(diskLatencyMillis, diskHung, zone, diskUsage, connection);
+    return new StoreStatus(diskLatencyMillis, diskHung, zone, diskUsage, connection, debtPercent);
+  }
+
+  public StoreStatus withDebt(int percent) {
+    return new StoreStatus(diskLatencyMillis, diskHung, zone, diskUsage, pd, percent);
   }
 
   /// Whether the store has reported its disks.

@@ -105,8 +105,8 @@ public final class ComponentConfigs {
         stallTriggers(config));
   }
 
-  /// RocksDB's write stalls are the last resort: for the writes of followers, which flow control
-  /// does not see, and while flow control is off.
+  /// RocksDB's write stalls are the last resort: for a follower that its quorum does not need, and
+  /// while flow control is off.
   public static StallTriggers stallTriggers(StoreServerConfig config) {
     var flow = config.storage().flowControl();
     return flow.enable()

@@ -27,7 +27,8 @@ public final class FlowControl {
   private static final String L0_FILES = "level0_files.";
   private static final String PENDING_COMPACTION_BYTES = "pending_compaction_bytes";
   private static final int PER_MILLE = 1_000;
-  private static final long BACKOFF_MILLIS = 500;
+  static final int PERCENT = 100;
+  static final long BACKOFF_MILLIS = 500;
 
   private record Throttle(int rejectedPerMille, String reason) {}
 
@@ -38,6 +39,7 @@ public final class FlowControl {
   private final WritePacer pacer;
   private final WriteRateController rate = new WriteRateController();
   private volatile Throttle throttle = UNTHROTTLED;
+  private volatile int debtPercent;
 
   /// Starts by accepting all writes. `limits` may change at any time.
   public FlowControl(Supplier<FlowLimits> limits, RandomSource random, WritePacer pacer) {
@@ -65,21 +67,30 @@ public final class FlowControl {
       pressure = Math.max(pressure, MEMTABLE_PRESSURE);
     }
     pacer.setRate(rate.update(pressure, pacer.takeAcceptedRate()));
-    if (files >= currentLimits.l0FilesMax()) {
-      throttle = new Throttle(PER_MILLE, "engine has " + files + " L0 files awaiting compaction");
-      return;
+    var next =
+        throttle(files, statistics.getOrDefault(PENDING_COMPACTION_BYTES, 0L), currentLimits);
+    throttle = next;
+    debtPercent =
+        (int) Math.ceil(PERCENT * Math.max(pressure, (double) next.rejectedPerMille / PER_MILLE));
+  }
+
+  /// The engine's debt, from 0 (no write is delayed or rejected for it) to 100 (all are rejected).
+  public int debtPercent() {
+    return debtPercent;
+  }
+
+  private static Throttle throttle(long files, long pending, FlowLimits limits) {
+    if (files >= limits.l0FilesMax()) {
+      return new Throttle(PER_MILLE, "engine has " + files + " L0 files awaiting compaction");
     }
-    long pending = statistics.getOrDefault(PENDING_COMPACTION_BYTES, 0L);
-    long soft = currentLimits.pendingSoftBytes();
+    long soft = limits.pendingSoftBytes();
     if (pending < soft) {
-      throttle = UNTHROTTLED;
-      return;
+      return UNTHROTTLED;
     }
-    long span = currentLimits.pendingHardBytes() - soft;
+    long span = limits.pendingHardBytes() - soft;
     double share = span == 0 ? 1 : Math.min(1, (double) (pending - soft) / span);
-    throttle =
-        new Throttle(
-            (int) (share * PER_MILLE), "engine has " + pending + " pending compaction bytes");
+    return new Throttle(
+        (int) (share * PER_MILLE), "engine has " + pending + " pending compaction bytes");
   }
 
   private static long maxOverFamilies(Map<String, Long> statistics, String prefix) {

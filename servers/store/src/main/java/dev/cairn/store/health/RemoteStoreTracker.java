@@ -43,8 +43,15 @@ public final class RemoteStoreTracker {
         > time.toNanos();
   }
 
+  /// Whether any store has recently reported compaction debt.
+  public boolean anyHasDebt() {
+    return reports.keySet().stream()
+        .map(this::current)
+        .anyMatch(status -> status != null && status.debtPercent() > 0);
+  }
+
   /// The store's status if it is recent, else null.
-  @Nullable StoreStatus current(long store) {
+  public @Nullable StoreStatus current(long store) {
     return isSilentFor(store, validity) ? null : last(store);
   }
 }

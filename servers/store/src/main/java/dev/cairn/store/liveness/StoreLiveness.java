@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the other stores and tells the affected peers when one fails. Thread-safe.
@@ -24,6 +25,7 @@ public final class StoreLiveness implements AutoCloseable {
 
   private final PeerServices services;
   private final Runnable requestFlush;
+  private final IntSupplier debtPercent;
   private final Duration timeout;
   private final QuorumLossTracker quorumLoss;
   private final StoreLivenessMonitor monitor;
@@ -35,14 +37,17 @@ public final class StoreLiveness implements AutoCloseable {
 
   /// @param loop runs the timers; nothing slow may share it
   /// @param requestFlush is called every `flushInterval`
+  /// @param debtPercent the compaction debt to report to other stores
   public StoreLiveness(
       PeerServices services,
       MultiRaftConfig config,
       Loop loop,
       Duration flushInterval,
-      Runnable requestFlush) {
+      Runnable requestFlush,
+      IntSupplier debtPercent) {
     this.services = services;
     this.requestFlush = requestFlush;
+    this.debtPercent = debtPercent;
     this.timeout = timeout(config);
     this.quorumLoss = new QuorumLossTracker(services.store());
     var intervals =
@@ -180,7 +185,8 @@ public final class StoreLiveness implements AutoCloseable {
           disk.hung(),
           services.semiSync().config().zone(),
           services.disk().localUsage(),
-          services.health().pdConnection());
+          services.health().pdConnection(),
+          debtPercent.getAsInt());
     }
 
     @Override

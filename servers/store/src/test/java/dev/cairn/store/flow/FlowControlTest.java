@@ -74,6 +74,18 @@ final class FlowControlTest {
   }
 
   @Test
+  void theReportedDebtIsTheWorstOfFilesMemtablesAndPendingBytes() {
+    flow.update(Map.of("level0_files.write", 20L));
+    assertThat(flow.debtPercent()).isEqualTo(100);
+    flow.update(Map.of("level0_files.write", 10L, "immutable_memtables.lock", 2L));
+    assertThat(flow.debtPercent()).isEqualTo(50);
+    flow.update(Map.of("level0_files.write", 10L, "pending_compaction_bytes", 1_750L));
+    assertThat(flow.debtPercent()).isEqualTo(75);
+    flow.update(Map.of("level0_files.write", 9L));
+    assertThat(flow.debtPercent()).isZero();
+  }
+
+  @Test
   void anEngineThatKeepsUpRefusesNothing() {
     assertThat(refused()).isZero();
     flow.update(Map.of("level0_files.default", 19L, "pending_compaction_bytes", 999L));

@@ -86,6 +86,11 @@ public final class StoreCluster implements AutoCloseable {
 
   /// Starts store `number`, on its existing data if it has any, and returns its id.
   public long start(int number) throws IOException {
+    return start(number, FlowLimits.OFF);
+  }
+
+  /// The same with flow control.
+  public long start(int number, FlowLimits flow) throws IOException {
     var dir = root.resolve("store" + number);
     env.disk().createDirectories(dir);
     var engine = RocksEngine.open(dir.resolve("db"), RocksOptions.withoutWal());
@@ -93,14 +98,14 @@ public final class StoreCluster implements AutoCloseable {
     long id = new Bootstrap(engine, log, pd).run();
     var dependencies =
         new Store.Dependencies(id, env, engine, log, network.transportOf(id), pd, failures::add);
-    var store = new Store(dependencies, config(dir));
+    var store = new Store(dependencies, config(dir, flow));
     network.join(id, store.inbound());
     store.start();
     nodes.put(number, new Node(id, engine, log, store, pd.lastListener()));
     return id;
   }
 
-  private StoreConfig config(Path dir) {
+  private StoreConfig config(Path dir, FlowLimits flow) {
     // The election timeout outlasts the pauses of a busy machine.
     var raft = new RaftConfig(50, 2, 1 << 20, 256, 64L << 20, 8L << 20, true, true, false);
     var peer =
@@ -129,7 +134,7 @@ public final class StoreCluster implements AutoCloseable {
         Duration.ofMinutes(10),
         32,
         64 << 20,
-        () -> FlowLimits.OFF,
+        () -> flow,
         () -> 1 << 20,
         RAFT_LOG_BYTES_MAX,
         () -> LoadSplitLimits.DEFAULT,

@@ -11,13 +11,16 @@ import dev.cairn.multiraft.transport.StoreStatus.PdConnection;
 ///
 /// ```
 /// 50011 disk latency in ms (varint), 50012 disk hung (varint), 50013 zone (UTF-8),
-/// 50021 connection to PD (varint: 1 stable, 2 lost, otherwise unknown)
+/// 50021 connection to PD (varint: 1 stable, 2 lost, otherwise unknown),
+/// 50022 compaction debt in percent (varint)
 /// ```
 final class StoreStatusCodec {
   private static final int LATENCY = 50_011;
   private static final int HUNG = 50_012;
   private static final int ZONE = 50_013;
   private static final int PD = 50_021;
+  private static final int DEBT = 50_022;
+  private static final int DEBT_MAX = 100;
   private static final int PD_STABLE = 1;
   private static final int PD_LOST = 2;
 
@@ -30,6 +33,7 @@ final class StoreStatusCodec {
         .addField(HUNG, Field.newBuilder().addVarint(status.diskHung() ? 1 : 0).build())
         .addField(ZONE, Field.newBuilder().addLengthDelimited(zone).build())
         .addField(PD, Field.newBuilder().addVarint(encodePd(status.pd())).build())
+        .addField(DEBT, Field.newBuilder().addVarint(status.debtPercent()).build())
         .build();
   }
 
@@ -42,7 +46,8 @@ final class StoreStatusCodec {
             varint(fields, LATENCY),
             varint(fields, HUNG) != 0,
             zones.isEmpty() ? "" : zones.getLast().toStringUtf8())
-        .with(decodePd(varint(fields, PD)));
+        .with(decodePd(varint(fields, PD)))
+        .withDebt(Math.clamp(varint(fields, DEBT), 0, DEBT_MAX));
   }
 
   private static int encodePd(PdConnection connection) {

@@ -187,7 +187,9 @@ final class MessageCodecTest {
     }
     var alive =
         new GroupMessage.StoreAlive(
-            peer(), peer(), new StoreStatus(1_200, true, "zürich", DiskUsage.ALREADY_FULL));
+            peer(),
+            peer(),
+            new StoreStatus(1_200, true, "zürich", DiskUsage.ALREADY_FULL).withDebt(37));
     assertThat(roundTrip(alive)).isEqualTo(alive);
     for (var pd : StoreStatus.PdConnection.values()) {
       var message = new GroupMessage.StoreAlive(alive.from(), alive.to(), alive.status().with(pd));
