@@ -69,7 +69,7 @@ build() {
   local log=$out/build.log line begun=$SECONDS progress='Building cairn-([a-z]+) .*\[([0-9]+/[0-9]+)\]'
   echo "cairn: building (the first time takes a minute or two, plus downloads)" >&2
   : >"$out/building"
-  rm -rf "$out/built" "$out/lib" "$out"/*.aot
+  rm -rf "$out/built" "$out/lib" "$out"/*.aot "$out"/aot/[0-9]*
   if ! maven package -pl :cairn-cli -am -Dquick 2>&1 |
     tee "$log" | while IFS= read -r line; do
       if [[ $line =~ $progress ]]; then

@@ -3,6 +3,8 @@
 FROM eclipse-temurin:25-jre
 ADD cairn-*.tar.gz /opt/
 RUN mv /opt/cairn-* /opt/cairn && useradd --system --create-home --home-dir /data cairn
+# In a step of its own, because the cache depends on file times, which a finished layer may round.
+RUN /opt/cairn/cairn optimize
 USER cairn
 WORKDIR /data
 VOLUME /data

@@ -60,8 +60,8 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "Run 'cairn help COMMAND' for details. The ./cairn launcher adds: test, format, build,"
-          + " install.",
+      "Run 'cairn help COMMAND' for details. The ./cairn launcher adds: optimize, test, format,"
+          + " build, install.",
       "Exit codes: 0 success, 1 failure, 2 usage error."
     })
 public final class Main implements Runnable {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// Java, Maven or network client. `-Dtest.bash=PATH` selects the shell, such as bash 3.2.
 final class ScriptSandbox {
   private static final String TOOLS =
-      "cat cp dirname find flock grep gzip head mkdir mktemp mv readlink rm sed sha512sum shasum tail tar tee";
+      "cat cksum cp dirname env find flock grep gzip head mkdir mkfifo mktemp mv nice readlink rm sed sha512sum shasum stat tail tar tee";
 
   private final Path home;
   private final Map<String, String> environment = new HashMap<>();
@@ -34,6 +34,7 @@ final class ScriptSandbox {
     forward("bash", find(System.getProperty("test.bash", "bash")).orElseThrow());
     environment.put("PATH", tools.toString());
     environment.put("HOME", home.toString());
+    environment.put("CAIRN_AOT", "manual");
   }
 
   /// Not a symbolic link: JUnit warns of every link that leaves a temporary directory.
@@ -74,7 +75,7 @@ final class ScriptSandbox {
     executable(name, "#!/usr/bin/env bash\n" + text + "\n");
   }
 
-  private void executable(String name, String text) throws IOException {
+  void executable(String name, String text) throws IOException {
     write(name, text);
     assertThat(path(name).toFile().setExecutable(true)).isTrue();
   }

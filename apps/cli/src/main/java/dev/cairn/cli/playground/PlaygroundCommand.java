@@ -4,6 +4,7 @@ import dev.cairn.base.config.ConfigDialect;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.log.LogSetup;
+import dev.cairn.cli.server.ServerLifecycle;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.ClusterConnection;
@@ -42,6 +43,9 @@ import picocli.CommandLine.Option;
       "  cairn playground --pd-port 12379 --store-port 30160 --status-port 30180"
     })
 public final class PlaygroundCommand implements Callable<Integer> {
+  /// The start of the line that reports a running cluster.
+  public static final String READY = "Cairn is ready";
+
   private final Console console;
   private final PlaygroundTidb tidb;
   private final long started = System.nanoTime();
@@ -98,6 +102,9 @@ public final class PlaygroundCommand implements Callable<Integer> {
           "Run a short AOT training workload, unpack native libraries into DIR, and exit.")
   private @Nullable Path rehearse;
 
+  @Option(names = "--end-with-parent", hidden = true)
+  private boolean endWithParent;
+
   PlaygroundCommand(Console console) {
     this.console = console;
     this.tidb = new PlaygroundTidb(console);
@@ -107,6 +114,9 @@ public final class PlaygroundCommand implements Callable<Integer> {
   public Integer call() {
     if (stores < 1) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, "--stores must be at least 1");
+    }
+    if (endWithParent) {
+      ServerLifecycle.exitWithParent();
     }
     var ports = new PlaygroundConfig.Ports(pdPort, storePort, statusPort);
     PortCheck.checkAllFree(ports, stores);
@@ -192,8 +202,9 @@ public final class PlaygroundCommand implements Callable<Integer> {
     var took = Duration.ofNanos(System.nanoTime() - started);
     console.say("");
     console.say(
-        "Cairn is ready after %d.%d s: %d stores, %d replicas per Region."
-            .formatted(took.toSeconds(), took.toMillisPart() / 100, stores, config.replicas()));
+        READY
+            + " after %d.%d s: %d stores, %d replicas per Region."
+                .formatted(took.toSeconds(), took.toMillisPart() / 100, stores, config.replicas()));
     console.say("");
     console.say("  dashboard http://" + config.pdAddress() + "/dashboard/");
     console.say("  PD        " + config.pdAddress() + "   (give this address to clients)");

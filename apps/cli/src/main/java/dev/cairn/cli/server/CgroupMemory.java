@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /// Reads the memory limits of this process's control group and of the groups above it, such as a
 /// systemd slice, in version 2 and version 1.
-final class CgroupMemory {
+public final class CgroupMemory {
   private static final Pattern MEMBERSHIP = Pattern.compile("(?:0:|[0-9]+:memory):(/.*)");
 
   /// A group without a limit has `max` or a number near 2^63.
@@ -18,7 +18,7 @@ final class CgroupMemory {
   private CgroupMemory() {}
 
   /// The lowest limit in bytes, or [Long#MAX_VALUE]. `root` holds `proc` and `sys`.
-  static long limit(Path root) {
+  public static long limit(Path root) {
     var mount = root.resolve("sys/fs/cgroup");
     var values = new ArrayList<String>();
     for (var group : groups(root)) {

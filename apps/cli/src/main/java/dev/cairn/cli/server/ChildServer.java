@@ -12,13 +12,10 @@ import java.util.concurrent.TimeUnit;
 /// Starts `cairn pd` and `cairn store` as child processes with this JVM's options. They exit when
 /// this process does, even if it is killed, because their standard input closes.
 ///
-/// Each command has its own AOT cache, such as `store.aot` (see `cairn optimize`), which the child
-/// reads or writes.
+/// Each command has its own AOT cache, such as `store.aot` (see `cli.aot`), which the child uses.
 public final class ChildServer {
   private static final String MAIN_CLASS = "dev.cairn.cli.Main";
-  private static final String AOT_OUTPUT_OPTION = "-XX:AOTCacheOutput=";
   private static final long STOP_SECONDS_MAX = 15;
-  private static final long AOT_WRITE_SECONDS_MAX = 120;
 
   private ChildServer() {}
 
@@ -65,11 +62,8 @@ public final class ChildServer {
   /// Stops a child gracefully, or by force after a timeout, and waits until it has exited.
   public static void stop(Process child) {
     child.destroy();
-    boolean writesAotCache =
-        ownOptions().stream().anyMatch(option -> option.startsWith(AOT_OUTPUT_OPTION));
     try {
-      if (!child.waitFor(
-          writesAotCache ? AOT_WRITE_SECONDS_MAX : STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
+      if (!child.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
         child.destroyForcibly().waitFor();
       }
     } catch (InterruptedException _) {

@@ -128,8 +128,9 @@ public final class CairnProcess extends ChildProcess {
   }
 
   /// This JVM's class path without test-only entries. The official client in particular must be
-  /// absent, because it bundles its own etcd classes, among others.
-  private static String classPath() {
+  /// absent, because it bundles its own etcd classes, among others. This build of Cairn and its
+  /// libraries.
+  public static String classPath() {
     return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
         .filter(entry -> !isForTestsOnly(entry))
         .collect(Collectors.joining(File.pathSeparator));

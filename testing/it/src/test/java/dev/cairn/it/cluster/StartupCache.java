@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An AOT cache and the unpacked RocksDB library for child JVMs, made as `cairn optimize` makes
-/// them. The training run pays off only over many starts, so the build enables it for the full
-/// tier, with `-Dit.startup-cache=DIRECTORY`. Concurrent test JVMs share the directory.
+/// An AOT cache and the unpacked RocksDB library for child JVMs, without method profiles. The
+/// training run pays off only over many starts, so the build enables it for the full tier, with
+/// `-Dit.startup-cache=DIRECTORY`. Concurrent test JVMs share the directory.
 final class StartupCache {
   private static @Nullable Path prepared;
 

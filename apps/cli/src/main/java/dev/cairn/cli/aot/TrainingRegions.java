@@ -1,0 +1,61 @@
+package dev.cairn.cli.aot;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.embedded.internal.ReadinessWaiter;
+import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.tools.io.ErrorLine;
+import dev.cairn.tools.io.PdHttpClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Splits the training cluster's Region and assigns the leaders to the stores in turn, so that
+/// every store records the work of both a leader and a follower.
+final class TrainingRegions {
+  private static final int STORES = 3;
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private TrainingRegions() {}
+
+  static void spread(String pdAddress, List<String> splitKeys) {
+    try (var cluster = ClusterConnection.connect(List.of(pdAddress), TIMEOUT, 1);
+        var http = JsonHttpClient.local(TIMEOUT)) {
+      var goal =
+          new ReadinessWaiter.Goal("training cluster", STORES, STORES, /* allRegions= */ true);
+      var waiter = new ReadinessWaiter(cluster.pd(), goal, new CompletableFuture<>());
+      var pd = new PdHttpClient(List.of(pdAddress), http);
+      waiter.await(_ -> {});
+      TrainingCommands.run(pdAddress, "ctl split --txn " + String.join(" ", splitKeys));
+      waiter.awaitCondition(() ->
+          pd.get("/regions").path("regions").size() > splitKeys.size()
+              ? ""
+              : "the split is not complete");
+      var stores = PdClient.await(cluster.pd().stores(false));
+      int next = 0;
+      for (var region : pd.get("/regions").path("regions")) {
+        long store = stores.get(next++ % STORES).getId();
+        waiter.awaitCondition(() -> moveLeader(pd, region.path("id").asLong(), store));
+      }
+    }
+  }
+
+  /// Returns what is missing; empty once `store` leads the Region.
+  private static String moveLeader(PdHttpClient pd, long region, long store) {
+    if (pd.get("/region/id/" + region).path("leader").path("store_id").asLong() == store) {
+      return "";
+    }
+    var operator = JsonNodeFactory.instance.objectNode().put("name", "transfer-leader");
+    try {
+      var _ =
+          pd.send(
+              "POST", "/operators", operator.put("region_id", region).put("to_store_id", store));
+      return "store " + store + " does not lead Region " + region;
+    } catch (CairnException e) {
+      // PD refuses while the Region has an operator, such as that of the previous call.
+      return ErrorLine.of(e);
+    }
+  }
+}

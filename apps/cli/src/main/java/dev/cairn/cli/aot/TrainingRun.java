@@ -1,0 +1,111 @@
+package dev.cairn.cli.aot;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.cli.Main;
+import dev.cairn.cli.playground.PlaygroundCommand;
+import dev.cairn.cli.server.NativeLibraries;
+import dev.cairn.net.port.FreePorts;
+import dev.cairn.tools.process.ChildProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/// Runs a cluster under load, and turns what its JVMs record into caches (JEP 483 and 515).
+///
+/// One store has a JVM of its own, so that `store.aot` holds only a store's classes and profiles.
+/// PD and two more stores share a playground, which saves memory and gives `pd.aot` what both PD
+/// and playgrounds need. [TrainingCommands] records `cairn.aot`, for all other commands.
+final class TrainingRun {
+  private static final Duration STEP_TIMEOUT = Duration.ofMinutes(5);
+  private static final String MAIN = Main.class.getName();
+
+  /// With profiles, a short command compiles more methods than it gains from.
+  private static final String WITHOUT_PROFILES = "-XX:-AOTRecordTraining -XX:TieredStopAtLevel=1";
+
+  private static final String STORE_CONFIG =
+      """
+      memory-usage-limit = "2GiB"
+      server.shutdown-wait = "0s"
+      storage.reserve-space = "256MiB"
+      storage.block-cache.capacity = "128MiB"
+      """;
+
+  private final TrainingJvms jvms;
+  private final Path work;
+  private final int pdPort = FreePorts.next();
+  private final String pdAddress = "127.0.0.1:" + pdPort;
+
+  TrainingRun(TrainingJvms jvms, Path work) {
+    this.jvms = jvms;
+    this.work = work;
+  }
+
+  /// Writes the caches and the native libraries into `output`.
+  void writeCaches(Path output) throws IOException, InterruptedException {
+    Files.writeString(work.resolve("store.toml"), STORE_CONFIG);
+    recordCluster();
+    for (var name : List.of("store", "pd", "cairn")) {
+      var cache = "-XX:AOTCache=" + name + ".aot";
+      awaitSuccess(
+          jvms.start(
+              "create-" + name,
+              "-XX:AOTMode=create -XX:AOTConfiguration=" + name + ".aotconf " + cache));
+      awaitSuccess(jvms.start("check-" + name, "-XX:AOTMode=on " + cache + " -version"));
+      Files.move(work.resolve(name + ".aot"), output.resolve(name + ".aot"));
+    }
+    NativeLibraries.unpack(output);
+  }
+
+  private void recordCluster() throws InterruptedException {
+    var playground =
+        startServer(
+            "pd",
+            "playground --stores 2 --kv.config store.toml --pd-port %s --store-port %s --status-port %s"
+                .formatted(pdPort, FreePorts.nextRange(2), FreePorts.nextRange(2)));
+    // A response on the port could come from another cluster that has taken it meanwhile.
+    playground.awaitReady(
+        STEP_TIMEOUT, () -> playground.output().contains(PlaygroundCommand.READY));
+    var store =
+        startServer(
+            "store",
+            "store --config store.toml --pd %s --addr 127.0.0.1:%s --status-addr 127.0.0.1:%s"
+                .formatted(pdAddress, FreePorts.next(), FreePorts.next()));
+    var servers = List.of(store, playground);
+    try {
+      TrainingRegions.spread(pdAddress, TrainingLoad.splitKeys());
+      TrainingLoad.run(pdAddress);
+      awaitSuccess(
+          startRecording(
+              "cairn",
+              WITHOUT_PROFILES + " " + TrainingCommands.class.getName() + " " + pdAddress));
+    } catch (CairnException e) {
+      // A server's exit explains more than the failed request does.
+      throw servers.stream()
+          .filter(ChildProcess::hasExited)
+          .findFirst()
+          .map(server -> server.failureWithLog("exited"))
+          .orElse(e);
+    }
+    // A JVM writes its recording when it exits.
+    servers.forEach(server -> server.stop(STEP_TIMEOUT));
+  }
+
+  private ChildProcess startServer(String name, String arguments) {
+    return startRecording(
+        name, "%s %s --data-dir %s --end-with-parent".formatted(MAIN, arguments, name));
+  }
+
+  private ChildProcess startRecording(String name, String arguments) {
+    return jvms.start(
+        name, "-XX:AOTMode=record -XX:AOTConfiguration=" + name + ".aotconf " + arguments);
+  }
+
+  private static void awaitSuccess(ChildProcess jvm) {
+    int code = jvm.awaitExit(STEP_TIMEOUT);
+    if (code != 0) {
+      throw jvm.failureWithLog("exited with code " + code);
+    }
+  }
+}
