@@ -9,6 +9,7 @@ import dev.cairn.net.recovery.StoreSurvey;
 import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.recovery.Surveyor;
+import dev.cairn.store.split.SplitReplay;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -16,8 +17,8 @@ import java.nio.file.Path;
 public final class StoppedStore {
   private StoppedStore() {}
 
-  /// Opens the directory as a start would, and changes no data. Throws [CairnException] if it is in
-  /// use or is not a store's.
+  /// Opens the directory as a start would, which includes replaying unflushed splits. Throws
+  /// [CairnException] if it is in use or is not a store's.
   public static StoreSurvey survey(Disk disk, Path path) {
     var config = StoreServerConfig.DEFAULT.withDataDir(path);
     var engineDir = ComponentConfigs.engineDirectory(config);
@@ -35,6 +36,7 @@ public final class StoppedStore {
     try (var dataDir = new DataDir(disk, path);
         var engine = RocksEngine.open(engineDir, ComponentConfigs.engine(config, memory));
         var log = SegmentRaftLog.open(disk, logDir, ComponentConfigs.raftLog(config, memory))) {
+      SplitReplay.run(engine, log);
       return new Surveyor(engine, log, dataDir.hasKeyspaces(), dataDir.markedLevel())
           .survey("data directory " + path);
     } catch (IOException e) {

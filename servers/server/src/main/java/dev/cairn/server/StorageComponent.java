@@ -11,6 +11,7 @@ import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.corruption.CorruptFileRepair;
 import dev.cairn.store.lifecycle.StoredData;
 import dev.cairn.store.region.EngineProbe;
+import dev.cairn.store.split.SplitReplay;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 
@@ -22,7 +23,8 @@ final class StorageComponent implements AutoCloseable {
   private final RaftLog raftLog;
   private final Teardown teardown;
 
-  /// Opens both and checks that existing data has the configured raw format.
+  /// Opens both, replays unflushed splits, and checks that existing data has the configured raw
+  /// format.
   ///
   /// @param hasFailed whether the store has failed, in which case closing does not flush
   StorageComponent(ServerContext context, DataDir dataDir, BooleanSupplier hasFailed)
@@ -57,6 +59,7 @@ final class StorageComponent implements AutoCloseable {
               ComponentConfigs.raftLogDirectory(config),
               ComponentConfigs.raftLog(config, memory));
       opened.push("Raft log", log::close);
+      SplitReplay.run(rocks, log);
       dataDir.checkRawFormat(config.storage().rawFormat(), () -> StoredData.exists(rocks, log));
       engine = rocks;
       raftLog = log;

@@ -7,6 +7,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemLoad;
+import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
@@ -151,6 +152,11 @@ public final class StorePdClient implements PdGateway {
   private void updateEntryLimit(Message response) {
     var lowest = StoreSettingFields.messageLimit(response);
     entryBytesMax = lowest.isPresent() ? lowest.getAsLong() - BATCH_OVERHEAD_BYTES : Long.MAX_VALUE;
+  }
+
+  @Override
+  public FormatLevel formatLevel() {
+    return format.active();
   }
 
   @Override

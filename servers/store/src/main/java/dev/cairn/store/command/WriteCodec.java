@@ -359,7 +359,7 @@ public final class WriteCodec {
   }
 
   /// Puts the mutations of an encoded write into a batch.
-  static void applyMutations(ByteBuffer write, WriteBatch batch) {
+  public static void applyMutations(ByteBuffer write, WriteBatch batch) {
     var in = skipHeader(write);
     int count = in.readCount(ITEM_BYTES_MIN);
     for (int i = 0; i < count; i++) {

@@ -11,6 +11,7 @@ import dev.cairn.store.merge.MergeApplier;
 import dev.cairn.store.peer.RegionApplier;
 import dev.cairn.store.split.SplitApplier;
 import dev.cairn.store.split.SplitCommand;
+import dev.cairn.store.split.SplitReplay;
 import dev.cairn.store.write.WriteApplier;
 import java.util.function.Predicate;
 
@@ -29,13 +30,20 @@ record EntryDispatcher(
   public void apply(RegionApplier applier, RegionApplier.Work work, ApplyContext context) {
     switch (work.entry().kind()) {
       case NORMAL -> applyNormal(applier, work, context);
-      case CHANGE -> ConfChangeApplier.apply(applier, work.entry(), context);
+      case CHANGE -> {
+        applier.requireFlushBeforeSplit(work.entry());
+        ConfChangeApplier.apply(applier, work.entry(), context);
+      }
     }
   }
 
   private void applyNormal(RegionApplier applier, RegionApplier.Work work, ApplyContext context) {
     var entry = work.entry();
-    switch (LogEntryCodec.decode(entry.data())) {
+    var command = LogEntryCodec.decode(entry.data());
+    if (!SplitReplay.supports(command)) {
+      applier.requireFlushBeforeSplit(entry);
+    }
+    switch (command) {
       case Decoded.Empty _ -> {}
       case Decoded.Writes decoded -> writes.apply(applier, decoded, work, context);
       case Decoded.Checksum _ -> applyChecksum(applier, work, context);

@@ -30,7 +30,10 @@ public sealed interface SplitMessage extends PeerMessage {
   /// PD has allocated ids for the new Regions of `request`.
   record IdsAllocated(Request request, List<SplitRegionIds> ids) implements SplitMessage {}
 
-  /// The split at `index` is applied and durable.
+  /// A split that needs no flush is written to the engine; the new Regions have no logs yet.
+  record Written(Applied split) implements SplitMessage {}
+
+  /// The split at `index` is applied, and its new peers may be opened.
   ///
   /// @param regions all resulting Regions, including this peer's
   /// @param created the new ones that get a peer on this store

@@ -1,5 +1,6 @@
 package dev.cairn.store.pd;
 
+import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.replicated.Region;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +56,9 @@ public interface PdGateway {
 
   /// Registers this store with PD.
   void putStore(long store);
+
+  /// The format level that this store may use, as far as PD has said. Does not block.
+  FormatLevel formatLevel();
 
   /// The size of the largest log entry that all other stores can receive, as far as PD has said.
   default long entryBytesMax() {

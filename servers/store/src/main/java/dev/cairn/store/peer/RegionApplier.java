@@ -32,6 +32,7 @@ public final class RegionApplier {
   private LocalPeerState state;
   private boolean paused;
   private boolean stalled;
+  private long flushBeforeSplitIndex;
   private final List<ApplyObserver> observers = new ArrayList<>();
 
   /// The entry before the current one, if it belongs to the same task.
@@ -77,6 +78,16 @@ public final class RegionApplier {
   public void reset(LocalPeerState installed) {
     state = installed;
     observers.clear();
+  }
+
+  /// Records that the effect of `entry` must be durable before a later split takes effect.
+  public void requireFlushBeforeSplit(Entry entry) {
+    flushBeforeSplitIndex = entry.index();
+  }
+
+  /// The index of the last such entry since this peer was opened, or 0.
+  public long flushBeforeSplitIndex() {
+    return flushBeforeSplitIndex;
   }
 
   /// Passes later writes to `observer`, until the Region's epoch version changes.

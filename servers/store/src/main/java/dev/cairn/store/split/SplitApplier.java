@@ -1,6 +1,8 @@
 package dev.cairn.store.split;
 
 import dev.cairn.base.error.Invariant;
+import dev.cairn.base.format.FormatLevel;
+import dev.cairn.engine.WriteBatch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.apply.ApplyContext;
 import dev.cairn.raft.log.Entry;
@@ -11,6 +13,7 @@ import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.peer.RegionApplier;
 import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,7 +31,7 @@ public final class SplitApplier {
   }
 
   /// Writes the new Regions, the parent's new range and the applied index in one batch. Nothing
-  /// acts on it until it is durable, so no replay after a crash crosses a split.
+  /// acts on it until a flush or [SplitReplay] is certain to preserve it in a crash.
   public void apply(RegionApplier applier, SplitCommand split, Entry entry, ApplyContext context) {
     applier.writePrevious(context);
     var parent = applier.region();
@@ -43,25 +46,39 @@ public final class SplitApplier {
       if (part.id() == parent.id()) {
         applier.stageState(applier.state().toNormal(part), context);
       } else if (creator.reserve(part)) {
-        stageChild(part, context);
+        stageChild(part, services.store(), context.batch());
         created.add(part);
       } else {
         invalidateReads(parent.id());
         PeerRemoval.deleteRange(context.batch(), part.range());
       }
     }
+    boolean replayable = created.size() == split.parts().size() && isReplayable(applier, created);
     applier.writeThrough(RegionApplier.position(entry), context);
     var applied = new SplitMessage.Applied(entry.index(), entry.term(), regions, created);
-    creator.persist(created, () -> applier.send(applied));
+    if (replayable) {
+      applier.send(new SplitMessage.Written(applied));
+    } else {
+      creator.persist(created, () -> applier.send(applied));
+    }
+  }
+
+  /// Whether [SplitReplay] would find the new Regions missing after a crash, and could apply all
+  /// entries up to this split. Older releases have no such replay.
+  private boolean isReplayable(RegionApplier applier, List<Region> created) {
+    return services.pd().formatLevel().includes(FormatLevel.LEVEL_3)
+        && created.stream().allMatch(child -> services.localState(child.id()).isEmpty())
+        && applier.flushBeforeSplitIndex()
+            <= LocalStateStorage.appliedDurably(services.engine(), applier.region().id()).index();
   }
 
   /// A child does not inherit the list of Regions merged into its parent: a store on which the
   /// parent lags still needs their peers, and a snapshot of the child must not replace them.
-  private void stageChild(Region child, ApplyContext context) {
-    var self = Invariant.present(child.peerOn(services.store()), "peer of a new region");
-    InitialPeerState.stage(
-        context.batch(),
-        new LocalPeerState(LocalPeerState.Phase.NORMAL, child, self.id(), null, List.of()));
+  static LocalPeerState stageChild(Region child, long store, WriteBatch batch) {
+    var self = Invariant.present(child.peerOn(store), "peer of a new region");
+    var state = new LocalPeerState(LocalPeerState.Phase.NORMAL, child, self.id(), null, List.of());
+    InitialPeerState.stage(batch, state);
+    return state;
   }
 
   /// Fails the Region's reads until its peer publishes the smaller range.

@@ -63,6 +63,8 @@ public final class SplitHandler {
       case SplitMessage.CheckFailed _ -> checker.onFailed();
       case SplitMessage.Request request -> onRequest(request);
       case SplitMessage.IdsAllocated(var request, var ids) -> onIdsAllocated(request, ids);
+      case SplitMessage.Written(var split) ->
+          creator.startLogs(group, split.created(), () -> peer.send(split));
       case SplitMessage.Applied applied -> onApplied(applied);
       case SplitMessage.Initialize(var region, var campaign) ->
           creator.replaceUninitialized(peer, region, campaign);

@@ -4,6 +4,7 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.MultiRaft;
+import dev.cairn.multiraft.group.Group;
 import dev.cairn.store.lifecycle.BatchingExecutor;
 import dev.cairn.store.lifecycle.InitialPeerState;
 import dev.cairn.store.lifecycle.PeerDestroyer;
@@ -18,10 +19,13 @@ import dev.cairn.store.peer.PeerLifecycle;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.region.ApplyState;
 import dev.cairn.store.region.LocalPeerState;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /// Creates the peers of new Regions whose data is already on this store: [#reserve], then
-/// [#persist], then [#create]. Thread-safe.
+/// [#persist] or [#startLogs], then [#create]. Thread-safe.
 
 public final class SplitPeerCreator {
   private final PeerServices services;
@@ -30,6 +34,7 @@ public final class SplitPeerCreator {
   private final PendingPeerCreations pendingPeers;
   private final PeerDestroyer destroyer;
   private final BatchingExecutor<PersistTask> persistTasks;
+  private final Queue<PersistTask> logTasks = new ConcurrentLinkedQueue<>();
 
   private record PersistTask(List<Region> regions, Runnable callback) {}
 
@@ -74,6 +79,26 @@ public final class SplitPeerCreator {
 
   private void persistAll(List<PersistTask> tasks) {
     services.engine().flush();
+    initLogs(tasks);
+  }
+
+  /// Like [#persist] without the flush. It uses the log writer, because the flush thread may be
+  /// busy. Thread: the poller of `parent`.
+  void startLogs(Group parent, List<Region> regions, Runnable callback) {
+    logTasks.add(new PersistTask(regions, callback));
+    parent.afterWrites(this::startQueuedLogs);
+  }
+
+  /// Concurrent splits share one fdatasync.
+  private void startQueuedLogs() {
+    var tasks = new ArrayList<PersistTask>();
+    for (var task = logTasks.poll(); task != null; task = logTasks.poll()) {
+      tasks.add(task);
+    }
+    initLogs(tasks);
+  }
+
+  private void initLogs(List<PersistTask> tasks) {
     // The log of an open, uninitialized peer is started when that peer is replaced.
     var unopened =
         tasks.stream()

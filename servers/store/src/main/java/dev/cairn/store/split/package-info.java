@@ -5,9 +5,11 @@
 /// 2. The leader ([dev.cairn.store.split.SplitHandler]) gets new ids from PD and proposes a
 ///    [dev.cairn.store.split.SplitCommand].
 /// 3. [dev.cairn.store.split.SplitApplier] writes all resulting Regions in one batch and pauses
-///    apply until that is durable.
+///    apply until their Raft logs are started.
 /// 4. The handler publishes the smaller range, [dev.cairn.store.split.SplitPeerCreator] opens the
 ///    new peers, and apply resumes.
+///
+/// After a crash, [dev.cairn.store.split.SplitReplay] repeats the splits that were not flushed.
 @NullMarked
 package dev.cairn.store.split;
 

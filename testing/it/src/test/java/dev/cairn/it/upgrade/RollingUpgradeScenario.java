@@ -167,8 +167,13 @@ abstract class RollingUpgradeScenario {
   private void assertReleasedBinaryRefusesTheDirectories() {
     assertAllAlive();
     cluster.members().forEach(member -> member.process().kill());
+    // The first release knows no levels, and quotes the file.
+    var level =
+        release.level().equals(FormatLevel.LEVEL_1)
+            ? MARK
+            : "at format level " + FormatLevel.SUPPORTED;
     for (var member : cluster.members()) {
-      assertReleasedBinaryFails(member, "data directory " + member.dataDir(), MARK);
+      assertReleasedBinaryFails(member, "data directory " + member.dataDir(), level);
       member.process().useCurrentBuild();
     }
   }

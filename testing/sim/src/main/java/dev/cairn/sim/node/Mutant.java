@@ -18,8 +18,9 @@ public enum Mutant {
   SNAPSHOT_WITHOUT_TAIL("snapshot files lack their last key"),
   STALE_READ_AFTER_TRANSFER("lease reads continue after a leader transfer"),
   TSO_RESET("a new PD leader ignores the persisted TSO bound"),
-  /// The engine is not flushed on a split.
-  CHILD_BEFORE_DATA("a new Region serves before its split is durable"),
+  /// The flush thread does not flush the engine.
+  CHILD_BEFORE_DATA("a split that cannot be replayed takes effect before it is durable"),
+  SPLIT_NOT_REPLAYED("a start deletes the new Regions' logs instead of replaying their split"),
   MERGE_WITHOUT_TAIL("a merge loses the last key of the source Region"),
   EPOCH_NOT_CHECKED("writes are applied without an epoch check"),
   TOMBSTONE_FORGOTTEN("a destroyed peer leaves no tombstone"),

@@ -4,6 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.format.FormatLevel;
 import dev.cairn.base.format.TikvVersion;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.BootstrapOutcome;
@@ -208,6 +209,11 @@ final class SimPdClient implements PdGateway {
 
   private static Optional<Region> findRegion(SimPdServices services, long id) {
     return Optional.ofNullable(services.driver().region(id)).map(RegionInfo::region);
+  }
+
+  @Override
+  public FormatLevel formatLevel() {
+    return FormatLevel.SUPPORTED;
   }
 
   @Override

@@ -28,6 +28,7 @@ import dev.cairn.store.lifecycle.Bootstrap;
 import dev.cairn.store.pd.RegionScheduleCommand;
 import dev.cairn.store.region.DataReads;
 import dev.cairn.store.region.LocalStateStorage;
+import dev.cairn.store.split.SplitReplay;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -157,7 +158,10 @@ public final class StoreNode implements RaftEndpoint {
         log = new LostVoteMutant(log);
       } else if (mutant == Mutant.EPOCH_NOT_CHECKED) {
         log = new UncheckedEpochMutant(log, memory);
+      } else if (mutant == Mutant.SPLIT_NOT_REPLAYED) {
+        DroppedLogMutant.beforeStart(engine, log);
       }
+      SplitReplay.run(engine, log);
       var net = env.loops().open("net", this::onFatal);
       var pdClient = new SimPdClient(cluster.pd(), started.process, net::execute, mutant);
       started.net = net;
@@ -212,6 +216,7 @@ public final class StoreNode implements RaftEndpoint {
           SNAPSHOT_WITHOUT_TAIL,
           TSO_RESET,
           CHILD_BEFORE_DATA,
+          SPLIT_NOT_REPLAYED,
           MERGE_WITHOUT_TAIL,
           EPOCH_NOT_CHECKED,
           TOMBSTONE_FORGOTTEN,

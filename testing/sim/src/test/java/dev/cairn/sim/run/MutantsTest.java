@@ -64,6 +64,8 @@ final class MutantsTest {
       case STALE_READ_AFTER_TRANSFER -> new Bound(10, Set.of(FaultKind.TRANSFER));
       case CHILD_BEFORE_DATA ->
           new Bound(10, Set.of(FaultKind.SPLIT, FaultKind.KILL, FaultKind.POWER));
+      case SPLIT_NOT_REPLAYED ->
+          new Bound(20, Set.of(FaultKind.SPLIT, FaultKind.KILL, FaultKind.POWER));
       case MERGE_WITHOUT_TAIL -> new Bound(10, Set.of(FaultKind.MERGE, FaultKind.SPLIT));
       case EPOCH_NOT_CHECKED ->
           new Bound(

@@ -1,5 +1,6 @@
 package dev.cairn.testkit.cluster;
 
+import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.pd.PeerReport;
@@ -31,6 +32,11 @@ final class InMemoryPdGateway implements PdGateway {
   private final List<CommandListener> listeners = new CopyOnWriteArrayList<>();
   private final AtomicLong regionLookups = new AtomicLong();
   private volatile boolean dropsHeartbeats;
+  private volatile FormatLevel formatLevel = FormatLevel.SUPPORTED;
+
+  void setFormatLevel(FormatLevel level) {
+    formatLevel = level;
+  }
 
   void sendCommand(RegionScheduleCommand command) {
     listeners.forEach(listener -> listener.onCommand(command));
@@ -113,6 +119,11 @@ final class InMemoryPdGateway implements PdGateway {
   @Override
   public Optional<Region> region(long id) {
     return Optional.ofNullable(regions.get(id));
+  }
+
+  @Override
+  public FormatLevel formatLevel() {
+    return formatLevel;
   }
 
   @Override

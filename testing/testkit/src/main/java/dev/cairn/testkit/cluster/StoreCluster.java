@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
@@ -38,6 +39,7 @@ import dev.cairn.store.pd.RegionScheduleCommand;
 import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.SplitLimits;
 import dev.cairn.store.replication.SemiSyncConfig;
+import dev.cairn.store.split.SplitReplay;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,6 +97,7 @@ public final class StoreCluster implements AutoCloseable {
     env.disk().createDirectories(dir);
     var engine = RocksEngine.open(dir.resolve("db"), RocksOptions.withoutWal());
     var log = SegmentRaftLog.open(env.disk(), dir.resolve("raft"), SegmentRaftLogConfig.defaults());
+    SplitReplay.run(engine, log);
     long id = new Bootstrap(engine, log, pd).run();
     var dependencies =
         new Store.Dependencies(id, env, engine, log, network.transportOf(id), pd, failures::add);
@@ -197,6 +200,11 @@ public final class StoreCluster implements AutoCloseable {
   /// Sets whether PD drops Region heartbeats. It still responds to lookups.
   public void dropRegionHeartbeats(boolean drop) {
     pd.dropHeartbeats(drop);
+  }
+
+  /// Sets the format level that the stores use; the highest by default.
+  public void setFormatLevel(FormatLevel level) {
+    pd.setFormatLevel(level);
   }
 
   /// How often peers have looked up their Region in PD.

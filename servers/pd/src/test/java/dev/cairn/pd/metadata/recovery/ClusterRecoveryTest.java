@@ -249,7 +249,7 @@ final class ClusterRecoveryTest {
   @Test
   void theFormatLevelIsKeptAndALowerOneIsHeld() {
     assertThat(new StoredFormatLevels(recovered(onlyStore()).meta).active())
-        .isEqualTo(FormatLevel.LEVEL_2);
+        .isEqualTo(FormatLevel.SUPPORTED);
     var store = onlyStore();
     store.formatLevel = 1;
     assertThat(new StoredFormatLevels(recovered(store).meta).hold()).isEqualTo(FormatLevel.LEVEL_1);

@@ -2,6 +2,7 @@ package dev.cairn.pd.metadata.recovery;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
@@ -25,7 +26,7 @@ final class SurveyBuilder {
   long safePoint;
   Map<Integer, Long> keyspaceSafePoints = Map.of();
   Set<Integer> keyspaces = Set.of();
-  int formatLevel = 2;
+  int formatLevel = FormatLevel.SUPPORTED.number();
   List<Region> former = List.of();
   boolean running = true;
 
