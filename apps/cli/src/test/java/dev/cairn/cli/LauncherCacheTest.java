@@ -27,7 +27,7 @@ final class LauncherCacheTest {
         *) printf '%s\\n' "$@"; exit ;;
       esac
       if [ "$3" = now ]; then
-        mkdir "$2" && touch "$2/store.aot" "$2/pd.aot" "$2/cairn.aot" && echo "$2"
+        mkdir "$2" && touch "$2/store.aot" "$2/pd.aot" "$2/kv.aot" "$2/cairn.aot" && echo "$2"
       else
         { echo "$@"; env; } >../trainer
       fi
@@ -59,7 +59,8 @@ final class LauncherCacheTest {
         .doesNotContain("cairn: ");
     assertThat(box.succeeds("cairn", "pd")).contains(option + "/pd.aot\n");
     assertThat(box.succeeds("cairn", "playground")).contains(option + "/pd.aot\n");
-    assertThat(box.succeeds("cairn", "raw")).contains(option + "/cairn.aot\n");
+    assertThat(box.succeeds("cairn", "raw")).contains(option + "/kv.aot\n");
+    assertThat(box.succeeds("cairn", "ctl")).contains(option + "/cairn.aot\n");
     assertThat(optimize()).endsWith("is up to date");
   }
 

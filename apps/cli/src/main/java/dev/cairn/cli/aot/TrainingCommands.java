@@ -9,28 +9,36 @@ import dev.cairn.cli.terminal.Exit;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
-/// Runs the common client commands in one JVM, which records the classes that they load.
+/// Runs client commands in one JVM, which records the classes that they load.
 public final class TrainingCommands {
-  private static final List<String> COMMANDS =
-      List.of(
-          "raw put a 1",
-          "raw get a",
-          "raw scan --prefix a",
-          "raw delete a",
-          "txn put u 1",
-          "txn get u",
-          "txn scan --prefix u",
-          "ctl store",
-          "ctl region");
+  /// The commands for each cache. A JVM loads all classes of its cache, so `raw` and `txn`, which
+  /// scripts call most often, have a small one of their own.
+  static final Map<String, List<String>> BY_CACHE =
+      Map.of(
+          "kv",
+              List.of(
+                  "raw put a 1",
+                  "raw get a",
+                  "raw scan --prefix a",
+                  "raw delete a",
+                  "txn put u 1",
+                  "txn get u",
+                  "txn scan --prefix u"),
+          "cairn", List.of("raw put a 1", "txn put u 1", "ctl store", "ctl region"));
 
   private TrainingCommands() {}
 
-  /// Takes PD's address.
+  /// Takes the name of the cache and PD's address.
   public static void main(String[] arguments) {
-    COMMANDS.forEach(command -> run(arguments[0], command));
-    StoreJvmOptions.main(new String[0]);
-    Main.main(new String[] {"--help"});
+    Objects.requireNonNull(BY_CACHE.get(arguments[0]))
+        .forEach(command -> run(arguments[1], command));
+    if (arguments[0].equals("cairn")) {
+      StoreJvmOptions.main(new String[0]);
+    }
+    Main.main(new String[] {"raw", "--help"});
   }
 
   /// Runs a command whose arguments are separated by spaces, and throws if it fails.

@@ -16,12 +16,12 @@ import java.util.List;
 ///
 /// One store has a JVM of its own, so that `store.aot` holds only a store's classes and profiles.
 /// PD and two more stores share a playground, which saves memory and gives `pd.aot` what both PD
-/// and playgrounds need. [TrainingCommands] records `cairn.aot`, for all other commands.
+/// and playgrounds need. [TrainingCommands] records the caches of all other commands.
 final class TrainingRun {
   private static final Duration STEP_TIMEOUT = Duration.ofMinutes(5);
   private static final String MAIN = Main.class.getName();
 
-  /// With profiles, a short command compiles more methods than it gains from.
+  /// The profiles of short commands would misguide the JIT compiler in long ones, such as `bench`.
   private static final String WITHOUT_PROFILES = "-XX:-AOTRecordTraining -XX:TieredStopAtLevel=1";
 
   private static final String STORE_CONFIG =
@@ -46,7 +46,7 @@ final class TrainingRun {
   void writeCaches(Path output) throws IOException, InterruptedException {
     Files.writeString(work.resolve("store.toml"), STORE_CONFIG);
     recordCluster();
-    for (var name : List.of("store", "pd", "cairn")) {
+    for (var name : List.of("store", "pd", "kv", "cairn")) {
       var cache = "-XX:AOTCache=" + name + ".aot";
       awaitSuccess(
           jvms.start(
@@ -76,10 +76,11 @@ final class TrainingRun {
     try {
       TrainingRegions.spread(pdAddress, TrainingLoad.splitKeys());
       TrainingLoad.run(pdAddress);
-      awaitSuccess(
-          startRecording(
-              "cairn",
-              WITHOUT_PROFILES + " " + TrainingCommands.class.getName() + " " + pdAddress));
+      for (var cache : TrainingCommands.BY_CACHE.keySet()) {
+        var arguments =
+            String.join(" ", WITHOUT_PROFILES, TrainingCommands.class.getName(), cache, pdAddress);
+        awaitSuccess(startRecording(cache, arguments));
+      }
     } catch (CairnException e) {
       // A server's exit explains more than the failed request does.
       throw servers.stream()

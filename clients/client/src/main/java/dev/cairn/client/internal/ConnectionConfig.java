@@ -6,6 +6,7 @@ import dev.cairn.client.routing.RequestPolicy;
 import dev.cairn.net.tls.Tls;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /// The settings of a [ClusterConnection].
 ///
@@ -35,6 +36,8 @@ public record ConnectionConfig(
   /// Half of the time that the first request of a call gets.
   Duration failureTimeoutMin() {
     var attempt = requests.attemptTimeout();
-    return (attempt.compareTo(timeout) < 0 ? attempt : timeout).dividedBy(2);
+    var first = attempt.compareTo(timeout) < 0 ? attempt : timeout;
+    // Duration.dividedBy would initialize BigDecimal, which is slow in a JVM that has just started.
+    return Duration.ofNanos(TimeUnit.NANOSECONDS.convert(first) / 2);
   }
 }

@@ -78,7 +78,7 @@ final class AotCacheIT {
     }
     assertThat(isRunning("java")).isFalse();
     assertThat(home.resolve("aot/work")).doesNotExist();
-    for (var command : List.of("store", "pd", "playground", "raw")) {
+    for (var command : List.of("store", "pd", "playground", "raw", "ctl")) {
       try (var help = cairn("-Xmx256m -Xlog:class+load", command + " --help")) {
         assertThat(
                 help.awaitSuccess(RealCluster.DEADLINE)
