@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,6 +33,22 @@ abstract class Comparison extends Benchmark {
 
   @Option(names = "--svg", description = "Where to draw the results.")
   private Path svg = Path.of("compare.svg");
+
+  @Option(
+      names = "--baseline",
+      converter = Executable.class,
+      description = "The launcher of another build, whose servers take turns with the others.")
+  private @Nullable String baseline;
+
+  /// A build of Cairn's servers, and its name in the results.
+  record Build(String name, String launcher) {}
+
+  final List<Build> builds() {
+    var measured = new Build(Results.CAIRN, settings.serverLauncher());
+    return baseline == null
+        ? List.of(measured)
+        : List.of(measured, new Build("baseline", baseline));
+  }
 
   interface Turn {
     void run(Workspace workspace) throws IOException, InterruptedException;

@@ -5,6 +5,7 @@ import static dev.cairn.benchmarks.harness.Commands.jvm;
 
 import dev.cairn.benchmarks.harness.Endpoint;
 import dev.cairn.benchmarks.harness.Workspace;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,8 @@ final class PeerClusters {
 
   private PeerClusters() {}
 
-  static String startEtcd(Workspace workspace, String etcd) {
+  /// Clients get only the leader's address, which is etcd's best case: a follower would forward.
+  static String startEtcd(Workspace workspace, String etcd) throws IOException {
     var clients = Endpoint.free(REPLICAS);
     var peers = Endpoint.free(REPLICAS);
     var members = new ArrayList<String>();
@@ -37,7 +39,12 @@ final class PeerClusters {
       var client = clients.get(i);
       workspace.servers().get(i).awaitReady(() -> client.answers("/health"));
     }
-    return Endpoint.join(clients);
+    for (var client : clients) {
+      if (Endpoint.metric(client.get("/metrics"), "etcd_server_is_leader") == 1) {
+        return client.toString();
+      }
+    }
+    throw new IOException("etcd is healthy, but none of its members is the leader");
   }
 
   static String startRhea(Workspace workspace, String classPath) {

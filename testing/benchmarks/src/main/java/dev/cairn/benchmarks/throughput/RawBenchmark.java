@@ -8,7 +8,7 @@ import dev.cairn.benchmarks.harness.Libraries;
 import dev.cairn.benchmarks.harness.Usage;
 import dev.cairn.benchmarks.harness.Workspace;
 import java.io.IOException;
-import java.util.List;
+import java.util.ArrayList;
 import picocli.CommandLine.Command;
 
 /// Single-key puts and gets by 256 callers in a closed loop: keys of 16 bytes, values of 256 bytes.
@@ -16,10 +16,14 @@ import picocli.CommandLine.Command;
 @Command(name = "raw", description = "Puts and gets against etcd and RheaKV.")
 public final class RawBenchmark extends Comparison {
   private static final int REGIONS = 100;
+  private static final int CALLERS = 256;
+  private static final int MANY_CALLERS = 2560;
   private static final String UNARY_PUT = "unary put";
   private static final String BATCHED_PUT = "batched put";
   private static final String BATCHED_GET = "batched get";
   private static final String SPREAD_PUT = "batched put, 100 Regions";
+  private static final String MANY_PUT = "batched put, 2,560 callers";
+  private static final String MANY_SPREAD_PUT = "batched put, 2,560 callers, 100 Regions";
   private static final String RHEA_RESULT = "result (\\d+) (\\d+) ([\\d.]+) (\\d+)";
 
   /// etcd and RheaKV have one Raft group, so the gets must not make Cairn split its Region.
@@ -29,21 +33,25 @@ public final class RawBenchmark extends Comparison {
   @Override
   protected void run() throws IOException, InterruptedException {
     var rheaClassPath = Libraries.classPath("rheakv");
-    alternate(
-        List.of(this::runCairn, this::runEtcd, workspace -> runRhea(workspace, rheaClassPath)));
+    var turns = new ArrayList<Turn>();
+    builds().forEach(build -> turns.add(workspace -> runCairn(build, workspace)));
+    turns.add(this::runEtcd);
+    turns.add(workspace -> runRhea(workspace, rheaClassPath));
+    alternate(turns);
   }
 
-  private void runCairn(Workspace workspace) throws IOException, InterruptedException {
-    var cluster = settings.startCluster(workspace, NO_LOAD_SPLIT);
+  private void runCairn(Build build, Workspace workspace) throws IOException, InterruptedException {
+    var cluster = settings.startCluster(workspace, build.launcher(), NO_LOAD_SPLIT);
     var target = "--pd " + cluster.pd();
     var batched = target + " --batch";
     int warmUp = settings.warmUpSeconds();
-    results.add(UNARY_PUT, Results.CAIRN, bench(workspace, settings.firstWarmUpSeconds(), target));
+    results.add(UNARY_PUT, build.name(), bench(workspace, settings.firstWarmUpSeconds(), target));
     var fill = "bench raw --fill 100 --callers 8 --keys %d %s".formatted(settings.keys(), target);
     workspace.run(cairn(fill));
-    results.add(BATCHED_GET, Results.CAIRN, bench(workspace, warmUp, batched + " --gets 100"));
-    // Directly before the row that is compared with it, so that both run equally compiled code.
-    results.add(BATCHED_PUT, Results.CAIRN, bench(workspace, warmUp, batched));
+    results.add(BATCHED_GET, build.name(), bench(workspace, warmUp, batched + " --gets 100"));
+    // Directly before the rows that are compared with them, so that all run equally compiled code.
+    results.add(BATCHED_PUT, build.name(), bench(workspace, warmUp, batched));
+    results.add(MANY_PUT, build.name(), bench(workspace, warmUp, MANY_CALLERS, batched));
     expectRegions(cluster, 1);
 
     cluster.run(
@@ -51,9 +59,12 @@ public final class RawBenchmark extends Comparison {
     cluster.awaitSettled();
     expectRegions(cluster, REGIONS);
     var spread = bench(workspace, warmUp, batched);
+    var manySpread = bench(workspace, warmUp, MANY_CALLERS, batched);
     expectRegions(cluster, REGIONS);
-    results.add(SPREAD_PUT, Results.CAIRN, spread);
+    results.add(SPREAD_PUT, build.name(), spread);
     results.relate(SPREAD_PUT, BATCHED_PUT);
+    results.add(MANY_SPREAD_PUT, build.name(), manySpread);
+    results.relate(MANY_SPREAD_PUT, MANY_PUT);
   }
 
   private void expectRegions(CairnCluster cluster, int expected) throws IOException {
@@ -84,7 +95,13 @@ public final class RawBenchmark extends Comparison {
 
   private Results.Sample bench(Workspace workspace, int warmUpSeconds, String target)
       throws IOException {
-    var flags = "--callers 256 --value-size 256 --keys %d %s".formatted(settings.keys(), target);
+    return bench(workspace, warmUpSeconds, CALLERS, target);
+  }
+
+  private Results.Sample bench(Workspace workspace, int warmUpSeconds, int callers, String target)
+      throws IOException {
+    var flags =
+        "--callers %d --value-size 256 --keys %d %s".formatted(callers, settings.keys(), target);
     return BenchRun.of(workspace, warmUpSeconds, settings.seconds(), flags).sample();
   }
 

@@ -80,10 +80,19 @@ final class Settings {
     return 2 * warmUpSeconds;
   }
 
+  String serverLauncher() {
+    return serverLauncher;
+  }
+
   /// Starts PD and three stores, and waits until the first Region has three replicas.
   CairnCluster startCluster(Workspace workspace, String storeFlags)
       throws IOException, InterruptedException {
-    var cluster = new CairnCluster(workspace, serverLauncher);
+    return startCluster(workspace, serverLauncher, storeFlags);
+  }
+
+  CairnCluster startCluster(Workspace workspace, String launcher, String storeFlags)
+      throws IOException, InterruptedException {
+    var cluster = new CairnCluster(workspace, launcher);
     cluster.startPd(1, "");
     cluster.startStores(
         3,

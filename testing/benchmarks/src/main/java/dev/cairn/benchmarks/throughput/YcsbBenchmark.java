@@ -6,14 +6,15 @@ import dev.cairn.benchmarks.harness.Usage;
 import dev.cairn.benchmarks.harness.Workspace;
 import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// YCSB through go-ycsb: 64 threads, records with one field of 256 bytes, zipfian requests and its
-/// default connections. Cairn is used through the raw API.
+/// YCSB through go-ycsb: 64 threads, records with one field of 256 bytes, uniform requests and its
+/// default connections. Cairn is used through the raw API, and on another cluster in transactions.
 ///
 /// The drivers differ: TiKV's reads before each update, and etcd's stores values as JSON.
 @Command(name = "ycsb", description = "YCSB against etcd.")
@@ -31,21 +32,25 @@ public final class YcsbBenchmark extends Comparison {
   /// @param operationsPerRecord 0 for a load
   private record Workload(String name, double operationsPerRecord, List<String> properties) {}
 
-  private static final List<Workload> WORKLOADS =
-      List.of(
-          new Workload("YCSB load, new cluster", 0, List.of()),
-          new Workload("YCSB load again", 0, List.of()),
-          mix("YCSB A", 1, "readproportion=0.5", "updateproportion=0.5"),
-          mix("YCSB B", 1, "readproportion=0.95", "updateproportion=0.05"),
-          mix("YCSB C", 1, "readproportion=1", "updateproportion=0"),
-          mix(
-              "YCSB E",
-              0.1,
-              "readproportion=0",
-              "updateproportion=0",
-              "scanproportion=0.95",
-              "insertproportion=0.05",
-              "maxscanlength=100"));
+  private static final String TRANSACTIONAL = "YCSB A, Cairn in transactions";
+  private static final Workload LOAD = new Workload("YCSB load, new cluster", 0, List.of());
+  private static final Workload RELOAD = new Workload("YCSB load again", 0, List.of());
+  private static final Workload A = mix("YCSB A", 1, "readproportion=0.5", "updateproportion=0.5");
+  private static final Workload B =
+      mix("YCSB B", 1, "readproportion=0.95", "updateproportion=0.05");
+  private static final Workload C = mix("YCSB C", 1, "readproportion=1", "updateproportion=0");
+  private static final Workload E =
+      mix(
+          "YCSB E",
+          0.1,
+          "readproportion=0",
+          "updateproportion=0",
+          "scanproportion=0.95",
+          "insertproportion=0.05",
+          "maxscanlength=100");
+
+  @Option(names = "--scans", description = "Also runs workload E, which takes etcd minutes.")
+  private boolean scans;
 
   @Option(
       names = "--go-ycsb",
@@ -61,39 +66,69 @@ public final class YcsbBenchmark extends Comparison {
 
   @Override
   protected void run() throws IOException, InterruptedException {
-    alternate(List.of(this::runCairn, this::runEtcd));
+    var turns = new ArrayList<Turn>();
+    builds().forEach(build -> turns.add(workspace -> runRaw(build, workspace)));
+    builds().forEach(build -> turns.add(workspace -> runTransactional(build, workspace)));
+    turns.add(this::runEtcd);
+    alternate(turns);
   }
 
-  private void runCairn(Workspace workspace) throws IOException, InterruptedException {
-    runWorkloads(
-        Results.CAIRN,
-        workspace,
-        "tikv -p tikv.type=raw -p tikv.pd=" + settings.startCluster(workspace, "").pd());
+  private List<Workload> workloads() {
+    return scans ? List.of(LOAD, RELOAD, A, B, C, E) : List.of(LOAD, RELOAD, A, B, C);
+  }
+
+  private void runRaw(Build build, Workspace workspace) throws IOException, InterruptedException {
+    var driver = startCairn(build, workspace, "raw");
+    for (var workload : workloads()) {
+      results.add(workload.name(), build.name(), measure(workload, workspace, driver));
+    }
+  }
+
+  /// Workload A follows two loads, as in the other turns.
+  private void runTransactional(Build build, Workspace workspace)
+      throws IOException, InterruptedException {
+    var driver = startCairn(build, workspace, "txn");
+    measure(LOAD, workspace, driver);
+    measure(RELOAD, workspace, driver);
+    results.add(TRANSACTIONAL, build.name(), measure(A, workspace, driver));
+  }
+
+  /// Returns the driver's arguments.
+  private String startCairn(Build build, Workspace workspace, String api)
+      throws IOException, InterruptedException {
+    var cluster = settings.startCluster(workspace, build.launcher(), "");
+    return "tikv -p tikv.type=%s -p tikv.pd=%s".formatted(api, cluster.pd());
   }
 
   private void runEtcd(Workspace workspace) throws IOException {
-    runWorkloads(
-        "etcd", workspace, "etcd -p etcd.endpoints=" + PeerClusters.startEtcd(workspace, etcd));
+    var driver = "etcd -p etcd.endpoints=" + PeerClusters.startEtcd(workspace, etcd);
+    for (var workload : workloads()) {
+      var sample = measure(workload, workspace, driver);
+      results.add(workload.name(), "etcd", sample);
+      if (workload.equals(A)) {
+        // The driver for etcd has no transactional mode.
+        results.add(TRANSACTIONAL, "etcd", sample);
+      }
+    }
   }
 
-  private void runWorkloads(String system, Workspace workspace, String driver) throws IOException {
-    for (var workload : WORKLOADS) {
-      long operations = Math.round(workload.operationsPerRecord() * settings.keys());
-      var phase = operations == 0 ? "load" : "run";
-      var arguments =
-          String.format(
-              "%s %s --threads 64 --interval 3600 -p recordcount=%d -p operationcount=%d"
-                  + " -p fieldcount=1 -p fieldlength=256 -p requestdistribution=zipfian"
-                  // It prints errors only if not silent, and by default listens on all interfaces.
-                  + " -p silence=false -p debug.pprof=127.0.0.1:%d",
-              phase, driver, settings.keys(), operations, FreePorts.next());
-      var words = command(goYcsb, arguments);
-      workload.properties().forEach(property -> words.addAll(List.of("-p", property)));
-      var before = Usage.cpu(workspace.servers());
-      var output = workspace.run(words);
-      double micros = Usage.cpu(workspace.servers()).minus(before).toNanos() / 1e3;
-      results.add(workload.name(), system, parse(output, micros));
-    }
+  private Results.Sample measure(Workload workload, Workspace workspace, String driver)
+      throws IOException {
+    long operations = Math.round(workload.operationsPerRecord() * settings.keys());
+    var phase = operations == 0 ? "load" : "run";
+    var arguments =
+        String.format(
+            "%s %s --threads 64 --interval 3600 -p recordcount=%d -p operationcount=%d"
+                + " -p fieldcount=1 -p fieldlength=256 -p requestdistribution=uniform"
+                // It prints errors only if not silent, and by default listens on all interfaces.
+                + " -p silence=false -p debug.pprof=127.0.0.1:%d",
+            phase, driver, settings.keys(), operations, FreePorts.next());
+    var words = command(goYcsb, arguments);
+    workload.properties().forEach(property -> words.addAll(List.of("-p", property)));
+    var before = Usage.cpu(workspace.servers());
+    var output = workspace.run(words);
+    double micros = Usage.cpu(workspace.servers()).minus(before).toNanos() / 1e3;
+    return parse(output, micros);
   }
 
   static Results.Sample parse(String output, double serverMicros) throws IOException {
