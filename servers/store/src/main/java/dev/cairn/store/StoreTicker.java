@@ -11,6 +11,7 @@ import dev.cairn.store.flow.FlowControl;
 import dev.cairn.store.flow.FollowerFlowControl;
 import dev.cairn.store.heartbeat.StoreHeartbeatReporter;
 import dev.cairn.store.load.LoadSplitLimits;
+import dev.cairn.store.maintenance.RaftLogCollector;
 import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.pd.PeerReport;
 import dev.cairn.store.split.LoadSplitter;
@@ -32,7 +33,7 @@ final class StoreTicker implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(StoreTicker.class);
   private static final Duration DISK_CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration FLOW_CONTROL_INTERVAL = Duration.ofMillis(500);
-  private static final Duration RAFT_LOG_GC_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration RAFT_LOG_LIMIT_INTERVAL = Duration.ofSeconds(10);
   private static final Duration PEER_REPORT_DELAY = Duration.ofSeconds(1);
   private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(30);
 
@@ -76,7 +77,8 @@ final class StoreTicker implements AutoCloseable {
     if (deps.flow.isEnabled()) {
       loop.execute(() -> runPeriodically(FLOW_CONTROL_INTERVAL, this::updateFlowControl));
     }
-    loop.execute(() -> runPeriodically(RAFT_LOG_GC_INTERVAL, this::gcRaftLog));
+    new RaftLogCollector(raftLog, loop).start();
+    loop.execute(() -> runPeriodically(RAFT_LOG_LIMIT_INTERVAL, this::limitRaftLog));
     loop.execute(() -> runPeriodically(RECLAIM_INTERVAL, this::reclaim));
     loop.execute(() -> runPeriodically(LoadSplitLimits.INTERVAL, deps.loadSplitter::check));
   }
@@ -93,8 +95,7 @@ final class StoreTicker implements AutoCloseable {
 
   /// A rarely written Region keeps its few entries for long, which pins everything written to the
   /// log after them.
-  private void gcRaftLog() {
-    raftLog.collectGarbage();
+  private void limitRaftLog() {
     if (raftLog.diskBytes() > config.raftLogBytesMax()) {
       deps.compactLogs.accept(raftLog.heldBackBy());
     }

@@ -318,7 +318,8 @@ public record StoreServerConfig(
   /// @param raftMaxInflightMsgs Maximum number of unacknowledged append messages to one follower.
   /// @param raftEntryMaxSize Maximum size of one Raft entry, and so of one write. Not 0.
   /// @param raftLogGcTickInterval Interval between checks for Raft log entries to truncate.
-  /// @param raftLogGcThreshold Minimum number of entries that one truncation removes.
+  /// @param raftLogGcThreshold Minimum number of entries that one truncation removes, unless fewer
+  ///   take a sixteenth of `raft-log-gc-size-limit`.
   /// @param raftLogGcSizeLimit Size of a Region's Raft log above which it is truncated even if a
   ///   slow follower then needs a snapshot.
   /// @param pdHeartbeatTickInterval Interval between the heartbeats that an unchanged Region sends
@@ -517,7 +518,7 @@ public record StoreServerConfig(
   ///   flushed and their logs truncated.
   public record RaftEngine(
       @Default("") String dir,
-      @Default("128MiB") ByteSize targetFileSize,
+      @Default("32MiB") ByteSize targetFileSize,
       @Default("64MiB") ByteSize memoryLimit,
       @Default("10GiB") ByteSize purgeThreshold) {
     public static final RaftEngine DEFAULT = ConfigRecords.defaults(RaftEngine.class);

@@ -24,6 +24,8 @@ public final class RaftLogCompactor {
   /// When disk space is low, a log of this size is worth compacting.
   private static final long LOW_SPACE_BYTES_MIN = 64 << 10;
 
+  private static final int TRUNCATIONS_PER_LIMIT = 16;
+
   private final PeerConfig config;
   private final Engine engine;
   private final RaftLog log;
@@ -113,6 +115,17 @@ public final class RaftLogCompactor {
     }
   }
 
+  /// Whether this many entries of the log's mean size are worth truncating. Batched writes make
+  /// entries so large that the log would otherwise reach its size limit first, which forces a flush
+  /// and leaves slow followers behind.
+  private boolean isLarge(long entries) {
+    long region = group.id();
+    long stored = log.lastIndex(region) - log.truncatedIndex(region);
+    return stored > 0
+        && entries > 1
+        && log.sizeBytes(region) / stored * entries >= config.logBytesMax() / TRUNCATIONS_PER_LIMIT;
+  }
+
   private void proposeCompact(Status status, boolean oversized, boolean force) {
     long index = group.applied();
     if (!oversized) {
@@ -122,7 +135,7 @@ public final class RaftLogCompactor {
     }
     long first = Math.max(compactIndex, log.truncatedIndex(group.id()));
     long threshold = oversized || force ? 1 : config.logCompactThreshold();
-    if (index - first >= threshold) {
+    if (index - first >= threshold || isLarge(index - first)) {
       group.propose(LogEntryCodec.compact(index, log.term(group.id(), index)));
     }
   }

@@ -505,6 +505,20 @@ final class StoreClusterTest {
   }
 
   @Test
+  void aFewLargeEntriesAreCompactedLongBeforeTheSizeLimit() {
+    long region = cluster.region().orElseThrow().id();
+    for (int i = 0; i < 8; i++) {
+      put("k" + i, "v".repeat(32 << 10));
+    }
+    cluster.engine(1).flush();
+    until(() -> {
+      // Unlike a write, this keeps the Region awake without adding an entry.
+      cluster.requestLeaderTransfer(1);
+      return cluster.raftLog(1).truncatedIndex(region) > 5;
+    });
+  }
+
+  @Test
   void theLogIsCompactedOnceItsEffectsAreDurable() throws IOException {
     for (int i = 0; i < 300; i++) {
       put("k" + i, "v" + i);

@@ -127,8 +127,14 @@ public final class MetaReplica implements AutoCloseable {
     leadershipLoop.schedule(LOG_GC_INTERVAL, this::collectGarbage);
   }
 
+  private void collectSegments() {
+    if (log.collectGarbage()) {
+      pool.tryExecute(this::collectSegments);
+    }
+  }
+
   private void collectGarbage() {
-    pool.tryExecute(log::collectGarbage);
+    pool.tryExecute(this::collectSegments);
     leadershipLoop.schedule(LOG_GC_INTERVAL, this::collectGarbage);
   }
 
