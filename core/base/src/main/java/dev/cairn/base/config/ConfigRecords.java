@@ -50,7 +50,7 @@ public final class ConfigRecords {
   /// A copy of `config` with `changes`, which are by component name. Throws what the record's
   /// constructor throws.
   public static <T extends Record> T copy(T config, Map<String, ?> changes) {
-    @SuppressWarnings("unchecked")
+    @SuppressWarnings("unchecked") // a record class is final
     var type = (Class<T>) config.getClass();
     var remaining = new HashMap<>(changes);
     var components = type.getRecordComponents();

@@ -122,13 +122,13 @@ public record Rpc<D, Q extends Message, R extends Message>(
   }
 
   /// Whether all keys of `request`, which must be this method's, lie in `scope`.
-  @SuppressWarnings("unchecked")
+  @SuppressWarnings("unchecked") // the caller found this row by the message's type
   public boolean isWithin(KeyScope scope, Message request) {
     return access.keys().test(scope, (Q) request);
   }
 
   /// The response that refuses a request for good. `prototype` must be this method's response.
-  @SuppressWarnings("unchecked")
+  @SuppressWarnings("unchecked") // the caller found this row by the message's type
   public R refusal(Message prototype, String text) {
     return refusalForm.apply((R) Refusals.of(prototype, text));
   }
