@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -63,6 +64,7 @@ final class AotCacheIT {
         .isSubsetOf("log", "background.lock", "training.lock");
   }
 
+  @Tag("soak")
   @Test
   void afterAKilledTrainingConcurrentOnesCreateOneCacheThatAllCommandsUse() {
     try (var killed = cairn("", "optimize")) {
