@@ -11,11 +11,13 @@ import dev.cairn.multiraft.group.GroupActor;
 import dev.cairn.multiraft.group.GroupEvent;
 import dev.cairn.multiraft.group.GroupInput;
 import dev.cairn.multiraft.group.GroupServices;
+import dev.cairn.multiraft.group.ProposalPacer;
 import dev.cairn.multiraft.group.RaftStateMachine;
 import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import dev.cairn.multiraft.persist.LogWriter;
 import dev.cairn.multiraft.persist.PersistRequest;
 import dev.cairn.multiraft.poll.Poller;
+import dev.cairn.multiraft.poll.SchedulingDelay;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.Transport;
 import java.time.Duration;
@@ -48,7 +50,10 @@ public final class MultiRaft<C, R> implements AutoCloseable {
   private final ConcurrentHashMap<Long, GroupActor<C, R>> actors = new ConcurrentHashMap<>();
 
   private record PollerThread<C, R>(
-      Loop loop, Poller<GroupInput<C, R>> poller, Consumer<PersistRequest> persist) {}
+      Loop loop,
+      Poller<GroupInput<C, R>> poller,
+      Consumer<PersistRequest> persist,
+      ProposalPacer pacer) {}
 
   /// `name` is the prefix of the thread names. `onFatal` receives the first failure of any of the
   /// threads; all work that depends on that thread then stops.
@@ -78,7 +83,14 @@ public final class MultiRaft<C, R> implements AutoCloseable {
 
   private PollerThread<C, R> openPoller(Loop loop) {
     var round = new PersistRound(writer, transport, workers);
-    return new PollerThread<>(loop, new Poller<>(loop, round::end), round::add);
+    var delay = new SchedulingDelay(env.clock());
+    var pacer = new ProposalPacer(loop, config.pacing(), delay::meanNanos);
+    Runnable endOfRound =
+        () -> {
+          round.end();
+          pacer.endRound();
+        };
+    return new PollerThread<>(loop, new Poller<>(loop, delay, endOfRound), round::add, pacer);
   }
 
   /// Submits the log writes of a poller's round as one batch, then wakes the apply workers. The log
@@ -137,6 +149,7 @@ public final class MultiRaft<C, R> implements AutoCloseable {
         transport,
         worker,
         backlog,
+        pollerOf(group).pacer(),
         persist,
         diskReader::execute,
         config.tick(),

@@ -1,5 +1,6 @@
 package dev.cairn.multiraft;
 
+import dev.cairn.multiraft.group.PacingPolicy;
 import dev.cairn.raft.RaftConfig;
 import java.time.Duration;
 
@@ -17,4 +18,5 @@ public record MultiRaftConfig(
     Duration tick,
     RaftConfig raft,
     int hibernateTicks,
-    int mailboxCapacity) {}
+    int mailboxCapacity,
+    PacingPolicy pacing) {}

@@ -4,6 +4,9 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /// Holds the write batch that the tasks of an apply round share.
 ///
@@ -13,6 +16,7 @@ public final class ApplyContext {
 
   private final Engine engine;
   private final WriteBatch batch;
+  private final Map<Long, Consumer<WriteBatch>> lastChanges = new TreeMap<>();
   private final List<Runnable> afterWrite = new ArrayList<>();
 
   ApplyContext(Engine engine) {
@@ -30,6 +34,12 @@ public final class ApplyContext {
     return engine;
   }
 
+  /// Runs `stage` just before the batch is written, unless a later call for `group` replaces it. So
+  /// a batch holds one applied index per group, however many of its tasks it covers.
+  public void stageLast(long group, Consumer<WriteBatch> stage) {
+    lastChanges.put(group, stage);
+  }
+
   /// Runs `action` after the current batch is written.
   public void afterWrite(Runnable action) {
     afterWrite.add(action);
@@ -37,6 +47,8 @@ public final class ApplyContext {
 
   /// Writes the batch and runs its callbacks. Call before a command that reads earlier results.
   public void writeBatch() {
+    lastChanges.values().forEach(stage -> stage.accept(batch));
+    lastChanges.clear();
     if (batch.count() > 0) {
       engine.write(batch);
       batch.clear();

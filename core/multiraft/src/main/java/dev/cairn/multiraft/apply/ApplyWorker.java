@@ -3,12 +3,15 @@ package dev.cairn.multiraft.apply;
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.Engine;
 import dev.cairn.multiraft.metrics.RaftstoreMetrics;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
 
-/// Runs apply tasks on one thread, in submission order. A group always uses the same worker.
+/// Runs apply tasks on one thread, each group's in submission order. A group always uses the same
+/// worker.
 public final class ApplyWorker {
+  private static final Duration DEFERRAL = Duration.ofMillis(50);
   private static final int CHUNK = 256;
   private static final int TASKS_PER_ROUND = 1024;
 
@@ -16,6 +19,7 @@ public final class ApplyWorker {
   private final Engine engine;
   private final RaftstoreMetrics metrics;
   private final MpscUnboundedArrayQueue<ApplyTask> tasks = new MpscUnboundedArrayQueue<>(CHUNK);
+  private final DeferredTasks deferred = new DeferredTasks(tasks::offer);
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private @Nullable ApplyContext context;
 
@@ -27,14 +31,33 @@ public final class ApplyWorker {
   }
 
   /// Queues the task and wakes the worker. Thread-safe.
-  public void submit(ApplyTask task) {
-    enqueue(task);
+  public void submit(long group, ApplyTask task) {
+    enqueue(group, task);
     schedule();
   }
 
   /// Queues the task, which may not run until [#wake].
-  public void enqueue(ApplyTask task) {
+  public void enqueue(long group, ApplyTask task) {
+    deferred.release(group);
     tasks.offer(task);
+  }
+
+  /// Queues a task that nothing waits for. It runs within [#DEFERRAL], so that many share one
+  /// wake-up, one write batch and one applied index. Thread-safe.
+  public void defer(long group, ApplyTask task) {
+    if (deferred.add(group, task)) {
+      loop.schedule(DEFERRAL, this::releaseDeferred);
+    }
+  }
+
+  /// Queues the group's deferred tasks, which may not run until [#wake].
+  public void expedite(long group) {
+    deferred.release(group);
+  }
+
+  private void releaseDeferred() {
+    deferred.releaseAll();
+    wake();
   }
 
   /// Schedules the queued tasks. Thread-safe.
@@ -75,6 +98,7 @@ public final class ApplyWorker {
 
   /// Runs the submitted tasks, then stops.
   public void close() {
+    releaseDeferred();
     loop.close();
     if (context != null) {
       context.close();

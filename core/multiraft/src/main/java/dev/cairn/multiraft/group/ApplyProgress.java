@@ -41,6 +41,11 @@ final class ApplyProgress {
     }
   }
 
+  /// Whether something waits for the applied index.
+  boolean isWatched() {
+    return notifyOnApply;
+  }
+
   void notifyOnNextApply() {
     notifyOnApply = true;
   }

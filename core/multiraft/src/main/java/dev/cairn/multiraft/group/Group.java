@@ -37,6 +37,7 @@ public final class Group {
   private final PeerRef self;
   private final GroupServices services;
   private final Consumer<GroupEvent> events;
+  private final Runnable onPauseEnded;
   private final RaftNode node;
   private final GroupLog view;
   private final LogPersister persister;
@@ -64,6 +65,7 @@ public final class Group {
     this.self = start.self();
     this.services = services;
     this.events = events;
+    this.onPauseEnded = () -> events.accept(new GroupEvent.MayPropose());
     this.progress =
         new ApplyProgress(start.applied(), () -> events.accept(new GroupEvent.Applied()));
     var stored = services.log().hardState(id);
@@ -134,9 +136,11 @@ public final class Group {
     return node.propose(data);
   }
 
-  /// Whether several entries are still in flight, both to the local disk and to a quorum.
-  public boolean isAppending() {
-    return node.isAppending();
+  /// Whether this many waiting writes should be proposed now. They should not while several entries
+  /// are in flight both to the local disk and to a quorum, or while the [ProposalPacer] pauses. The
+  /// state machine then gets another turn when that is over.
+  public boolean admitWrites(int count) {
+    return !node.isAppending() && services.pacer().tryPass(count, onPauseEnded);
   }
 
   /// Proposes a conf change.
@@ -268,13 +272,14 @@ public final class Group {
 
   /// Runs a task on the apply worker, after all entries committed so far. Any thread.
   public void submitApply(ApplyTask task) {
-    services.worker().submit(task);
+    services.worker().submit(id, task);
   }
 
   /// Requests a call of [RaftStateMachine#onAppliedIndexAdvanced] as soon as the applied index
   /// advances.
   public void watchApplied() {
     progress.watch();
+    services.worker().expedite(id);
   }
 
   /// Advances the applied index. [GroupInbox#reportApplied] also passes a result. Any thread.

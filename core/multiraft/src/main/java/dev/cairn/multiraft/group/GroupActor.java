@@ -105,6 +105,7 @@ public final class GroupActor<C, R> implements Actor<GroupInput<C, R>> {
       }
       case GroupEvent.QuorumSilent(var isStoreSilent) -> onQuorumSilent(isStoreSilent);
       case GroupEvent.Persisted(var output) -> ready.onPersisted(output);
+      case GroupEvent.MayPropose _ -> {}
       case GroupEvent.Applied _ -> ready.observeApplied();
       case GroupEvent.Prefetched(var term, var entries) -> {
         node.onPrefetched();

@@ -52,6 +52,9 @@ public sealed interface GroupEvent {
   /// machine.
   record Persisted(long output) implements GroupEvent {}
 
+  /// The [ProposalPacer] no longer holds this group's writes.
+  record MayPropose() implements GroupEvent {}
+
   /// The applied index has advanced.
   record Applied() implements GroupEvent {}
 

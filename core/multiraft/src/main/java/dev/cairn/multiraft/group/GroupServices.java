@@ -23,6 +23,7 @@ public record GroupServices(
     Transport transport,
     ApplyWorker worker,
     Backlog backlog,
+    ProposalPacer pacer,
     Consumer<PersistRequest> persist,
     Consumer<Runnable> diskReader,
     Duration tick,

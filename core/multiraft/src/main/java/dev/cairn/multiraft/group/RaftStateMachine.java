@@ -55,6 +55,12 @@ public interface RaftStateMachine<C, R> {
   /// Returns the task that applies these committed entries, in order, on the group's apply worker.
   ApplyTask onCommitted(List<Entry> entries);
 
+  /// Whether a follower may apply this entry some milliseconds late, together with later ones.
+  /// [Group#watchApplied] and [Group#submitApply] end the wait.
+  default boolean isDeferrable(Entry entry) {
+    return false;
+  }
+
   /// The apply worker reported `result` through [GroupInbox#reportApplied].
   void onApplyResult(R result);
 

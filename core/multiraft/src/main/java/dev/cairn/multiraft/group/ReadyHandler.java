@@ -6,6 +6,7 @@ import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.raft.Message;
 import dev.cairn.raft.Output;
 import dev.cairn.raft.RaftNode;
+import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.SnapshotMeta;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// Thread: the group's poller.
 
 final class ReadyHandler {
+  /// Bounds the memory of deferred entries, and how long their apply holds up other groups.
+  private static final long DEFERRED_BYTES_MAX = 512 << 10;
+
+  /// Well below the lag at which a store stops reporting that it has caught up.
+  private static final long DEFERRED_ENTRIES_MAX = 32;
+
   private final Group group;
   private final RaftNode node;
   private final RaftStateMachine<?, ?> stateMachine;
@@ -116,14 +123,36 @@ final class ReadyHandler {
     group.progress().setCommit(node.heardCommit());
     var committed = output.committed();
     if (!committed.isEmpty()) {
-      services
-          .worker()
-          .enqueue(services.backlog().counted(committed, stateMachine.onCommitted(committed)));
-      group.log().releaseThrough(Math.min(group.applied(), node.replicatedToAll()));
+      apply(committed);
     }
     leaseQuorum.report();
     output.reads().forEach(read -> stateMachine.onReadIndexReady(read.id(), read.index()));
     output.snapshotsWanted().forEach(stateMachine::onSnapshotRequested);
+  }
+
+  private void apply(List<Entry> committed) {
+    var task = services.backlog().counted(committed, stateMachine.onCommitted(committed));
+    if (mayDeferApply(committed)) {
+      services.worker().defer(group.id(), task);
+    } else {
+      services.worker().enqueue(group.id(), task);
+    }
+    group.log().releaseThrough(Math.min(group.applied(), node.replicatedToAll()));
+  }
+
+  private boolean mayDeferApply(List<Entry> committed) {
+    if (group.isLeader()
+        || group.progress().isWatched()
+        || committed.getLast().index() - group.applied() > DEFERRED_ENTRIES_MAX
+        || services.backlog().bytes() > DEFERRED_BYTES_MAX) {
+      return false;
+    }
+    for (var entry : committed) {
+      if (!stateMachine.isDeferrable(entry)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private void sendAll(List<Message> messages) {
@@ -159,7 +188,7 @@ final class ReadyHandler {
     var files = Invariant.present(offered, "files of the snapshot to install");
     offered = null;
     installing = output;
-    services.worker().submit(stateMachine.installSnapshot(meta, files));
+    services.worker().submit(group.id(), stateMachine.installSnapshot(meta, files));
   }
 
   /// The snapshot's data is durable, so the log may be reset and the leader answered.

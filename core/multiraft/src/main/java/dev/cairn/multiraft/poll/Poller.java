@@ -26,13 +26,15 @@ public final class Poller<M> {
   private static final int LATE_ACTORS_MAX = 16;
 
   private final Loop loop;
+  private final SchedulingDelay delay;
   private final Runnable endOfRound;
   private final MpscUnboundedArrayQueue<Mailbox<M>> ready = new MpscUnboundedArrayQueue<>(CHUNK);
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final Set<Mailbox<M>> mailboxes = new LinkedHashSet<>();
 
   /// Runs on `loop`; calls `endOfRound` there after each round.
-  public Poller(Loop loop, Runnable endOfRound) {
+  public Poller(Loop loop, SchedulingDelay delay, Runnable endOfRound) {
+    this.delay = delay;
     this.loop = loop;
     this.endOfRound = endOfRound;
   }
@@ -82,11 +84,13 @@ public final class Poller<M> {
 
   private void schedule() {
     if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
+      delay.onScheduled();
       loop.execute(this::runRound);
     }
   }
 
   private void runRound() {
+    delay.onStarted();
     scheduled.set(false);
     int limit = ready.size() + LATE_ACTORS_MAX;
     for (int i = 0; i < limit; i++) {

@@ -10,6 +10,7 @@ import dev.cairn.multiraft.apply.ApplyWorker;
 import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import dev.cairn.multiraft.persist.PersistRequest;
 import dev.cairn.multiraft.poll.Poller;
+import dev.cairn.multiraft.poll.SchedulingDelay;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
 import dev.cairn.multiraft.transport.PeerRef;
@@ -90,6 +91,7 @@ final class FakeFollower {
             transport(sent),
             worker,
             new Backlog(),
+            new ProposalPacer(new ManualLoop(), PacingPolicy.NEVER, () -> 0),
             persist,
             Runnable::run,
             Duration.ofMillis(250),
@@ -97,7 +99,9 @@ final class FakeFollower {
     var start = new Group.Start(3, self, Configuration.ofVoters(1, 2, 4), RaftConfig.INITIAL_INDEX);
     var config = new RaftConfig(10, 2, 1 << 20, 256, 64L << 20, 8L << 20, true, true, false);
     var logic = fake(Logic.class, results);
-    var poller = new Poller<GroupInput<String, String>>(new ManualLoop(), () -> {});
+    var poller =
+        new Poller<GroupInput<String, String>>(
+            new ManualLoop(), new SchedulingDelay(env.clock()), () -> {});
     return new GroupActor<>(start, config, (from, _) -> from, services, poller, (_, _) -> logic);
   }
 }

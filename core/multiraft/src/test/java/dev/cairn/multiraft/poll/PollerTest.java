@@ -18,7 +18,8 @@ final class PollerTest {
 
   private final ManualLoop loop = new ManualLoop();
   private final List<String> events = new ArrayList<>();
-  private final Poller<String> poller = new Poller<>(loop, () -> events.add("end of round"));
+  private final Poller<String> poller =
+      new Poller<>(loop, new SchedulingDelay(loop.clock()), () -> events.add("end of round"));
 
   /// An actor that records its calls.
   private final class RecordingActor implements Actor<String> {
@@ -238,7 +239,7 @@ final class PollerTest {
     var all = new CountDownLatch(threads * each);
     var disorder = new LinkedBlockingQueue<String>();
     try (var real = SystemEnv.create().loops().open("poller", failures::add)) {
-      var busy = new Poller<int[]>(real, () -> {});
+      var busy = new Poller<int[]>(real, new SchedulingDelay(SystemEnv.create().clock()), () -> {});
       var boxes = new ArrayList<Mailbox<int[]>>();
       for (int i = 0; i < actors; i++) {
         boxes.add(join(busy, new OrderCheckingActor(threads, all, disorder)));

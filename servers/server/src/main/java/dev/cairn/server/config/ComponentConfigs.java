@@ -10,6 +10,7 @@ import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.engine.rocks.RocksTuning;
 import dev.cairn.engine.rocks.StallTriggers;
 import dev.cairn.multiraft.MultiRaftConfig;
+import dev.cairn.multiraft.group.PacingPolicy;
 import dev.cairn.multiraft.transport.ByteRateLimiter;
 import dev.cairn.multiraft.transport.grpc.LinkConfig;
 import dev.cairn.multiraft.transport.grpc.SnapshotLimits;
@@ -121,7 +122,7 @@ public final class ComponentConfigs {
     var raftstore = config.raftstore();
     return new StoreConfig(
         config.storage().dataDir(),
-        multiRaft(raftstore),
+        multiRaft(config),
         peer(settings),
         config.readpool().maxThreadCount(),
         config.readpool().maxTasks(),
@@ -207,7 +208,8 @@ public final class ComponentConfigs {
         : FlowLimits.OFF;
   }
 
-  private static MultiRaftConfig multiRaft(StoreServerConfig.Raftstore raftstore) {
+  private static MultiRaftConfig multiRaft(StoreServerConfig config) {
+    var raftstore = config.raftstore();
     var raft =
         new RaftConfig(
             raftstore.raftElectionTimeoutTicks(),
@@ -225,7 +227,8 @@ public final class ComponentConfigs {
         raftstore.raftBaseTickInterval(),
         raft,
         raftstore.hibernateRegions() ? 2 * raftstore.raftElectionTimeoutTicks() : 0,
-        raftstore.notifyCapacity());
+        raftstore.notifyCapacity(),
+        new PacingPolicy.Adaptive(config.extension().raftstore().proposalPauseMax()));
   }
 
   private static SplitLimits splitLimits(StoreServerConfig config) {

@@ -13,7 +13,9 @@ import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.raft.Transition;
 import dev.cairn.raft.log.Entry;
+import dev.cairn.raft.log.EntryKind;
 import dev.cairn.raft.log.SnapshotMeta;
+import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.confchange.ConfChangeHandler;
 import dev.cairn.store.heartbeat.RegionHeartbeatReporter;
 import dev.cairn.store.lifecycle.LifecycleHandler;
@@ -290,6 +292,11 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
       works.add(new RegionApplier.Work(entry, writeQueue.onCommitted(entry.index(), entry.term())));
     }
     return peer.applyTask(works);
+  }
+
+  @Override
+  public boolean isDeferrable(Entry entry) {
+    return entry.kind() == EntryKind.NORMAL && LogEntryCodec.isWrites(entry.data());
   }
 
   @Override

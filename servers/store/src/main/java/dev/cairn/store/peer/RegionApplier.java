@@ -148,7 +148,8 @@ public final class RegionApplier {
   }
 
   private void stageApplied(ApplyState position, ApplyContext context) {
-    LocalStateStorage.putApplied(context.batch(), group.id(), position);
+    context.stageLast(
+        group.id(), batch -> LocalStateStorage.putApplied(batch, group.id(), position));
   }
 
   public static ApplyState position(Entry entry) {

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 ///
 /// While one entry is being written to the disk and the next waits for it, a third would only queue
 /// behind them. So writes accumulate until then, and the busier the Region, the more writes share
-/// the cost of an entry.
+/// the cost of an entry. They also accumulate while the CPU is overloaded ([Group#admitWrites]).
 ///
 /// Thread: the peer's poller.
 public final class WriteQueue {
@@ -72,9 +72,9 @@ public final class WriteQueue {
     }
   }
 
-  /// Proposes the batch, unless waiting for more writes would not delay it.
+  /// Proposes the batch, unless it should wait for more writes.
   public void endTurn() {
-    if (!group.isAppending()) {
+    if (!writes.isEmpty() && group.admitWrites(writes.size())) {
       propose();
     }
   }

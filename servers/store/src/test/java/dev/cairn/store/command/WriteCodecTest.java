@@ -65,7 +65,7 @@ final class WriteCodecTest {
   private WriteOutcome apply(WriteCommand command, Region region) {
     byte[] encoded = WriteCodec.encode(command, region);
     var outcome = new AtomicReference<@Nullable WriteOutcome>();
-    worker.submit(context -> outcome.set(ApplyWrites.apply(ByteBuffer.wrap(encoded), context)));
+    worker.submit(1, context -> outcome.set(ApplyWrites.apply(ByteBuffer.wrap(encoded), context)));
     loop.runReady();
     var result = outcome.get();
     assertThat(result).isNotNull();

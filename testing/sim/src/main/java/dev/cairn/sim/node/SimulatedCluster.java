@@ -4,6 +4,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.multiraft.MultiRaftConfig;
+import dev.cairn.multiraft.group.PacingPolicy;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.sim.runtime.SeededRandom;
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Used on the simulation thread, except for methods that are callable from any fiber.
 public final class SimulatedCluster {
+  /// Simulated threads never wait for a core, so the adaptive policy would never pause.
+  private static final PacingPolicy ALWAYS_PAUSE = (_, _) -> Duration.ofMillis(10).toNanos();
+
   private static final long RESTART_MIN_NANOS = 200_000_000L;
   private static final long RESTART_MAX_NANOS = 4_000_000_000L;
 
@@ -128,7 +132,8 @@ public final class SimulatedCluster {
         topology.tick(),
         raft,
         random.nextBoolean(0.3) ? 0 : 5 + random.nextInt(30),
-        4096);
+        4096,
+        pollers == 1 && workers == 1 ? ALWAYS_PAUSE : PacingPolicy.NEVER);
   }
 
   StoreConfig storeConfig(Path home, int machine, RaftTimers timers) {
@@ -188,7 +193,8 @@ public final class SimulatedCluster {
         timers.tick(),
         raft,
         multiRaft.hibernateTicks(),
-        multiRaft.mailboxCapacity());
+        multiRaft.mailboxCapacity(),
+        multiRaft.pacing());
   }
 
   /// Makes every store and PD member draw its Raft timers at each start. Call it before [#start].

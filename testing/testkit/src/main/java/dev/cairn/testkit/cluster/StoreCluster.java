@@ -21,6 +21,7 @@ import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.multiraft.MultiRaftConfig;
+import dev.cairn.multiraft.group.PacingPolicy;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.store.Store;
@@ -129,7 +130,7 @@ public final class StoreCluster implements AutoCloseable {
             false);
     return new StoreConfig(
         dir,
-        new MultiRaftConfig(2, 2, TICK, raft, 20, 4096),
+        new MultiRaftConfig(2, 2, TICK, raft, 20, 4096, new PacingPolicy.Adaptive(TICK)),
         peer,
         2,
         1024,

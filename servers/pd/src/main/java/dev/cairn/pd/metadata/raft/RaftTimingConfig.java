@@ -1,6 +1,7 @@
 package dev.cairn.pd.metadata.raft;
 
 import dev.cairn.multiraft.MultiRaftConfig;
+import dev.cairn.multiraft.group.PacingPolicy;
 import dev.cairn.raft.RaftConfig;
 import java.time.Duration;
 
@@ -41,6 +42,6 @@ public record RaftTimingConfig(
   MultiRaftConfig toMultiRaftConfig() {
     var raft =
         new RaftConfig(electionTicks, 2, 1 << 20, 256, 256L << 20, 8L << 20, true, true, true);
-    return new MultiRaftConfig(1, 1, tick, raft, 0, MAILBOX_CAPACITY);
+    return new MultiRaftConfig(1, 1, tick, raft, 0, MAILBOX_CAPACITY, PacingPolicy.NEVER);
   }
 }
