@@ -80,8 +80,7 @@ public final class LeaderTransfer {
         && local.region().peer(target.id()) != null
         && !health.isSlower(target.store())
         && !health.isCutOffFromPd(target.store())) {
-      lease.expire();
-      group.transferLeader(target.id());
+      begin(target);
     }
   }
 
@@ -95,10 +94,14 @@ public final class LeaderTransfer {
         .min(
             Comparator.comparing((Peer peer) -> health.isSlower(peer.store()))
                 .thenComparing(bestFirst()))
-        .ifPresent(best -> {
-          lease.expire();
-          group.transferLeader(best.id());
-        });
+        .ifPresent(this::begin);
+  }
+
+  /// Waiting writes go first, because Raft drops proposals during a transfer.
+  private void begin(Peer target) {
+    writes.propose();
+    lease.expire();
+    group.transferLeader(target.id());
   }
 
   /// Tries to move the leadership to a healthier store; returns whether an attempt has started. If

@@ -71,6 +71,7 @@ public final class StoreCluster implements AutoCloseable {
   private final DirectNetwork network;
   private final InMemoryPdGateway pd = new InMemoryPdGateway();
   private final Map<Integer, Node> nodes = new TreeMap<>();
+  private volatile PacingPolicy pacing = new PacingPolicy.Adaptive(TICK);
 
   private record Node(
       long id, Engine engine, RaftLog log, Store store, PdGateway.CommandListener orders) {}
@@ -130,7 +131,8 @@ public final class StoreCluster implements AutoCloseable {
             false);
     return new StoreConfig(
         dir,
-        new MultiRaftConfig(2, 2, TICK, raft, 20, 4096, new PacingPolicy.Adaptive(TICK)),
+        new MultiRaftConfig(
+            2, 2, TICK, raft, 20, 4096, (writes, delay) -> pacing.pauseNanos(writes, delay)),
         peer,
         2,
         1024,
@@ -201,6 +203,11 @@ public final class StoreCluster implements AutoCloseable {
   /// Sets whether PD drops Region heartbeats. It still responds to lookups.
   public void dropRegionHeartbeats(boolean drop) {
     pd.dropHeartbeats(drop);
+  }
+
+  /// Sets when the stores pause their proposals.
+  public void setPacing(PacingPolicy policy) {
+    pacing = policy;
   }
 
   /// Sets the format level that the stores use; the highest by default.

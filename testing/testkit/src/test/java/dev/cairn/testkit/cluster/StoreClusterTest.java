@@ -505,6 +505,28 @@ final class StoreClusterTest {
   }
 
   @Test
+  void aTransferBeforeShutdownFirstProposesTheWritesThatAPauseHolds() throws IOException {
+    growToThree(cluster);
+    var outcome = new AtomicReference<WriteOutcome>();
+    var held =
+        new WriteCommand.Mutate(
+            List.of(new Mutation.Put(ColumnFamily.DEFAULT, new byte[1], new byte[1])));
+    cluster.setPacing((_, _) -> Duration.ofSeconds(2).toNanos());
+    // Repeated, because an election may also reject the write.
+    for (int attempt = 0;
+        attempt < 3 && !(outcome.get() instanceof WriteOutcome.Applied);
+        attempt++) {
+      put("starts", "the pause");
+      int leader = leader();
+      outcome.set(null);
+      cluster.store(leader).write(cluster.context(leader, false), held, outcome::set);
+      cluster.store(leader).transferAllLeaders();
+      until(() -> outcome.get() != null);
+    }
+    assertThat(outcome.get()).isInstanceOf(WriteOutcome.Applied.class);
+  }
+
+  @Test
   void aFewLargeEntriesAreCompactedLongBeforeTheSizeLimit() {
     long region = cluster.region().orElseThrow().id();
     for (int i = 0; i < 8; i++) {
