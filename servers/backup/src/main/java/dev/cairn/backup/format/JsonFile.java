@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import dev.cairn.backup.storage.ExternalStorage;
@@ -54,7 +55,7 @@ public final class JsonFile {
     }
     var where = name + " in " + storage.location();
     try {
-      T manifest = MAPPER.readValue(Envelope.open(Envelope.Kind.JSON, file, where), type);
+      T manifest = reader(type).readValue(Envelope.open(Envelope.Kind.JSON, file, where));
       if (manifest == null) {
         throw new StorageException(where + " is empty");
       }
@@ -62,6 +63,12 @@ public final class JsonFile {
     } catch (IOException e) {
       throw new StorageException(where + " is not a valid " + type.getSimpleName(), e);
     }
+  }
+
+  /// Jackson builds a type's deserializer under a `Lock`. Parallel simulations that contend for one
+  /// lose their determinism, whereas they may share a monitor.
+  private static synchronized ObjectReader reader(Class<? extends Record> type) {
+    return MAPPER.readerFor(type);
   }
 
   private static final class KeyWriter extends JsonSerializer<Key> {

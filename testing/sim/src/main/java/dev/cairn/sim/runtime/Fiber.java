@@ -52,8 +52,9 @@ public final class Fiber {
   /// The virtual thread's scheduler: the JDK calls it with the next continuation.
   private void schedule(Runnable task) {
     var caller = Thread.currentThread();
-    if (!caller.isVirtual() && !caller.equals(world.thread())) {
-      // Called by the JDK thread that unblocks monitor waiters.
+    if (!caller.isVirtual() && (!caller.equals(world.thread()) || equals(world.current()))) {
+      // Called by the JDK thread that unblocks monitor waiters, or at the end of this fiber's own
+      // step if the monitor was released just as it blocked.
       unblocked = task;
       LockSupport.unpark(world.thread());
       return;

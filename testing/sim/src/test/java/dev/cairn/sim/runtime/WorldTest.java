@@ -106,6 +106,28 @@ final class WorldTest {
     process.kill();
   }
 
+  /// A yield resubmits the fiber before its step has returned. So does the JDK when another world
+  /// releases a monitor at the moment that the fiber blocks on it.
+  @Test
+  void aFiberThatIsResubmittedDuringItsStepLosesNoVirtualTime() {
+    var process = machine(1).start(thrown -> events.add(thrown.toString()));
+    process.spawn(
+        "one",
+        () -> {
+          long before = world.now();
+          yieldToScheduler();
+          events.add("after " + (world.now() - before));
+        });
+    world.runUntil(SECOND);
+    assertThat(events).containsExactly("after 0");
+    process.kill();
+  }
+
+  @SuppressWarnings("ThreadPriorityCheck") // the scheduler is what is tested
+  private static void yieldToScheduler() {
+    Thread.yield();
+  }
+
   @Test
   void monitorContentionWithinOneWorldIsDetected() {
     var monitor = new Object();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Clock;
@@ -32,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// Replica repair and leader eviction still apply. Regions are split at rule boundaries, so that a
 /// label covers whole Regions. Not thread-safe.
 public final class RegionLabeler {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  /// Prepared here, because a first read would take a lock that parallel simulations share.
+  private static final ObjectReader JSON = new ObjectMapper().readerFor(JsonNode.class);
+
   private static final String DENY = "deny";
 
   private final MetaStore meta;

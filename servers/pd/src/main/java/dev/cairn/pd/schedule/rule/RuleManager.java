@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -23,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// follows `max-replicas`. It is persisted only if it was removed or changed in something other
 /// than its count. Not thread-safe.
 public final class RuleManager {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  /// Prepared here, because a first read would take a lock that parallel simulations share.
+  private static final ObjectReader JSON = new ObjectMapper().readerFor(JsonNode.class);
+
   private static final byte[] REMOVED = "{}".getBytes(UTF_8);
 
   private final MetaStore meta;
