@@ -87,7 +87,8 @@ final class MutantsTest {
       case TRANSFER_WAITS_FOR_LEADER -> new Bound(40, Set.of(FaultKind.IO_HANG));
       case GUARD_NOT_ASKED -> new Bound(90, Set.of());
       case LOCKS_LEFT_BEHIND -> new Bound(30, Set.of(FaultKind.TRANSFER));
-      case PAST_FORGOTTEN -> new Bound(30, Set.of(FaultKind.KILL, FaultKind.PAUSE));
+      case PAST_FORGOTTEN ->
+          new Bound(30, Set.of(FaultKind.KILL, FaultKind.PAUSE, FaultKind.RESTART));
       case RECORDS_MISSED, LOCKS_MISSED -> new Bound(30, Set.of());
       case FLUSH_ANSWERS_EARLY, CHECKPOINT_AHEAD_OF_DATA -> new Bound(20, Set.of());
       case NO_INITIAL_SCAN -> new Bound(20, Set.of(FaultKind.TRANSFER, FaultKind.KILL));
