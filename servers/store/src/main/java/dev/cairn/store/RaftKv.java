@@ -9,9 +9,7 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
-import dev.cairn.store.command.WriteCodec;
 import dev.cairn.store.corruption.DamagedRegions;
-import dev.cairn.store.flow.FollowerFlowControl;
 import dev.cairn.store.liveness.StoreLiveness;
 import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.message.SplitOutcome;
@@ -34,7 +32,6 @@ final class RaftKv {
 
   private final PeerServices services;
   private final WriteSubmitter writer;
-  private final FollowerFlowControl followerFlow;
   private final LocalReader reader;
   private final LeaderEvictor evictor;
   private final StoreLiveness liveness;
@@ -45,7 +42,6 @@ final class RaftKv {
   RaftKv(
       PeerServices services,
       WriteSubmitter writer,
-      FollowerFlowControl followerFlow,
       LeaderEvictor evictor,
       StoreLiveness liveness,
       DamagedRegions damaged,
@@ -53,7 +49,6 @@ final class RaftKv {
     this.damaged = damaged;
     this.services = services;
     this.writer = writer;
-    this.followerFlow = followerFlow;
     this.reader = new LocalReader(services);
     this.evictor = evictor;
     this.liveness = liveness;
@@ -61,21 +56,6 @@ final class RaftKv {
   }
 
   void write(RegionContext context, WriteCommand command, WriteListener callback) {
-    var paced =
-        followerFlow.isPaced(context.region()) ? services.regions().get(context.region()) : null;
-    if (paced == null || validate(context, paced) != null) {
-      writeNow(context, command, callback);
-      return;
-    }
-    int bytes = WriteCodec.encode(command, paced.region()).length;
-    if (followerFlow.pacer().tryPass(bytes)) {
-      writeNow(context, command, callback);
-    } else if (!followerFlow.pacer().delay(bytes, () -> writeNow(context, command, callback))) {
-      callback.accept(new WriteOutcome.Refused(FollowerFlowControl.TOO_FAST));
-    }
-  }
-
-  private void writeNow(RegionContext context, WriteCommand command, WriteListener callback) {
     var delegate = services.regions().get(context.region());
     var error = validate(context, delegate);
     if (error == null

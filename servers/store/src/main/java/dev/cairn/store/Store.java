@@ -170,16 +170,8 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     this.router =
         new RaftMessageRouter(
             operations, liveness, replicaReads, evictor, damaged, absentPeerPool, backlogMax);
-    var writer = new WriteSubmitter(services, flow, backlogMax);
-    this.kv =
-        new RaftKv(
-            services,
-            writer,
-            followerFlow,
-            evictor,
-            liveness,
-            damaged,
-            () -> failure.get() != null);
+    var writer = new WriteSubmitter(services, flow, followerFlow, backlogMax);
+    this.kv = new RaftKv(services, writer, evictor, liveness, damaged, () -> failure.get() != null);
     this.inspection = new Inspection(engine, deps.log(), regions, checksums);
     this.ticker = createTicker(deps, config);
   }

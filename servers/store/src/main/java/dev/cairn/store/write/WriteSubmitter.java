@@ -10,6 +10,8 @@ import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.command.WriteCodec;
 import dev.cairn.store.flow.FlowControl;
+import dev.cairn.store.flow.FollowerFlowControl;
+import dev.cairn.store.flow.WritePacer;
 import dev.cairn.store.message.WriteMessage;
 import dev.cairn.store.message.WriteRequest;
 import dev.cairn.store.peer.PeerServices;
@@ -21,13 +23,19 @@ import org.jspecify.annotations.Nullable;
 public final class WriteSubmitter {
   private final PeerServices services;
   private final FlowControl flow;
+  private final FollowerFlowControl followerFlow;
   private final long backlogBytesMax;
 
   /// @param backlogBytesMax writes are rejected while more than this waits to be persisted or
   ///   applied
-  public WriteSubmitter(PeerServices services, FlowControl flow, long backlogBytesMax) {
+  public WriteSubmitter(
+      PeerServices services,
+      FlowControl flow,
+      FollowerFlowControl followerFlow,
+      long backlogBytesMax) {
     this.services = services;
     this.flow = flow;
+    this.followerFlow = followerFlow;
     this.backlogBytesMax = backlogBytesMax;
   }
 
@@ -84,26 +92,38 @@ public final class WriteSubmitter {
         new WriteRequest(
             region.epoch().version(), context.readTerm(), encoded, context.stages(), callback);
     var write = new WriteMessage.Write(request);
+    int bytes = encoded.length;
+    Step post = () -> services.submit(region.id(), write);
+    Step paced = () -> pace(flow.pacer(), FlowControl.TOO_FAST, bytes, post, callback);
     var busy =
-        flow.pacer().tryPass(encoded.length)
-            ? services.submit(region.id(), write)
-            : submitLater(region.id(), write, encoded.length, callback);
+        followerFlow.isPaced(region.id())
+            ? pace(followerFlow.pacer(), FollowerFlowControl.TOO_FAST, bytes, paced, callback)
+            : paced.run();
     if (busy == null) {
-      services.disk().onWriteAccepted(encoded.length);
+      services.disk().onWriteAccepted(bytes);
     }
     return busy;
   }
 
-  /// The peer checks leadership and epoch again, so the delay cannot let an outdated write through.
-  private @Nullable RegionError submitLater(
-      long region, WriteMessage write, int bytes, WriteListener callback) {
-    Runnable submit =
+  /// Runs `next` when `pacer` allows it. The peer checks leadership and epoch again, so the delay
+  /// cannot let an outdated write through.
+  private static @Nullable RegionError pace(
+      WritePacer pacer, RegionError tooFast, int bytes, Step next, WriteListener callback) {
+    if (pacer.tryPass(bytes)) {
+      return next.run();
+    }
+    Runnable later =
         () -> {
-          var busy = services.submit(region, write);
+          var busy = next.run();
           if (busy != null) {
             callback.accept(new WriteOutcome.Refused(busy));
           }
         };
-    return flow.pacer().delay(bytes, submit) ? null : FlowControl.TOO_FAST;
+    return pacer.delay(bytes, later) ? null : tooFast;
+  }
+
+  private interface Step {
+    /// Passes a write on. Returns why it is rejected, or null.
+    @Nullable RegionError run();
   }
 }

@@ -13,12 +13,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class FollowerDebtTest {
   private static final FlowLimits NEVER_IN_DEBT = new FlowLimits(100, 200, 1L << 40, 1L << 40);
   private static final FlowLimits ALWAYS_IN_DEBT = new FlowLimits(0, 1, 1L << 40, 1L << 40);
+  private static final int LARGE_BYTES = 256 << 10;
+  private static final int OVERSIZED_BYTES = 9 << 20;
 
   @Test
   void theLeaderDelaysAndRejectsWritesForTheDebtOfBothFollowers(@TempDir Path root)
@@ -31,22 +34,35 @@ final class FollowerDebtTest {
         cluster.stop(follower);
         cluster.start(follower, ALWAYS_IN_DEBT);
       }
-      // Too large for a log entry, so these use up the rate without filling the disk.
-      var large =
-          new WriteCommand.Mutate(
-              List.of(new Mutation.Put(ColumnFamily.DEFAULT, new byte[1], new byte[9 << 20])));
       var outcomes = ConcurrentHashMap.<WriteOutcome>newKeySet();
       until(() -> {
         keepLeaderOnFirstStore(cluster);
-        cluster.store(1).write(cluster.context(1, false), large, outcomes::add);
+        cluster.store(1).write(cluster.context(1, false), put(LARGE_BYTES), outcomes::add);
         return outcomes.contains(new WriteOutcome.Refused(FollowerFlowControl.TOO_FAST));
       });
       until(() -> {
         keepLeaderOnFirstStore(cluster);
         return cluster.put(1, "k", "v") instanceof WriteOutcome.Applied;
       });
+      assertOversizedWritesAreNotPaced(cluster);
       assertThat(cluster.failures()).isEmpty();
     }
+  }
+
+  /// They would use up the rate of the valid ones.
+  private static void assertOversizedWritesAreNotPaced(StoreCluster cluster) {
+    for (int i = 0; i < 10; i++) {
+      var outcome = new AtomicReference<WriteOutcome>();
+      cluster.store(1).write(cluster.context(1, false), put(OVERSIZED_BYTES), outcome::set);
+      assertThat(outcome.get())
+          .isInstanceOf(WriteOutcome.Refused.class)
+          .isNotEqualTo(new WriteOutcome.Refused(FollowerFlowControl.TOO_FAST));
+    }
+  }
+
+  private static WriteCommand put(int bytes) {
+    return new WriteCommand.Mutate(
+        List.of(new Mutation.Put(ColumnFamily.DEFAULT, new byte[1], new byte[bytes])));
   }
 
   private static void keepLeaderOnFirstStore(StoreCluster cluster) {
