@@ -55,8 +55,8 @@ public record MachineDefaults(int cores, MemoryPlan memory, long descriptorsMax)
     return Integer.toString(Math.clamp(usable / coresPerThread, min, max));
   }
 
-  /// Larger memtables reduce write amplification. But a split pauses its Region's writes until they
-  /// are flushed, which takes long if the flush competes for few cores.
+  /// Larger memtables reduce write amplification. But snapshots and some splits wait until they are
+  /// flushed, which takes long if the flush competes for few cores.
   private long memtableMib() {
     long affordable = (memory.blockCache() >> 20) / MEMTABLES_CACHE_DIVISOR;
     return Math.clamp(

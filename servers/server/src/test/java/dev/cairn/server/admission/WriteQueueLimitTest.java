@@ -47,6 +47,23 @@ final class WriteQueueLimitTest {
   }
 
   @Test
+  void idleTimeDoesNotMakeAFastStoreLookSlow() {
+    clock.advance(Duration.ofHours(1));
+    completeIn100Millis(10_000);
+    assertThat(fill(REGION)).isBetween(19_990, 20_010);
+  }
+
+  @Test
+  void aBurstAfterIdleTimeGetsTheShortestBackoff() {
+    completeIn100Millis(10);
+    clock.advance(Duration.ofHours(1));
+    fill(REGION);
+
+    var busy = (RegionError.ServerBusy) limit.check(REGION);
+    assertThat(busy.backoffMillis()).isEqualTo(WriteQueueLimit.WAIT_MILLIS_MAX);
+  }
+
+  @Test
   void aSlowStoreReportsItsWait() {
     completeIn100Millis(400);
     assertThat(fill(REGION)).isEqualTo(WRITES_MIN);
