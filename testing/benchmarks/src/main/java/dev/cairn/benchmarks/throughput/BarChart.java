@@ -1,9 +1,10 @@
 package dev.cairn.benchmarks.throughput;
 
+import java.util.LinkedHashMap;
 import java.util.Locale;
 
 /// Draws the median rates as bars, with a line from the lowest to the highest. Each workload has
-/// its own scale.
+/// its own scale. A baseline build is left out, as the chart is for the manual.
 final class BarChart {
   private static final int WIDTH = 720;
   private static final int LEFT = 90;
@@ -23,9 +24,10 @@ final class BarChart {
               "<text x='10' y='%d' font-weight='bold'>%s</text>\n",
               y - 6,
               workload.getKey()));
-      var systems = workload.getValue();
+      var systems = new LinkedHashMap<>(workload.getValue());
+      systems.remove(Results.BASELINE);
       double highest =
-          systems.values().stream().mapToDouble(Results.Series::highestRate).max().orElseThrow();
+          systems.values().stream().mapToDouble(Results.Series::highestRate).max().orElse(0);
       for (var system : systems.entrySet()) {
         body.append(bar(system.getKey(), system.getValue(), BAR_LENGTH / highest, y));
         y += ROW;

@@ -47,7 +47,7 @@ abstract class Comparison extends Benchmark {
     var measured = new Build(Results.CAIRN, settings.serverLauncher());
     return baseline == null
         ? List.of(measured)
-        : List.of(measured, new Build("baseline", baseline));
+        : List.of(measured, new Build(Results.BASELINE, baseline));
   }
 
   interface Turn {

@@ -10,6 +10,7 @@ import java.util.function.ToDoubleFunction;
 /// The measurements of all rounds, by workload and system.
 final class Results {
   static final String CAIRN = "Cairn";
+  static final String BASELINE = "baseline";
 
   private final Map<String, Map<String, Series>> workloads = new LinkedHashMap<>();
   private final Map<String, String> baselines = new LinkedHashMap<>();

@@ -41,6 +41,7 @@ public final class SustainedBenchmark extends Benchmark {
         (double) rates[0] / median,
         rates[rates.length - 1],
         Arrays.stream(rates).filter(rate -> 2 * rate < median).count());
+    System.out.printf("  server CPU per put: %.1f µs%n", full.sample().serverMicros());
     System.out.printf("  p99.9 %.1f ms; errors %s%n", full.millis("p999"), full.errors());
     System.out.printf(
         "  longest GC pause of a store: %.1f ms%n",
