@@ -1,5 +1,7 @@
 package dev.cairn.engine;
 
+import dev.cairn.base.bytes.PairBuffer;
+
 /// A bidirectional iterator over the key-value pairs of a range. Not thread-safe.
 ///
 /// Initially unpositioned. Each move returns whether the cursor is now valid; call `key` and
@@ -34,6 +36,18 @@ public interface Cursor extends AutoCloseable {
 
   /// The length of the value in bytes, without copying it.
   int valueLength();
+
+  /// Adds the current pair and the following ones to `out`, until that has `pairsMax` pairs or
+  /// `bytesMax` bytes. The cursor stays on the last one. Returns false if the range ended first.
+  default boolean readInto(PairBuffer out, int pairsMax, int bytesMax) {
+    do {
+      out.add(key(), value());
+      if (out.size() >= pairsMax || out.usedBytes() >= bytesMax) {
+        return true;
+      }
+    } while (next());
+    return false;
+  }
 
   @Override
   void close();

@@ -37,11 +37,17 @@ public final class MemComparable {
 
   /// Whether the first `length` bytes are a valid encoded key.
   public static boolean isEncoded(byte[] bytes, int length) {
+    return isEncoded(bytes, 0, length);
+  }
+
+  /// Whether the bytes from `start` to `end` are a valid encoded key.
+  public static boolean isEncoded(byte[] bytes, int start, int end) {
+    int length = end - start;
     if (length <= 0 || length % (GROUP + 1) != 0) {
       return false;
     }
-    int zeros = MARKER - Byte.toUnsignedInt(bytes[length - 1]);
-    return zeros > 0 && zeros <= GROUP && hasValidPadding(bytes, length - 1, zeros);
+    int zeros = MARKER - Byte.toUnsignedInt(bytes[end - 1]);
+    return zeros > 0 && zeros <= GROUP && hasValidPadding(bytes, start, end - 1, zeros);
   }
 
   /// Strips the suffix, such as a timestamp, that follows an encoded key. Returns `bytes` unchanged
@@ -98,9 +104,20 @@ public final class MemComparable {
     return bytes;
   }
 
+  /// Decodes the valid encoded key from `start` to `end` over itself, and returns its new end.
+  public static int decodeInPlace(byte[] bytes, int start, int end) {
+    int zeros = MARKER - Byte.toUnsignedInt(bytes[end - 1]);
+    int to = start + GROUP;
+    for (int from = to + 1; from < end; from += GROUP + 1) {
+      System.arraycopy(bytes, from, bytes, to, GROUP);
+      to += GROUP;
+    }
+    return to - zeros;
+  }
+
   /// Whether all groups but the last are full, and the last ends in `zeros` zero bytes.
-  private static boolean hasValidPadding(byte[] encoded, int last, int zeros) {
-    for (int marker = GROUP; marker < last; marker += GROUP + 1) {
+  private static boolean hasValidPadding(byte[] encoded, int start, int last, int zeros) {
+    for (int marker = start + GROUP; marker < last; marker += GROUP + 1) {
       if (Byte.toUnsignedInt(encoded[marker]) != MARKER) {
         return false;
       }

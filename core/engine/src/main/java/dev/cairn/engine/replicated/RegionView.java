@@ -38,6 +38,11 @@ public interface RegionView {
     return GcSafePoints.NONE;
   }
 
+  /// The version of the buckets that this replica has reported to PD, or 0.
+  default long bucketsVersion() {
+    return 0;
+  }
+
   /// Records a client's read of one key and `bytes` of results, for hot Region detection. Cheap.
   default void countRead(byte[] key, long bytes) {}
 

@@ -1,6 +1,7 @@
 package dev.cairn.engine.rocks;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.bytes.PairBuffer;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.Cursor;
 import java.nio.ByteBuffer;
@@ -138,6 +139,19 @@ final class RocksCursor implements Cursor {
   }
 
   @Override
+  public boolean readInto(PairBuffer out, int pairsMax, int bytesMax) {
+    if (!NativeIterator.IS_AVAILABLE) {
+      return Cursor.super.readInto(out, pairsMax, bytesMax);
+    }
+    checkValid();
+    int first = out.size();
+    meter.beforeMove();
+    NativeIterator.readInto(iterator, out, pairsMax, bytesMax);
+    meter.at(out.copyKey(first));
+    return updateValidity(ScanMeter.Move.NEXT, out.size() - first);
+  }
+
+  @Override
   public void close() {
     if (closed) {
       return;
@@ -156,10 +170,14 @@ final class RocksCursor implements Cursor {
     meter.finish();
   }
 
-  /// Only the status distinguishes the end of the range from a corrupt block.
   private boolean updateValidity(ScanMeter.Move move) {
+    return updateValidity(move, 1);
+  }
+
+  /// Only the status distinguishes the end of the range from a corrupt block.
+  private boolean updateValidity(ScanMeter.Move move, int count) {
     valid = iterator.isValid();
-    meter.afterMove(move, iterator, valid);
+    meter.afterMoves(move, count, iterator, valid);
     if (!valid) {
       try {
         iterator.status();

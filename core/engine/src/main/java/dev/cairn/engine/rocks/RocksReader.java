@@ -17,6 +17,7 @@ import org.rocksdb.Status;
 
 /// Reads the database with one set of read options, which it owns. Thread-safe.
 final class RocksReader implements Reads, AutoCloseable {
+
   private final RocksDB db;
   private final ColumnFamilyHandles families;
   private final RocksErrorMapper failures;
@@ -25,6 +26,7 @@ final class RocksReader implements Reads, AutoCloseable {
   private final SlowScans slowScans;
   private final ReadTier tier;
   private final ReadOptions options;
+  private volatile boolean isBulkScan;
 
   RocksReader(
       RocksDB db,
@@ -77,6 +79,10 @@ final class RocksReader implements Reads, AutoCloseable {
         : failures.of(action, cause);
   }
 
+  void prepareBulkScan() {
+    isBulkScan = true;
+  }
+
   AtomicInteger openCursors() {
     return openCursors;
   }
@@ -86,7 +92,7 @@ final class RocksReader implements Reads, AutoCloseable {
     if (snapshot != null) {
       fresh.setSnapshot(snapshot);
     }
-    return fresh;
+    return fresh.setFillCache(!isBulkScan);
   }
 
   @Override

@@ -35,6 +35,11 @@ final class RocksSnapshot implements Snapshot {
   }
 
   @Override
+  public void prepareBulkScan() {
+    reader.prepareBulkScan();
+  }
+
+  @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
       reader.close();

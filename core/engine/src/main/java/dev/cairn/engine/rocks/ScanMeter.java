@@ -79,8 +79,8 @@ final class ScanMeter {
     before = comparisons();
   }
 
-  void afterMove(Move move, RocksIterator iterator, boolean valid) {
-    long excess = comparisons() - before - move.allowance;
+  void afterMoves(Move move, int count, RocksIterator iterator, boolean valid) {
+    long excess = comparisons() - before - (long) count * move.allowance;
     if (excess > 0) {
       wasted += excess;
       include(position);

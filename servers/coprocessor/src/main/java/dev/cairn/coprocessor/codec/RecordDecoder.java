@@ -108,7 +108,7 @@ public final class RecordDecoder implements PairDecoder {
   public void decode(Pairs pairs, int row, int offset, Column column) {
     var field = fields[offset];
     switch (field.source) {
-      case VALUE -> decodeValue(pairs.value(row), field, column, row);
+      case VALUE -> decodeValue(pairs, field, column, row);
       case INTEGER_HANDLE -> column.setLong(row, TableKeys.integerHandle(pairs.key(row)));
       case CLUSTERED_HANDLE -> {
         var handle = TableKeys.clusteredHandle(pairs.key(row));
@@ -125,13 +125,12 @@ public final class RecordDecoder implements PairDecoder {
     rowsV1.clear();
   }
 
-  private void decodeValue(byte[] value, Field field, Column column, int row) {
+  private void decodeValue(Pairs pairs, Field field, Column column, int row) {
     boolean isPresent;
-    if (RowV2.startsAt(value, 0)) {
-      rowV2.wrap(value, 0, value.length);
+    if (pairs.wrapRow(row, rowV2)) {
       isPresent = rowV2.read(field.id, field.type, zone, column, row);
     } else {
-      var rowV1 = rowsV1.computeIfAbsent(row, _ -> new RowV1(value));
+      var rowV1 = rowsV1.computeIfAbsent(row, _ -> new RowV1(pairs.value(row)));
       isPresent = rowV1.read(field.id, field.type, zone, column, row);
     }
     if (!isPresent) {

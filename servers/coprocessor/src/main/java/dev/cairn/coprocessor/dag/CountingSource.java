@@ -1,6 +1,7 @@
 package dev.cairn.coprocessor.dag;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.coprocessor.codec.Pairs;
 import dev.cairn.coprocessor.storage.KvCursor;
 import dev.cairn.coprocessor.storage.KvSource;
 
@@ -38,6 +39,14 @@ final class CountingSource implements KvSource {
         bytes += cursor.key().length + (keysOnly ? 0L : cursor.value().length);
       }
       return found;
+    }
+
+    @Override
+    public boolean tryReadInto(Pairs out, int pairsMax, int bytesMax) {
+      long before = out.bytes();
+      boolean moved = cursor.tryReadInto(out, pairsMax, bytesMax);
+      bytes += out.bytes() - before;
+      return moved;
     }
 
     @Override

@@ -18,6 +18,10 @@ public final class KeyspacePrefix {
     this.end = end;
   }
 
+  int length() {
+    return prefix.length();
+  }
+
   /// Removes the prefix from a range within the keyspace.
   public KeyRange strip(KeyRange range) {
     boolean isOpen = range.end().isEmpty() || range.end().equals(end);

@@ -2,8 +2,10 @@ package dev.cairn.coprocessor.mvcc;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.coprocessor.codec.Pairs;
 import dev.cairn.coprocessor.storage.KvCursor;
 import dev.cairn.coprocessor.storage.KvSource;
+import dev.cairn.mvcc.read.BatchScanner;
 import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.record.StoredKeys;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// while the request waits for its next step. A lock in a portion matters only once it is reached.
 final class MvccCursor implements KvCursor {
   private static final int PORTION_BYTES_MAX = 256 << 10;
+  private static final int BATCH_PAIRS_MIN = 16;
   private static final byte[] NO_BYTES = {};
 
   private final MvccSource source;
@@ -61,6 +64,26 @@ final class MvccCursor implements KvCursor {
     value = found.bytes();
     commitTs = found.commitTs();
     key = source.consume(stored, value);
+    return true;
+  }
+
+  @Override
+  public boolean tryReadInto(Pairs out, int pairsMax, int bytesMax) {
+    var range = unread;
+    int wanted = pairsMax - out.size();
+    if (range == null
+        || next < keys.size()
+        || order != KvSource.Order.ASCENDING
+        || wanted < BATCH_PAIRS_MIN) {
+      return false;
+    }
+    switch (source.readBatch(range, wanted, keysOnly, out, bytesMax)) {
+      case BatchScanner.Progress.Declined _ -> {
+        return false;
+      }
+      case BatchScanner.Progress.Through(var last) -> unread = after(last, range);
+      case BatchScanner.Progress.Finished _ -> unread = null;
+    }
     return true;
   }
 

@@ -3,9 +3,11 @@ package dev.cairn.coprocessor.mvcc;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.Invariant;
+import dev.cairn.coprocessor.codec.Pairs;
 import dev.cairn.coprocessor.storage.KvCursor;
 import dev.cairn.coprocessor.storage.KvSource;
 import dev.cairn.engine.Snapshot;
+import dev.cairn.mvcc.read.BatchScanner;
 import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.LatestWriteCache;
 import dev.cairn.mvcc.read.MvccReadOptions;
@@ -24,6 +26,7 @@ public final class MvccSource implements KvSource, AutoCloseable {
   private final LatestWriteCache latestWrites;
   private final MvccReadOptions options;
   private final KeyspacePrefix keyspace;
+  private final BatchScanner batches;
   private @Nullable PointGetter getter;
   private boolean getterReadsKeysOnly;
   private long pairsRead;
@@ -41,6 +44,7 @@ public final class MvccSource implements KvSource, AutoCloseable {
     this.latestWrites = latestWrites;
     this.options = options;
     this.keyspace = keyspace;
+    this.batches = new BatchScanner(snapshot, memoryLocks, options);
   }
 
   @Override
@@ -75,6 +79,36 @@ public final class MvccSource implements KvSource, AutoCloseable {
       locks = locks.headMap(stored.end(), false);
     }
     return new MvccScanner(snapshot, stored, locks, latestWrites, options, keysOnly);
+  }
+
+  /// Adds at most `pairsMax` pairs to `out`, and counts them as consumed.
+  BatchScanner.Progress readBatch(
+      KeyRange stored, int pairsMax, boolean keysOnly, Pairs out, int bytesMax) {
+    int pairsBefore = out.size();
+    long bytesBefore = out.bytes();
+    var progress = batches.read(stored, pairsMax, keysOnly, new PairSink(out, bytesMax, keyspace));
+    pairsRead += out.size() - pairsBefore;
+    bytesRead += out.bytes() - bytesBefore;
+    return progress;
+  }
+
+  private record PairSink(Pairs out, int bytesMax, KeyspacePrefix keyspace)
+      implements BatchScanner.Sink {
+    @Override
+    public void accept(
+        byte[] bytes, int keyStart, int keyEnd, int valueStart, int valueEnd, long commitTs) {
+      out.add(bytes, keyStart + keyspace.length(), keyEnd, valueStart, valueEnd, commitTs);
+    }
+
+    @Override
+    public void accept(byte[] key, byte[] value, long commitTs) {
+      out.add(keyspace.strip(key), value, commitTs);
+    }
+
+    @Override
+    public boolean isFull() {
+      return out.bytes() >= bytesMax;
+    }
   }
 
   /// Counts a pair as consumed and returns its key as TiDB knows it.

@@ -90,6 +90,9 @@ public final class RangeScanner implements AutoCloseable {
     int first = pairs.size();
     boolean hasMore = true;
     while (hasMore && hasRoom(expected)) {
+      if (current.tryReadInto(pairs, expected, BATCH_BYTES_MAX)) {
+        continue;
+      }
       hasMore = current.next(expected - pairs.size());
       if (hasMore) {
         pairs.add(

@@ -3,7 +3,10 @@ package dev.cairn.mvcc.record;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.bytes.Printable;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// Encodes and decodes transactional keys for the engine.
@@ -13,6 +16,9 @@ import java.util.Arrays;
 /// version    = stored key, timestamp(8) inverted     so that newer ones come first
 /// ```
 public final class StoredKeys {
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
   private StoredKeys() {}
 
   /// The stored form of a client's key.
@@ -41,7 +47,12 @@ public final class StoredKeys {
 
   /// The timestamp of a version.
   public static long timestamp(byte[] version) {
-    return ~ByteBuffer.wrap(version).getLong(lengthOfKey(version));
+    return timestampAt(version, lengthOfKey(version));
+  }
+
+  /// The timestamp of a version whose key ends at `offset`.
+  public static long timestampAt(byte[] bytes, int offset) {
+    return ~(long) LONGS.get(bytes, offset);
   }
 
   /// The key of a version.

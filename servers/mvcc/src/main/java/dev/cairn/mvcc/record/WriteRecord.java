@@ -37,6 +37,7 @@ public record WriteRecord(
   /// The longest value, in bytes, that is inlined in locks and write records.
   public static final int SHORT_VALUE_MAX = 255;
 
+  private static final int VARINT_BYTES_MAX = 10;
   private static final byte[] PROTECTED = {'p'};
 
   /// The write type.
@@ -140,6 +141,23 @@ public record WriteRecord(
     }
     return new WriteRecord(
         kind, startTs, shortValue, hasOverlappedRollback, gcFence, lastChange, source);
+  }
+
+  /// If the bytes from `start` to `end` are a put with a short value and no other field, which is
+  /// the usual record, the offset of the value; otherwise -1. The value reaches to `end`.
+  public static int plainValueStart(byte[] bytes, int start, int end) {
+    int at = start + 1;
+    while (at < end && bytes[at] < 0) {
+      at++;
+    }
+    int valueStart = at + 3;
+    return valueStart <= end
+            && at - start <= VARINT_BYTES_MAX
+            && bytes[start] == Kind.PUT.code
+            && bytes[at + 1] == 'v'
+            && Byte.toUnsignedInt(bytes[at + 2]) == end - valueStart
+        ? valueStart
+        : -1;
   }
 
   private static Kind kind(RecordInput in) {

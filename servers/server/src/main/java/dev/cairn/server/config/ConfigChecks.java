@@ -114,14 +114,6 @@ final class ConfigChecks {
     }
   }
 
-  static void checkBuckets(
-      boolean enableRegionBucket, ByteSize regionBucketSize, ByteSize regionSplitSize) {
-    requireNonZero("region-bucket-size", regionBucketSize);
-    if (enableRegionBucket && regionSplitSize.bytes() < regionBucketSize.bytes()) {
-      throw new IllegalArgumentException("region-split-size must not be below region-bucket-size");
-    }
-  }
-
   static void checkRegionMaxKeys(long regionMaxKeys, long regionSplitKeys) {
     if (regionMaxKeys != 0 && regionMaxKeys < regionSplitKeys) {
       throw new IllegalArgumentException("region-max-keys must not be below region-split-keys");

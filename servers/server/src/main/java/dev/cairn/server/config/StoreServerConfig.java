@@ -455,16 +455,16 @@ public record StoreServerConfig(
   /// @param batchSplitLimit Maximum number of split keys in one split. At least 1.
   /// @param enableRegionBucket Whether to report buckets, the sub-ranges of a Region, to PD for
   ///   clients.
-  /// @param regionBucketSize Target size of a bucket. Not 0, and at most `region-split-size` if
-  ///   buckets are enabled.
+  /// @param regionBucketSize Target size of a bucket. Not 0. TiDB scans a Region's buckets in
+  ///   parallel.
   public record Coprocessor(
       @Default("256MiB") ByteSize regionSplitSize,
       @Default("0B") ByteSize regionMaxSize,
       @Default("2560000") long regionSplitKeys,
       @Default("0") long regionMaxKeys,
       @Default("10") int batchSplitLimit,
-      @Default("false") boolean enableRegionBucket,
-      @Default("50MiB") ByteSize regionBucketSize) {
+      @Default("true") boolean enableRegionBucket,
+      @Default("16MiB") ByteSize regionBucketSize) {
     public static final Coprocessor DEFAULT = ConfigRecords.defaults(Coprocessor.class);
 
     public Coprocessor {
@@ -472,7 +472,7 @@ public record StoreServerConfig(
       ConfigChecks.requireAtLeastOne("batch-split-limit", batchSplitLimit);
       ConfigChecks.checkRegionSplitKeys(regionSplitKeys);
       ConfigChecks.checkRegionMaxSize(regionMaxSize, regionSplitSize);
-      ConfigChecks.checkBuckets(enableRegionBucket, regionBucketSize, regionSplitSize);
+      ConfigChecks.requireNonZero("region-bucket-size", regionBucketSize);
       ConfigChecks.checkRegionMaxKeys(regionMaxKeys, regionSplitKeys);
     }
   }

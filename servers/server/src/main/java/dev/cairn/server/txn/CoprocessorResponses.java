@@ -21,8 +21,14 @@ import kvproto.kvrpcpb.TimeDetailV2;
 final class CoprocessorResponses {
   private CoprocessorResponses() {}
 
-  static Response result(Task.Result result, KeyspacePrefix keyspace, ExecDetailsV2 details) {
-    var response = Response.newBuilder().setData(result.data()).setExecDetailsV2(details);
+  /// @param bucketsVersion makes TiDB reload the Region's buckets if its own are older
+  static Response result(
+      Task.Result result, KeyspacePrefix keyspace, ExecDetailsV2 details, long bucketsVersion) {
+    var response =
+        Response.newBuilder()
+            .setData(result.data())
+            .setExecDetailsV2(details)
+            .setLatestBucketsVersion(bucketsVersion);
     var scanned = result.scanned();
     if (scanned != null) {
       var range = keyspace.add(scanned);

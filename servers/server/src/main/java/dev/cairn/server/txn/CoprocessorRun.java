@@ -143,7 +143,8 @@ final class CoprocessorRun {
         checkSafePoint();
         long waitNanos = now - query.arrivedNanos() - processNanos;
         var details = CoprocessorResponses.details(running.source, waitNanos, processNanos);
-        return CoprocessorResponses.result(result, query.keyspace(), details);
+        return CoprocessorResponses.result(
+            result, query.keyspace(), details, view.bucketsVersion());
       }
     }
     if (!wasSuspended) {

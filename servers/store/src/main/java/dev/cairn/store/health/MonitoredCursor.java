@@ -1,10 +1,13 @@
 package dev.cairn.store.health;
 
+import dev.cairn.base.bytes.PairBuffer;
 import dev.cairn.base.env.BlockedCalls;
 import dev.cairn.engine.Cursor;
 
 /// Reports the blocked moves of a cursor.
 record MonitoredCursor(Cursor delegate, BlockedCalls calls) implements Cursor {
+  private static final int STEP_BYTES = 16 << 10;
+
   @Override
   public boolean seekToFirst() {
     try (var _ = calls.enter()) {
@@ -65,6 +68,22 @@ record MonitoredCursor(Cursor delegate, BlockedCalls calls) implements Cursor {
   @Override
   public int valueLength() {
     return delegate.valueLength();
+  }
+
+  /// A few blocks at a time, so that a large batch does not look like one slow read.
+  @Override
+  public boolean readInto(PairBuffer out, int pairsMax, int bytesMax) {
+    do {
+      try (var _ = calls.enter()) {
+        if (!delegate.readInto(out, pairsMax, Math.min(bytesMax, out.usedBytes() + STEP_BYTES))) {
+          return false;
+        }
+      }
+      if (out.size() >= pairsMax || out.usedBytes() >= bytesMax) {
+        return true;
+      }
+    } while (next());
+    return false;
   }
 
   @Override

@@ -75,6 +75,11 @@ final class MonitoredEngine extends ForwardingEngine {
     }
 
     @Override
+    public void prepareBulkScan() {
+      delegate.prepareBulkScan();
+    }
+
+    @Override
     public void close() {
       delegate.close();
     }

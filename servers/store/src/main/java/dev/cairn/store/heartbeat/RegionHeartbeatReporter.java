@@ -147,6 +147,7 @@ public final class RegionHeartbeatReporter {
       }
       pd.reportBuckets(new RegionBuckets(region.id(), bucketVersion, bucketKeys));
     }
+    local.delegate().setBucketsVersion(bucketKeys.isEmpty() ? 0 : bucketVersion);
   }
 
   private List<RegionReport.DownPeer> downPeers(Region region, Peer self) {

@@ -56,6 +56,7 @@ public final class ReadDelegate implements RegionView {
     private final ReadLoad load = new ReadLoad();
     private final WriteLoad writeLoad = new WriteLoad();
     private volatile boolean invalidated;
+    private volatile long bucketsVersion;
 
     /// @param applied supplies the Region's applied index
     public DataHandle(
@@ -128,6 +129,15 @@ public final class ReadDelegate implements RegionView {
   @Override
   public GcSafePoints gcSafePoints() {
     return data.gcSafePoints.get();
+  }
+
+  @Override
+  public long bucketsVersion() {
+    return role.isLeader() ? data.bucketsVersion : 0;
+  }
+
+  public void setBucketsVersion(long version) {
+    data.bucketsVersion = version;
   }
 
   /// Makes [#confirm] fail from now on.

@@ -1,6 +1,7 @@
 package dev.cairn.store.region;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.bytes.PairBuffer;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Reads;
@@ -60,6 +61,11 @@ public final class DataReads implements Reads {
     @Override
     public Cursor cursor(ColumnFamily family, KeyRange range) {
       return reads.cursor(family, range);
+    }
+
+    @Override
+    public void prepareBulkScan() {
+      snapshot.prepareBulkScan();
     }
 
     @Override
@@ -136,6 +142,14 @@ public final class DataReads implements Reads {
     @Override
     public int valueLength() {
       return cursor.valueLength();
+    }
+
+    @Override
+    public boolean readInto(PairBuffer out, int pairsMax, int bytesMax) {
+      int first = out.size();
+      boolean isValid = cursor.readInto(out, pairsMax, bytesMax);
+      out.dropKeyPrefix(first, 1);
+      return onMove(isValid);
     }
 
     @Override
