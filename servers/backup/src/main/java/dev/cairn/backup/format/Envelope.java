@@ -5,6 +5,7 @@ import com.github.luben.zstd.ZstdException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.UnusableDataException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,6 +26,14 @@ final class Envelope {
   private static final byte VERSION = 1;
   private static final int HEADER_BYTES = MAGIC.length + 2 + Integer.BYTES;
   private static final int ZSTD_LEVEL = 1;
+
+  /// Hardly searches for matches, and is about as fast as a copy.
+  private static final int ZSTD_LEVEL_INCOMPRESSIBLE = -1000;
+
+  private static final int SAMPLES = 4;
+  private static final int SAMPLE_BYTES = 16 << 10;
+  private static final int SAMPLED_BYTES_MIN = 512 << 10;
+  private static final int SAVED_BYTES_MIN = SAMPLE_BYTES / 20;
   private static final int TRUSTED_RATIO_MAX = 64;
 
   /// Limits the decoder's window to 8 MiB; `ZSTD_LEVEL` needs 512 KiB.
@@ -59,9 +68,33 @@ final class Envelope {
         HEADER_BYTES
             + (int)
                 Zstd.compressByteArray(
-                    file.array(), HEADER_BYTES, bound, payload, 0, length, ZSTD_LEVEL);
+                    file.array(),
+                    HEADER_BYTES,
+                    bound,
+                    payload,
+                    0,
+                    length,
+                    levelFor(payload, length));
     file.putInt(end, crc(file.array(), end));
     return Arrays.copyOf(file.array(), end + Integer.BYTES);
+  }
+
+  /// Many stored values are compressed or encrypted already. Samples tell at a fraction of the
+  /// cost.
+  private static int levelFor(byte[] payload, int length) {
+    if (length < SAMPLED_BYTES_MIN) {
+      return ZSTD_LEVEL;
+    }
+    byte[] out = new byte[(int) Zstd.compressBound(SAMPLE_BYTES)];
+    for (int sample = 0; sample < SAMPLES; sample++) {
+      int start = (length - SAMPLE_BYTES) / (SAMPLES - 1) * sample;
+      long size =
+          Zstd.compressByteArray(out, 0, out.length, payload, start, SAMPLE_BYTES, ZSTD_LEVEL);
+      if (SAMPLE_BYTES - size >= SAVED_BYTES_MIN) {
+        return ZSTD_LEVEL;
+      }
+    }
+    return ZSTD_LEVEL_INCOMPRESSIBLE;
   }
 
   /// The checksum that a sealed file carries.
@@ -73,19 +106,20 @@ final class Envelope {
   static byte[] open(Kind kind, byte[] file, String where) {
     int prefix = Math.min(file.length, MAGIC.length);
     if (!Arrays.equals(file, 0, prefix, MAGIC, 0, prefix)) {
-      throw new StorageException(where + " is not a Cairn backup file");
+      throw new UnusableDataException(where + " is not a Cairn backup file");
     }
     int end = file.length - Integer.BYTES;
     if (end < HEADER_BYTES) {
-      throw new StorageException(where + " is truncated: it has only " + file.length + " bytes");
+      throw new UnusableDataException(
+          where + " is truncated: it has only " + file.length + " bytes");
     }
     if (crc(file, end) != checksum(file)) {
-      throw new StorageException(where + " is truncated or corrupt: checksum mismatch");
+      throw new UnusableDataException(where + " is truncated or corrupt: checksum mismatch");
     }
     var header = ByteBuffer.wrap(file, MAGIC.length, HEADER_BYTES - MAGIC.length);
     int version = Byte.toUnsignedInt(header.get());
     if (version != VERSION) {
-      throw new StorageException(
+      throw new UnusableDataException(
           where
               + " has backup format version "
               + version
@@ -95,19 +129,19 @@ final class Envelope {
     byte code = header.get();
     int length = header.getInt();
     if (code != kind.code || length < 0 || length > ExternalStorage.OBJECT_BYTES_MAX) {
-      throw new StorageException(where + " is corrupt: it has the wrong kind or length");
+      throw new UnusableDataException(where + " is corrupt: it has the wrong kind or length");
     }
     try {
       byte[] payload = decompress(file, end - HEADER_BYTES, length);
       if (payload.length != length) {
-        throw new StorageException(
+        throw new UnusableDataException(
             where
                 + " is corrupt: its payload is too "
                 + (payload.length < length ? "short" : "long"));
       }
       return payload;
     } catch (ZstdException | IOException e) {
-      throw new StorageException(where + " is corrupt: " + e.getMessage(), e);
+      throw new UnusableDataException(where + " is corrupt: " + e.getMessage(), e);
     }
   }
 

@@ -59,6 +59,7 @@ final class SegmentWriter {
     if (!locks.isEmpty()) {
       return new RangeOutcome.Locked(range, locks);
     }
+    snapshot.data().prepareBulkScan();
     var files =
         new SnapshotWriter(storage, namePrefix, snapshot.position(), spec.backupTs(), fileBytes);
     Consumer<BackupRecord> sink =

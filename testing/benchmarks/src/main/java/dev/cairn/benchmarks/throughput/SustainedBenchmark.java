@@ -6,14 +6,21 @@ import java.io.IOException;
 import java.util.Arrays;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/// Batched puts of 1 KiB by 256 callers, for long enough to include flushes, compactions and
-/// splits. Then the latency at half of the median rate, in an open loop.
+/// Batched puts by 256 callers, for long enough to include flushes, compactions and splits. Then
+/// the latency at half of the median rate, in an open loop.
 @Command(name = "sustained", description = "Puts through flushes, compactions and splits.")
 public final class SustainedBenchmark extends Benchmark {
   private static final int OPEN_LOOP_SECONDS = 20;
 
   @Mixin private final Settings settings = new Settings(200, 2048, _ -> 2_300_000);
+
+  @Option(
+      names = "--value-kib",
+      converter = Positive.class,
+      description = "Size of a value in KiB.")
+  private int valueKib = 1;
 
   @Override
   protected void run() throws IOException, InterruptedException {
@@ -25,14 +32,16 @@ public final class SustainedBenchmark extends Benchmark {
   private void measure(Workspace workspace) throws IOException, InterruptedException {
     var cluster = settings.startCluster(workspace, "");
     var load =
-        "--batch --value-size 1024 --keys %d --pd %s".formatted(settings.keys(), cluster.pd());
+        "--batch --value-size %d --keys %d --pd %s"
+            .formatted(1024L * valueKib, settings.keys(), cluster.pd());
     var full =
         BenchRun.of(
             workspace, settings.firstWarmUpSeconds(), settings.seconds(), load + " --callers 256");
     long[] rates = Arrays.stream(full.eachSecond()).sorted().toArray();
     long median = rates[rates.length / 2];
     System.out.printf(
-        "sustained: %d s of 1 KiB puts over %,d keys%n", settings.seconds(), settings.keys());
+        "sustained: %d s of %d KiB puts over %,d keys%n",
+        settings.seconds(), valueKib, settings.keys());
     System.out.printf("  each second: %s%n", Arrays.toString(full.eachSecond()));
     System.out.printf(
         "  median %,d/s, lowest %,d (%.2f of the median), highest %,d; %d seconds below half the median%n",
