@@ -78,6 +78,9 @@ public interface Engine extends AutoCloseable, Reads {
   /// Creates a writer for an SST file that this or another engine can ingest.
   SstWriter sstWriter(Path file);
 
+  /// Opens a file from [#sstWriter].
+  SstReader sstReader(Path file);
+
   /// Atomically ingests non-overlapping files from [#sstWriter] into one column family, overwriting
   /// existing keys. On return the data is durable and the source files are gone. A corrupt file is
   /// rejected (FILE_CORRUPT) and changes nothing.

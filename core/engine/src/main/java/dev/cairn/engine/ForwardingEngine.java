@@ -101,6 +101,11 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
+  public SstReader sstReader(Path file) {
+    return delegate.sstReader(file);
+  }
+
+  @Override
   public void ingest(ColumnFamily family, List<Path> files) {
     delegate.ingest(family, files);
   }

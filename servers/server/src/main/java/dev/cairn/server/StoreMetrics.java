@@ -53,6 +53,11 @@ final class StoreMetrics {
           }
         })
         .register(registry);
+    CounterWithCallback.builder()
+        .name("cairn_ingested_bytes_total")
+        .help("Size of the files that restores and imports have ingested on this store")
+        .callback(counter -> counter.call((double) store.ingestedBytes()))
+        .register(registry);
     GaugeWithCallback.builder()
         .name("cairn_raft_log_bytes")
         .help("Size of the Raft log on disk in bytes")

@@ -3,6 +3,7 @@ package dev.cairn.store;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.replicated.Epoch;
+import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
@@ -10,6 +11,7 @@ import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.store.corruption.DamagedRegions;
+import dev.cairn.store.ingest.IngestSubmitter;
 import dev.cairn.store.liveness.StoreLiveness;
 import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.message.SplitOutcome;
@@ -32,6 +34,7 @@ final class RaftKv {
 
   private final PeerServices services;
   private final WriteSubmitter writer;
+  private final IngestSubmitter ingests;
   private final LocalReader reader;
   private final LeaderEvictor evictor;
   private final StoreLiveness liveness;
@@ -42,6 +45,7 @@ final class RaftKv {
   RaftKv(
       PeerServices services,
       WriteSubmitter writer,
+      IngestSubmitter ingests,
       LeaderEvictor evictor,
       StoreLiveness liveness,
       DamagedRegions damaged,
@@ -49,6 +53,7 @@ final class RaftKv {
     this.damaged = damaged;
     this.services = services;
     this.writer = writer;
+    this.ingests = ingests;
     this.reader = new LocalReader(services);
     this.evictor = evictor;
     this.liveness = liveness;
@@ -70,6 +75,16 @@ final class RaftKv {
       callback.accept(new WriteOutcome.Refused(error));
     } else {
       writer.submit(validated(delegate), context, command, callback);
+    }
+  }
+
+  void ingest(RegionContext context, List<Mutation.Put> pairs, WriteListener callback) {
+    var delegate = services.regions().get(context.region());
+    var error = validate(context, delegate);
+    if (error != null) {
+      callback.accept(new WriteOutcome.Refused(error));
+    } else {
+      ingests.submit(validated(delegate), pairs, callback);
     }
   }
 

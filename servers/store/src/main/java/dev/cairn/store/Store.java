@@ -4,9 +4,11 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loops;
+import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.DiskUsage;
+import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReadGuard;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
@@ -29,6 +31,7 @@ import dev.cairn.store.fsm.StoreOperations;
 import dev.cairn.store.health.RemoteStoreTracker;
 import dev.cairn.store.health.StoreHealth;
 import dev.cairn.store.heartbeat.StoreHeartbeatReporter;
+import dev.cairn.store.ingest.Ingestion;
 import dev.cairn.store.inspect.RegionChecksumCache;
 import dev.cairn.store.lifecycle.PeerLoader;
 import dev.cairn.store.liveness.StoreLiveness;
@@ -74,6 +77,7 @@ import org.slf4j.LoggerFactory;
 public final class Store implements ReplicatedKv, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Store.class);
   private static final String SNAPSHOT_DIR = "snap";
+  private static final String INGEST_DIR = "ingest";
   private static final int SNAPSHOT_THREADS = 2;
   private static final int SNAPSHOT_QUEUE_MAX = 4096;
   private static final int ABSENT_PEER_QUEUE_MAX = 4096;
@@ -95,6 +99,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   private final PeerServices services;
   private final DamagedRegions damaged;
   private final EngineMaintenance maintenance;
+  private final Ingestion ingestion;
   private final StoreLiveness liveness;
   private final StoreOperations operations;
   private final LeaderEvictor evictor;
@@ -158,10 +163,13 @@ public final class Store implements ReplicatedKv, AutoCloseable {
             config.flush(),
             maintenance::requestFlush,
             flow::debtPercent);
+    this.ingestion =
+        new Ingestion(
+            services, env, config.dataDir().resolve(INGEST_DIR), flow, damaged, this::fail);
     var checksums = new RegionChecksumCache(engine);
     this.operations =
         new StoreOperations(
-            services, snapshots, maintenance, liveness, checksums, damaged, flusher);
+            services, snapshots, maintenance, liveness, checksums, damaged, ingestion, flusher);
     this.evictor = new LeaderEvictor(health, regions, multiRaft);
     var groups = new ReplicaReads.RaftState(multiRaft::isHibernated, multiRaft::committed);
     this.replicaReads =
@@ -171,7 +179,15 @@ public final class Store implements ReplicatedKv, AutoCloseable {
         new RaftMessageRouter(
             operations, liveness, replicaReads, evictor, damaged, absentPeerPool, backlogMax);
     var writer = new WriteSubmitter(services, flow, followerFlow, backlogMax);
-    this.kv = new RaftKv(services, writer, evictor, liveness, damaged, () -> failure.get() != null);
+    this.kv =
+        new RaftKv(
+            services,
+            writer,
+            ingestion.submitter(),
+            evictor,
+            liveness,
+            damaged,
+            () -> failure.get() != null);
     this.inspection = new Inspection(engine, deps.log(), regions, checksums);
     this.ticker = createTicker(deps, config);
   }
@@ -257,6 +273,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   /// Opens the stored peers and starts ticking them.
   public void start() throws IOException {
     snapshots.recover();
+    ingestion.files().recover();
     PeerLoader.loadAll(services.engine(), services.log(), operations.registry());
     services
         .pd()
@@ -265,6 +282,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
                 id, regions, multiRaft, this::runPreAdminHook, this::onRecoveryPlan, this::fail));
     multiRaft.start();
     ticker.start();
+    ingestion.startCollecting(maintenance::requestFlush);
     health.onSample(evictor::onSample);
     var pdLossEvictor = new PdLossEvictor(services);
     health.onSample(_ -> pdLossEvictor.onSample());
@@ -295,6 +313,20 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   @Override
   public void write(RegionContext context, WriteCommand command, WriteListener callback) {
     kv.write(context, command, callback);
+  }
+
+  @Override
+  public boolean ingestsFiles() {
+    return services.pd().formatLevel().includes(FormatLevel.LEVEL_3);
+  }
+
+  @Override
+  public void ingest(RegionContext context, List<Mutation.Put> pairs, WriteListener callback) {
+    if (ingestsFiles()) {
+      kv.ingest(context, pairs, callback);
+    } else {
+      ReplicatedKv.super.ingest(context, pairs, callback);
+    }
   }
 
   @Override
@@ -436,6 +468,11 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     return multiRaft.metrics();
   }
 
+  /// The size of the files that [#ingest] has added to this store's replicas since its start.
+  public long ingestedBytes() {
+    return ingestion.applier().ingestedBytes();
+  }
+
   /// The number of hibernated peers.
   public int hibernatedCount() {
     return multiRaft.hibernatedCount();
@@ -470,6 +507,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     flow.pacer().close();
     liveness.close();
     absentPeerPool.close();
+    ingestion.close();
     multiRaft.close();
     flusher.close();
     snapshots.close();

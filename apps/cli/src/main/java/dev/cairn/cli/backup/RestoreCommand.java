@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
       "Restores a full backup, or the state at a point in time.",
       "",
       "The target must be empty: the whole cluster, or the keys under --prefix. Keep clients away"
-          + " from it until the restore has finished. The backup is checked before anything is"
-          + " written, and the result is verified. Repeat an interrupted command to continue it.",
+          + " from it until the restore has finished. A backup that is incomplete or damaged"
+          + " leaves no keys, and the result is verified. Repeat an interrupted command to continue it.",
       ""
     },
     footer = {
@@ -131,7 +131,8 @@ public final class RestoreCommand extends CommandGroup {
               var index = LogIndexReader.read(log);
               var time = given == null ? new TimeArgument(latest(job, index), zone) : given;
               console.note("Reading the log up to " + time.describe());
-              return RestoreSource.point(full, log, index, time.tso(), scratch.engine());
+              return RestoreSource.point(
+                  full, log, index, time.tso(), scratch.engine(), LogIndexReader::fetchAll);
             });
       }
     }

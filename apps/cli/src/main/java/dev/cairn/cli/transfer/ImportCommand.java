@@ -1,13 +1,20 @@
 package dev.cairn.cli.transfer;
 
+import dev.cairn.backup.cluster.PairIngester;
 import dev.cairn.cli.raw.DataFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.tools.transfer.BulkWriter;
+import dev.cairn.tools.transfer.DataMode;
 import dev.cairn.tools.transfer.Importer;
 import dev.cairn.tools.transfer.TransferProgress;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,6 +61,12 @@ public final class ImportCommand implements Callable<Integer> {
   @Option(names = "--quiet", description = "Do not print progress.")
   private boolean quiet;
 
+  @Option(
+      names = "--ingest",
+      description =
+          "Ingest transactional keys as files, as is done for raw keys. Faster, but it bypasses transactions, so no client may use these keys meanwhile.")
+  private boolean ingest;
+
   ImportCommand(Console console) {
     this.console = console;
   }
@@ -63,12 +76,33 @@ public final class ImportCommand implements Callable<Integer> {
     var mode = modes.mode(spec);
     var progress = new TransferProgress("imported", quiet ? _ -> {} : console::note);
     try (var in = file.equals("-") ? console.in() : new FileInputStream(file);
-        var client = data.connect()) {
-      new Importer(client, mode, progress).run(in);
+        var client = data.connect();
+        var connection = data.cluster().connect(1)) {
+      new Importer(client, mode, progress, found -> bulkWriter(connection, found)).run(in);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + file, e);
     }
     progress.finish();
     return Exit.OK;
+  }
+
+  private Optional<BulkWriter> bulkWriter(ClusterConnection connection, DataMode mode) {
+    var ingester = mode == DataMode.RAW || ingest ? PairIngester.open(connection) : null;
+    if (ingester == null && ingest) {
+      console.note(
+          "warning: using ordinary writes; --ingest needs Cairn at format level 3, and the admin role");
+    }
+    return ingester == null
+        ? Optional.empty()
+        : Optional.of(new IngestWriter(ingester, codec(connection, mode), mode));
+  }
+
+  private KeyCodec codec(ClusterConnection connection, DataMode mode) {
+    var keyspace = data.keyspace();
+    if (keyspace == null) {
+      return mode == DataMode.RAW ? KeyCodec.RAW : KeyCodec.TXN;
+    }
+    int id = PdClient.await(connection.pd().keyspace(keyspace)).getId();
+    return mode == DataMode.RAW ? KeyCodec.raw(id) : KeyCodec.txn(id);
   }
 }

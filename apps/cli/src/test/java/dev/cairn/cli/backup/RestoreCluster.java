@@ -1,10 +1,12 @@
 package dev.cairn.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.cairn.backup.cluster.PairIngester;
 import dev.cairn.backup.cluster.ProgressListener;
 import dev.cairn.backup.cluster.RestoreJob;
 import dev.cairn.backup.restore.RestoreSource;
@@ -86,6 +88,17 @@ final class RestoreCluster implements AutoCloseable {
 
   /// Restores one part at a time, and runs `action` when `phase` begins.
   RestoreJob.Result restore(Path backup, String phase, Runnable action) {
+    return restore(backup, new RestoreJob.Options(Key.EMPTY, 1, TIMEOUT, false), phase, action);
+  }
+
+  /// The same, as if the backup were too large to be checked first.
+  RestoreJob.Result restoreInOnePass(Path backup, String phase, Runnable action) {
+    return restore(backup, new RestoreJob.Options(Key.EMPTY, 1, TIMEOUT, false, 0), phase, action);
+  }
+
+  private RestoreJob.Result restore(
+      Path backup, RestoreJob.Options options, String phase, Runnable action) {
+    await().atMost(TIMEOUT).until(() -> PairIngester.open(connection) != null);
     var progress =
         new ProgressListener() {
           @Override
@@ -98,7 +111,7 @@ final class RestoreCluster implements AutoCloseable {
           @Override
           public void advance(long units, long movedBytes) {}
         };
-    var options = new RestoreJob.Options(Key.EMPTY, 1, TIMEOUT, false);
+
     try (var storage = Storages.open(new StorageConfig(backup.toString(), ""), env);
         var http = JsonHttpClient.local(TIMEOUT)) {
       var admin = new HttpPdAdmin(new PdHttpClient(List.of(pd.clientAddress()), http));

@@ -2,6 +2,7 @@ package dev.cairn.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.cairn.backup.format.BackupRecord;
@@ -229,6 +230,57 @@ final class RestoreCommandTest {
       // This needs an empty target without an unfinished restore.
       Files.write(lastFile, intact);
       assertThat(restore(cluster, Exit.OK, backup)).doesNotContain("earlier run");
+    }
+  }
+
+  @Test
+  void aDamagedFileUndoesASinglePassAndSparesOtherKeys() throws IOException {
+    var large = "v".repeat(2 << 20);
+    var backup =
+        Path.of(backup(raw("a", "1"), version("b", large), version("c", "3"), raw("z", "4")));
+    var lastFile = backup.resolve("data/1");
+    byte[] intact = Files.readAllBytes(lastFile);
+    Runnable never = () -> fail("this phase must not begin");
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      Files.delete(lastFile);
+      assertThatThrownBy(() -> cluster.restoreInOnePass(backup, "restore", never))
+          .hasMessageContaining("is missing");
+
+      Files.write(lastFile, Arrays.copyOf(intact, intact.length - 1));
+      Runnable isLoaded = () -> assertThat(cluster.txnGet("b")).isEqualTo(large);
+      assertThatThrownBy(() -> cluster.restoreInOnePass(backup, "undo", isLoaded))
+          .hasMessageContainingAll("data/1", "truncated", "nothing was restored");
+      assertThat(cluster.rawGet("a") + cluster.txnGet("b") + cluster.txnGet("c")).isEmpty();
+      assertThat(cluster.run(Exit.OK, "restore", "abort")).contains("no unfinished restore");
+
+      assertThatThrownBy(
+              () -> cluster.restoreInOnePass(backup, "undo", () -> cluster.rawPut("aa", "mine", 0)))
+          .hasMessageContainingAll("truncated", "not empty", "unfinished");
+      assertThat(cluster.rawGet("aa")).isEqualTo("mine");
+
+      cluster.run(Exit.OK, "raw", "delete", "aa");
+      Files.write(lastFile, intact);
+      assertThat(cluster.restoreInOnePass(backup, "check", never).keys()).isEqualTo(4);
+      isLoaded.run();
+    }
+  }
+
+  @Test
+  void anInterruptedSinglePassContinues() {
+    var backup = Path.of(backup(version("a", "1"), version("z", "2")));
+    var lastFile = backup.resolve("data/1");
+    var away = dir.resolve("away");
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      assertThatThrownBy(
+              () -> cluster.restoreInOnePass(backup, "restore", () -> move(lastFile, away)))
+          .hasMessageContaining("repeat the command");
+      move(away, lastFile);
+
+      var result = cluster.restoreInOnePass(backup, "", () -> {});
+
+      assertThat(result.skippedParts()).isOne();
+      assertThat(result.keys()).isEqualTo(2);
+      assertThat(cluster.txnGet("z")).isEqualTo("2");
     }
   }
 

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -81,6 +82,26 @@ final class ExportImportTest {
     assertThat(shop.raw().scan(Range.prefix("pipe")).toList()).isEqualTo(pairs);
     assertThat(v2.text("export --raw --keyspace shop --prefix pipe/")).isEqualTo(export);
     assertThat(v2.text("raw scan --keyspace DEFAULT --prefix pipe/")).isEmpty();
+  }
+
+  @Test
+  void aLargeInputArrivesWholeInAnyOrder() {
+    var lines =
+        IntStream.range(10_000, 17_000)
+            .mapToObj(i -> pair("large/" + i, "v".repeat(1 + i % 300)))
+            .toList();
+    var sorted = String.join("", lines);
+    var expiring = "{\"key\":\"large/ttl\",\"value\":\"v\",\"expires_at\":4000000000}\n";
+
+    v2.run(0, "import --raw --keyspace shop", sorted + expiring);
+    assertThat(v2.text("export --raw --keyspace shop --prefix large/"))
+        .contains(sorted, "expires_at");
+    assertThat(v2.run(0, "import --txn --ingest --keyspace shop", sorted))
+        .doesNotContain("warning");
+    assertThat(v2.text("export --txn --keyspace shop --prefix large/")).contains(sorted);
+    v1.run(0, "import --raw", String.join("", lines.reversed()));
+    assertThat(v1.text("export --raw --prefix large/")).contains(sorted);
+    assertThat(v1.run(1, "import --raw", sorted + expiring)).containsIgnoringCase("ttl");
   }
 
   @Test

@@ -3,7 +3,7 @@ package dev.cairn.tools.transfer;
 import dev.cairn.client.KeyValue;
 
 /// One line of an export.
-sealed interface ExportLine {
+public sealed interface ExportLine {
   /// The first line.
   ///
   /// @param timestamp of the snapshot, for information; 0 if there is none
@@ -13,7 +13,7 @@ sealed interface ExportLine {
   ///
   /// @param expiresAt in seconds since the Unix epoch, or [#NEVER]
   record Pair(KeyValue data, long expiresAt) implements ExportLine {
-    static final long NEVER = 0;
+    public static final long NEVER = 0;
 
     int size() {
       return data.key().length + data.value().length;

@@ -8,11 +8,14 @@ import dev.cairn.client.internal.transport.Futures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Pairs that are written together. Of two with the same key, the later one wins.
 final class ImportBatch {
@@ -22,6 +25,12 @@ final class ImportBatch {
 
   private final Map<ByteString, ExportLine.Pair> pairs = new LinkedHashMap<>();
   private long bytes;
+  private @Nullable BulkWriter bulk;
+
+  /// Makes later batches large, and offers them to `writer` if their keys ascend.
+  void use(BulkWriter writer) {
+    bulk = writer;
+  }
 
   void add(ExportLine.Pair pair) {
     pairs.put(ByteString.copyFrom(pair.data().key()), pair);
@@ -29,7 +38,11 @@ final class ImportBatch {
   }
 
   boolean isFull() {
-    return pairs.size() >= PAIRS_MAX || bytes >= BYTES_MAX;
+    return bulk == null ? fillsWrite(pairs.size(), bytes) : bulk.isFull(pairs.size(), bytes);
+  }
+
+  private static boolean fillsWrite(int count, long size) {
+    return count >= PAIRS_MAX || size >= BYTES_MAX;
   }
 
   /// Writes the pairs that have not expired, and empties the batch.
@@ -39,19 +52,39 @@ final class ImportBatch {
         pairs.values().stream()
             .filter(pair -> pair.expiresAt() == ExportLine.Pair.NEVER || pair.expiresAt() > now)
             .toList();
-    if (!live.isEmpty()) {
-      repeatIfUndetermined(() ->
-          client.retry(() -> {
-            switch (mode) {
-              case RAW -> writeRaw(client, live);
-              case TXN -> writeTransaction(client, live);
-            }
-          }));
+    if (bulk == null || !ascends(live) || !bulk.tryWrite(live)) {
+      writeInSlices(client, mode, live);
     }
     live.forEach(progress::add);
     progress.addExpired(pairs.size() - live.size());
     pairs.clear();
     bytes = 0;
+  }
+
+  private static boolean ascends(List<ExportLine.Pair> live) {
+    return IntStream.range(1, live.size())
+        .allMatch(i ->
+            Arrays.compareUnsigned(live.get(i - 1).data().key(), live.get(i).data().key()) < 0);
+  }
+
+  private static void writeInSlices(CairnClient client, DataMode mode, List<ExportLine.Pair> live) {
+    int start = 0;
+    long size = 0;
+    for (int end = 1; end <= live.size(); end++) {
+      size += live.get(end - 1).size();
+      if (end == live.size() || fillsWrite(end - start, size)) {
+        var slice = live.subList(start, end);
+        repeatIfUndetermined(() ->
+            client.retry(() -> {
+              switch (mode) {
+                case RAW -> writeRaw(client, slice);
+                case TXN -> writeTransaction(client, slice);
+              }
+            }));
+        start = end;
+        size = 0;
+      }
+    }
   }
 
   /// Writing the same pairs twice is harmless, so a change of leader need not end a long import.

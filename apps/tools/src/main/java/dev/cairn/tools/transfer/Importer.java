@@ -6,12 +6,18 @@ import dev.cairn.client.CairnClient;
 import dev.cairn.tools.io.ErrorLine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Imports one input in order. It holds exports, each from its header to its end line, or pairs
 /// without a header. At a bad line, everything before it is imported and nothing after it.
 public final class Importer {
+  /// Ordinary writes come first. They suit a small input, and get all of the stores' checks.
+  private static final int BATCHES_BEFORE_BULK = 4;
+
   private final CairnClient client;
+  private final Function<DataMode, Optional<BulkWriter>> bulk;
   private final TransferProgress progress;
   private final ImportBatch batch = new ImportBatch();
   private @Nullable DataMode mode;
@@ -19,9 +25,17 @@ public final class Importer {
   private boolean isEmpty = true;
   private long pairsSinceHeader;
   private long importedLines;
+  private long batches;
 
   /// If `mode` is null, the input's header decides it.
-  public Importer(CairnClient client, @Nullable DataMode mode, TransferProgress progress) {
+  ///
+  /// @param bulk asked at most once, when the input turns out to be large
+  public Importer(
+      CairnClient client,
+      @Nullable DataMode mode,
+      TransferProgress progress,
+      Function<DataMode, Optional<BulkWriter>> bulk) {
+    this.bulk = bulk;
     this.client = client;
     this.mode = mode;
     this.progress = progress;
@@ -102,6 +116,9 @@ public final class Importer {
     try {
       if (mode != null) {
         batch.write(client, mode, progress);
+        if (progress.pairs() > 0 && ++batches == BATCHES_BEFORE_BULK) {
+          bulk.apply(mode).ifPresent(batch::use);
+        }
       }
     } catch (CairnException | IllegalArgumentException e) {
       throw new CairnException(

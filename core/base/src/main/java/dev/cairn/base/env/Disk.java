@@ -40,6 +40,21 @@ public interface Disk {
   /// Renames within one file system, replacing `to` if it exists, atomically.
   void rename(Path from, Path to) throws IOException;
 
+  /// Gives the content of a synced file, which must not change any more, a second name. It is a
+  /// hard link where possible, and otherwise a synced copy.
+  default void link(Path existing, Path link) throws IOException {
+    try (var source = openForRead(existing);
+        var target = openForWrite(link)) {
+      var buffer = ByteBuffer.allocate(Math.clamp(source.size(), 1, 1 << 20));
+      for (long position = 0;
+          source.read(buffer.clear(), position) > 0;
+          position += buffer.limit()) {
+        target.write(buffer.flip(), position);
+      }
+      target.sync();
+    }
+  }
+
   /// Makes names in `directory` durable.
   void syncDirectory(Path directory) throws IOException;
 

@@ -13,7 +13,8 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
   /// keyspace-level GC to PD, and shared locks to the `lock` column family.
   public static final FormatLevel LEVEL_2 = new FormatLevel(2);
 
-  /// Lets a store's Raft log hold Regions whose split is not flushed to its engine yet.
+  /// Lets a store's Raft log hold Regions whose split is not flushed to its engine yet, and entries
+  /// that ingest files.
   public static final FormatLevel LEVEL_3 = new FormatLevel(3);
 
   /// The highest level that this binary can read and write.

@@ -10,6 +10,7 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
 import dev.cairn.engine.PutListeners;
 import dev.cairn.engine.Snapshot;
+import dev.cairn.engine.SstReader;
 import dev.cairn.engine.SstWriter;
 import dev.cairn.engine.WriteBatch;
 import java.io.IOException;
@@ -230,6 +231,11 @@ public final class MemoryEngine implements Engine {
   public SstWriter sstWriter(Path file) {
     checkOpen();
     return new MemorySstWriter(disk, file);
+  }
+
+  @Override
+  public SstReader sstReader(Path file) {
+    return new MemorySstReader(read(disk, file));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.cairn.engine.replicated;
 
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,18 @@ public interface ReplicatedKv {
   /// Replicates and applies a command. `listener` is called exactly once: on the caller's thread if
   /// the command is rejected immediately, otherwise on a store thread, which it must not block.
   void write(RegionContext context, WriteCommand command, WriteListener listener);
+
+  /// Whether [#ingest] uses files, so that it is not limited by the size of a log entry.
+  default boolean ingestsFiles() {
+    return false;
+  }
+
+  /// Writes many pairs, like [#write], but as sorted files that bypass the Raft log and the
+  /// memtables. Of two with the same key, the later one wins. The column families become visible
+  /// one after another, `write` last. Without [#ingestsFiles] it is an ordinary write.
+  default void ingest(RegionContext context, List<Mutation.Put> pairs, WriteListener listener) {
+    write(context, new WriteCommand.Mutate(List.copyOf(pairs)), listener);
+  }
 
   /// Requests a linearizable read, which sees every write acknowledged before this call. `callback`
   /// is called exactly once: on the caller's thread for a lease read or an immediate rejection,

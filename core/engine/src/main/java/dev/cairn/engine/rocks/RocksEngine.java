@@ -12,6 +12,7 @@ import dev.cairn.engine.PutListener;
 import dev.cairn.engine.PutListeners;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
+import dev.cairn.engine.SstReader;
 import dev.cairn.engine.SstWriter;
 import dev.cairn.engine.WriteBatch;
 import java.nio.file.Path;
@@ -320,6 +321,11 @@ public final class RocksEngine implements Engine {
   public SstWriter sstWriter(Path file) {
     checkOpen();
     return new RocksSstWriter(file, errors);
+  }
+
+  @Override
+  public SstReader sstReader(Path file) {
+    return SortedPairs.open(file);
   }
 
   @Override

@@ -14,7 +14,8 @@ import org.rocksdb.SstFileWriter;
 
 /// Writes SST files that other stores and other RocksDB readers can ingest. Not thread-safe.
 final class RocksSstWriter implements SstWriter {
-  /// Readable by RocksDB 6.6 and later, including TiKV's.
+  /// With XXH3 checksums, readable by RocksDB 6.27 and later. CRC-32C is several times slower in
+  /// RocksDB's portable build.
   private static final int FORMAT_VERSION = 5;
 
   private final Path file;
@@ -34,7 +35,7 @@ final class RocksSstWriter implements SstWriter {
                 new BlockBasedTableConfig()
                     .setNoBlockCache(true)
                     .setFormatVersion(FORMAT_VERSION)
-                    .setChecksumType(ChecksumType.kCRC32c)
+                    .setChecksumType(ChecksumType.kXXH3)
                     .setBlockSize(NativeOptions.BLOCK_BYTES)
                     .setFilterPolicy(bloom));
     writer = new SstFileWriter(environment, options);

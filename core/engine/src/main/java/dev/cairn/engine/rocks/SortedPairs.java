@@ -1,5 +1,6 @@
 package dev.cairn.engine.rocks;
 
+import dev.cairn.engine.SstReader;
 import java.nio.file.Path;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -9,7 +10,7 @@ import org.rocksdb.SstFileReaderIterator;
 
 /// Iterates in order over the pairs of an external SST file, starting before the first. Not
 /// thread-safe.
-public final class SortedPairs implements AutoCloseable {
+public final class SortedPairs implements SstReader {
   private final Path file;
   private final RocksErrorMapper failures;
   private final Options options = new Options();
@@ -40,8 +41,7 @@ public final class SortedPairs implements AutoCloseable {
     }
   }
 
-  /// Moves to the next pair; false at the end. Throws [dev.cairn.base.error.CorruptionException] if
-  /// the file is corrupt there.
+  @Override
   public boolean next() {
     if (started) {
       pairs.next();
@@ -60,11 +60,12 @@ public final class SortedPairs implements AutoCloseable {
     }
   }
 
-  /// The current key, as stored in the file.
+  @Override
   public byte[] key() {
     return pairs.key();
   }
 
+  @Override
   public byte[] value() {
     return pairs.value();
   }

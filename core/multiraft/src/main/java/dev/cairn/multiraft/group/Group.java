@@ -111,6 +111,11 @@ public final class Group {
     return node.term();
   }
 
+  /// The index of the last entry, durable or not.
+  public long lastIndex() {
+    return node.lastIndex();
+  }
+
   /// The leader's peer id, or 0 if it is unknown.
   public long leader() {
     return node.leader();

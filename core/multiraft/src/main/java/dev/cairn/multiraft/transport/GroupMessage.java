@@ -124,6 +124,16 @@ public sealed interface GroupMessage {
     }
   }
 
+  /// Names the files that belong to a log entry. As a message, it asks the recipient for them. It
+  /// also heads the stream that carries them; see [Transport#sendFiles]. Needs format level 3.
+  ///
+  /// @param index the entry's index; 0 if it is not proposed yet
+  /// @param entry the entry's data; opaque to the transport
+  @SuppressWarnings("ArrayRecordComponent") // read once, never compared
+  record EntryFiles(
+      long group, PeerRef from, PeerRef to, MessageEpoch epoch, long index, byte[] entry)
+      implements GroupMessage {}
+
   /// The group no longer exists: it was merged into `target`.
   record Merged(long group, PeerRef from, PeerRef to, MessageEpoch epoch, long target)
       implements GroupMessage {}

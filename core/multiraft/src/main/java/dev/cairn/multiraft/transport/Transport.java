@@ -18,6 +18,12 @@ public interface Transport {
   void sendSnapshot(
       GroupMessage.OfRaft message, OutgoingSnapshot snapshot, Consumer<SnapshotResult> done);
 
+  /// Streams the files of a log entry to [TransportListener#onFiles], as a snapshot is streamed.
+  default void sendFiles(
+      GroupMessage.EntryFiles message, OutgoingSnapshot files, Consumer<SnapshotResult> done) {
+    done.accept(SnapshotResult.FAILED);
+  }
+
   /// Calls `found` with a store's address (host:port) on any thread, or never if it is unknown.
   default void locate(long store, Consumer<String> found) {}
 

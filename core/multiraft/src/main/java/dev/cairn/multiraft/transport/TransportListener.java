@@ -1,6 +1,9 @@
 package dev.cairn.multiraft.transport;
 
-/// Receives messages and connection events from the transport. Thread-safe; never blocks.
+import java.io.IOException;
+import java.nio.file.Path;
+
+/// Receives messages and connection events from the transport. Thread-safe; only [#onFiles] blocks.
 public interface TransportListener {
   /// Delivers a message to a peer on this store.
   void deliver(GroupMessage message);
@@ -9,6 +12,16 @@ public interface TransportListener {
   /// later.
   default boolean acceptsSnapshots() {
     return true;
+  }
+
+  /// Whether this store would take the files of one of the group's log entries now.
+  default boolean acceptsFiles(long group) {
+    return false;
+  }
+
+  /// Moves the synced files of a log entry out of `directory`, and keeps them through a crash.
+  default void onFiles(GroupMessage.EntryFiles message, Path directory) throws IOException {
+    throw new IOException("this server's log entries have no files");
   }
 
   /// Reports that a message to a peer was dropped because its store is unreachable.

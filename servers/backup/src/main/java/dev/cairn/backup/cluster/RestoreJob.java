@@ -1,10 +1,9 @@
 package dev.cairn.backup.cluster;
 
-import com.google.protobuf.ByteString;
 import dev.cairn.backup.restore.RestoreSource;
+import dev.cairn.backup.storage.UnusableDataException;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.bytes.RegionBounds;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -14,28 +13,25 @@ import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRetries;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.Semaphore;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
+import kvproto.cairnpb.RestoreDescribeResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Restores a [RestoreSource] into a cluster. Blocking.
 ///
-/// It reads the source twice. The first pass verifies the files and computes the expected checksum;
-/// the cluster is changed only after it and all other checks have passed. From then on PD holds the
-/// restore's state, so that a rerun continues after a failure.
+/// Before it changes the cluster, it makes every check that needs no data file's content. A large
+/// source is then read once: each file is verified as it is loaded, and a bad one undoes the load.
+/// Otherwise a first pass verifies all files. PD holds the restore's state, so that a rerun
+/// continues after a failure.
 public final class RestoreJob {
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(30);
 
-  /// The size of a write request.
-  private static final long BATCH_BYTES = 1 << 20;
-
-  private static final int RECORD_OVERHEAD_BYTES = 32;
-  private static final int SPLIT_BATCH_KEYS = 32;
-  private static final int SPLIT_RETRIES = 4;
+  /// A smaller source is not worth any files.
+  private static final long INGESTED_BYTES_MIN = 1 << 20;
 
   /// Verification leaves out pairs that expire this soon, plus the time that the restore has taken.
   private static final Duration EXPIRY_MARGIN = Duration.ofMinutes(5);
@@ -51,11 +47,21 @@ public final class RestoreJob {
   /// How to restore.
   ///
   /// @param prefix goes in front of every key; empty for none
-  /// @param concurrency how many parts are read at a time; twice as many writes are in flight
+  /// @param concurrency how many parts are read at a time
   /// @param retryTimeout how long one request is retried
   /// @param forceTimestamp whether PD's timestamp may advance by more than a day
+  /// @param checkFirstBytes a source up to this size is verified before anything is written
   public record Options(
-      Key prefix, int concurrency, Duration retryTimeout, boolean forceTimestamp) {}
+      Key prefix,
+      int concurrency,
+      Duration retryTimeout,
+      boolean forceTimestamp,
+      long checkFirstBytes) {
+    /// With a size whose first pass takes a few seconds.
+    public Options(Key prefix, int concurrency, Duration retryTimeout, boolean forceTimestamp) {
+      this(prefix, concurrency, retryTimeout, forceTimestamp, 256 << 20);
+    }
+  }
 
   /// A finished and verified restore.
   ///
@@ -106,7 +112,7 @@ public final class RestoreJob {
     long startSeconds = nowSeconds();
     var manifest = source.manifest();
     var keys = new RestoreKeys(manifest.rawFormat(), options.prefix());
-    int keyBytesMax = checkStores(manifest.rawFormat());
+    var stores = checkStores(manifest.rawFormat());
     long newestTs = Math.max(source.timestamp(), manifest.finishedTs());
     var earlier = journal.task();
     var task = identify(source, newestTs, earlier);
@@ -116,7 +122,22 @@ public final class RestoreJob {
       // Fail before the long read where the ranges do not depend on it.
       requireEmpty(keys.targetRanges(List.of()));
     }
-    var survey = survey(source, keys, task, keyBytesMax);
+
+    var parts = source.parts();
+    var remaining = earlier == null ? parts : journal.unfinished(parts);
+    long bytes = RestoreLoader.size(parts);
+    var survey =
+        new RestoreSurvey(keys, task.commitTs(), stores.getMaxKeySize(), nowSeconds(), bytes);
+    var input =
+        new RestoreLoader.Input(
+            source, keys, task.commitTs(), options.concurrency(), this::nowSeconds);
+    var loader = new RestoreLoader(input, target, survey, progress);
+    boolean checksFirst =
+        bytes <= options.checkFirstBytes() || !canUndo(stores) || !source.checkFilesExist();
+    loader.check(
+        checksFirst
+            ? parts
+            : parts.stream().filter(Predicate.not(Set.copyOf(remaining)::contains)).toList());
     var ranges = keys.targetRanges(survey.heads());
     if (earlier == null) {
       requireEmpty(ranges);
@@ -125,29 +146,30 @@ public final class RestoreJob {
     }
 
     var warnings = new ArrayList<>(source.warnings());
-    var parts = source.parts();
-    var remaining = journal.unfinished(parts);
-    var bounds = survey.splitKeys();
     PairChecksum checksum;
     try {
-      keyspaces.apply(options.prefix().isEmpty());
-      for (int id : keyspaces.undefined(survey.heads())) {
-        warnings.add(
-            "keys of keyspace id %d were restored, but the full backup does not define it; create keyspaces in their original order with 'cairn ctl keyspace create'"
-                .formatted(id));
-      }
       if (remaining.size() == parts.size()) {
-        split(bounds, warnings::add);
+        var bounds = checksFirst ? survey.splitKeys() : RestoreSplitter.boundsOf(parts);
+        new RestoreSplitter(cluster.pd(), progress).split(bounds, warnings::add);
       }
-      write(source, remaining, keys, task);
-      checksum = verify(task, survey, cut(ranges, bounds), startSeconds);
+      if (checksFirst) {
+        // In a live cluster, another keyspace could otherwise take an id that the keys use.
+        keyspaces.apply(options.prefix().isEmpty());
+      }
+      long ingestBytes = bytes > INGESTED_BYTES_MIN ? stores.getIngestBytes() : 0;
+      loader.write(remaining, ingestBytes, part -> journal.finishPart(task, part));
+      if (!checksFirst) {
+        keyspaces.apply(true);
+      }
+      keyspaces.undefined(survey.heads()).forEach(id -> warnings.add(undefinedKeyspace(id)));
+      checksum = verify(task, survey, cut(ranges, survey.splitKeys()), startSeconds);
       journal.finish(task);
+    } catch (UnusableDataException unusable) {
+      throw checksFirst
+          ? unfinishedError(unusable.getMessage(), unusable)
+          : undo(loader, earlier == null ? loader.started() : parts, task, unusable);
     } catch (CairnException failed) {
-      throw new CairnException(
-          ErrorCode.REQUEST_FAILED,
-          failed.getMessage()
-              + "; the restore is unfinished: repeat the command to continue, or give it up with 'cairn restore abort'",
-          failed);
+      throw unfinishedError(failed.getMessage(), failed);
     }
     return new Result(
         task,
@@ -160,8 +182,48 @@ public final class RestoreJob {
         warnings);
   }
 
-  /// Checks the raw format and returns the longest key that the stores accept.
-  private int checkStores(RawFormat format) {
+  /// Whether a load could be undone without a trace. Under a prefix the cluster has clients, and a
+  /// log backup would keep the versions.
+  private boolean canUndo(RestoreDescribeResponse stores) {
+    return stores.getIngestBytes() > 0
+        && options.prefix().isEmpty()
+        && !new LogTaskAdmin(cluster.pd()).status().hasTask();
+  }
+
+  /// Deletes what was loaded, and returns the error to report.
+  private CairnException undo(
+      RestoreLoader loader,
+      List<RestoreSource.Part> parts,
+      RestoreTask task,
+      UnusableDataException cause) {
+    try {
+      journal.forgetParts(task);
+      loader.undo(parts);
+      target.requireEmpty(KeyRange.ALL, nowSeconds(), "a client may have written it");
+      journal.finish(task);
+      return new UnusableDataException(cause.getMessage() + "; nothing was restored", cause);
+    } catch (CairnException failed) {
+      return unfinishedError(
+          cause.getMessage() + "; while deleting the restored keys: " + failed.getMessage(),
+          failed);
+    }
+  }
+
+  private static CairnException unfinishedError(@Nullable String reason, CairnException cause) {
+    return new CairnException(
+        ErrorCode.REQUEST_FAILED,
+        reason
+            + "; the restore is unfinished: repeat the command to continue, or give it up with 'cairn restore abort'",
+        cause);
+  }
+
+  private static String undefinedKeyspace(int id) {
+    return "keys of keyspace id %d were restored, but the full backup does not define it; create keyspaces in their original order with 'cairn ctl keyspace create'"
+        .formatted(id);
+  }
+
+  /// Checks the raw format and returns the limits of the stores.
+  private RestoreDescribeResponse checkStores(RawFormat format) {
     var stores = target.describe();
     if (!stores.getRawFormat().equals(format.name())) {
       throw new CairnException(
@@ -169,7 +231,7 @@ public final class RestoreJob {
           "the backup has raw format %s, but the target has %s; its storage.api-version and storage.enable-ttl must match those of the cluster that was backed up"
               .formatted(format, stores.getRawFormat()));
     }
-    return stores.getMaxKeySize();
+    return stores;
   }
 
   /// Returns the restore to continue, or a new one whose commit ts is after `newestTs`.
@@ -198,24 +260,6 @@ public final class RestoreJob {
     ranges.forEach(range -> target.requireEmpty(range, nowSeconds(), advice));
   }
 
-  private RestoreSurvey survey(
-      RestoreSource source, RestoreKeys keys, RestoreTask task, int keyBytesMax) {
-    var parts = source.parts();
-    var survey = new RestoreSurvey(keys, task.commitTs(), keyBytesMax, nowSeconds(), size(parts));
-    progress.begin("check", size(parts));
-    RestoreTasks.forEach(
-        parts,
-        options.concurrency(),
-        part -> {
-          var meter = new PartMeter(part);
-          source.read(
-              part,
-              records -> meter.advance(survey.add(RestorePair.of(records, keys, nowSeconds()))));
-          meter.finish();
-        });
-    return survey;
-  }
-
   private void advanceTimestamp(long commitTs) {
     if (timestamp() > commitTs) {
       return;
@@ -232,77 +276,6 @@ public final class RestoreJob {
             refused);
       }
     }
-  }
-
-  /// Splitting only speeds the restore up, as stores split large Regions themselves.
-  private void split(List<Key> bounds, Consumer<String> warnings) {
-    if (bounds.isEmpty()) {
-      return;
-    }
-    // Guards come first, so that an interruption leaves no undecodable bound without them.
-    var ordered =
-        bounds.stream()
-            .sorted(Comparator.comparing(bound -> !RegionBounds.isDecodable(bound)))
-            .map(bound -> ByteString.copyFrom(bound.bytes()))
-            .toList();
-    progress.begin("split", ordered.size());
-    for (int from = 0; from < ordered.size(); from += SPLIT_BATCH_KEYS) {
-      var batch = ordered.subList(from, Math.min(ordered.size(), from + SPLIT_BATCH_KEYS));
-      try {
-        long percent = PdClient.await(cluster.pd().splitRegions(batch, SPLIT_RETRIES, true));
-        if (percent < 100) {
-          warnings.accept("pre-splitting stopped early: PD completed " + percent + " % of a step");
-          return;
-        }
-      } catch (CairnException failed) {
-        warnings.accept("pre-splitting stopped early: " + failed.getMessage());
-        return;
-      }
-      progress.advance(batch.size(), 0);
-    }
-  }
-
-  private void write(
-      RestoreSource source, List<RestoreSource.Part> parts, RestoreKeys keys, RestoreTask task) {
-    var writeSlots = new Semaphore(2 * options.concurrency(), true);
-    progress.begin("restore", size(parts));
-    RestoreTasks.forEach(
-        parts,
-        options.concurrency(),
-        part -> {
-          var meter = new PartMeter(part);
-          try (var writes = new RestoreTasks(writeSlots)) {
-            source.read(
-                part,
-                records -> {
-                  for (var batch : batches(RestorePair.of(records, keys, nowSeconds()))) {
-                    writes.start(() -> {
-                      target.write(batch, keys.format(), task.commitTs());
-                      meter.advance(batch.stream().mapToLong(RestorePair::size).sum());
-                    });
-                  }
-                });
-            writes.awaitAll();
-          }
-          journal.finishPart(task, part);
-          meter.finish();
-        });
-  }
-
-  /// Sorts pairs and cuts them into requests.
-  private static List<List<RestorePair>> batches(List<RestorePair> pairs) {
-    var batches = new ArrayList<List<RestorePair>>();
-    long bytes = BATCH_BYTES;
-    for (var pair : pairs.stream().sorted(Comparator.comparing(RestorePair::key)).toList()) {
-      long size = pair.size() + RECORD_OVERHEAD_BYTES;
-      if (bytes + size > BATCH_BYTES) {
-        batches.add(new ArrayList<>());
-        bytes = 0;
-      }
-      batches.getLast().add(pair);
-      bytes += size;
-    }
-    return batches;
   }
 
   private PairChecksum verify(
@@ -348,34 +321,11 @@ public final class RestoreJob {
     return pieces;
   }
 
-  private static long size(List<RestoreSource.Part> parts) {
-    return parts.stream().mapToLong(RestoreSource.Part::dataBytes).sum();
-  }
-
   private long timestamp() {
     return PdClient.await(cluster.pd().timestamp());
   }
 
   private long nowSeconds() {
     return TimeUnit.MILLISECONDS.toSeconds(env.clock().wallMillis());
-  }
-
-  /// Reports exactly a part's `dataBytes`, although its live pairs may be smaller or larger.
-  private final class PartMeter {
-    private long unitsLeft;
-
-    PartMeter(RestoreSource.Part part) {
-      unitsLeft = part.dataBytes();
-    }
-
-    synchronized void advance(long bytes) {
-      long units = Math.min(bytes, unitsLeft);
-      unitsLeft -= units;
-      progress.advance(units, bytes);
-    }
-
-    synchronized void finish() {
-      progress.advance(unitsLeft, 0);
-    }
   }
 }

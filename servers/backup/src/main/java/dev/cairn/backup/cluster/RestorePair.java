@@ -35,6 +35,10 @@ record RestorePair(Key key, byte[] value, @Nullable ColumnFamily rawFamily) {
     return (long) key.length() + value.length;
   }
 
+  RestorePair withoutValue() {
+    return new RestorePair(key, new byte[0], rawFamily);
+  }
+
   /// The pairs that a store holds for it.
   List<Mutation.Put> stored(long commitTs) {
     return rawFamily == null

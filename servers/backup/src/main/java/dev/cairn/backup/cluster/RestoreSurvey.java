@@ -1,11 +1,10 @@
 package dev.cairn.backup.cluster;
 
+import dev.cairn.backup.storage.UnusableDataException;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.bytes.RegionBounds;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.replicated.RawFormat;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,8 +17,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What a restore learns by reading its whole source before it writes: the expected checksum, the
-/// keyspaces in use and the split keys. [#add] is thread-safe; call the rest after it.
+/// What a restore learns by reading its whole source: the expected checksum, the keyspaces in use
+/// and the split keys. [#add] is thread-safe; call the rest after it.
 final class RestoreSurvey {
   private static final long REGION_BYTES_MIN = 16 << 20;
   private static final long REGION_BYTES_MAX = 96 << 20;
@@ -90,12 +89,11 @@ final class RestoreSurvey {
     return bytes - before;
   }
 
-  private void checkLength(RestorePair pair) {
+  void checkLength(RestorePair pair) {
     if (pair.key().length() > keyBytesMax) {
       int length = keys.clientLength(pair.key(), pair.rawFamily() != null);
       if (length > keyBytesMax) {
-        throw new CairnException(
-            ErrorCode.REQUEST_FAILED,
+        throw new UnusableDataException(
             "a restored key would have %d bytes, but the target's storage.max-key-size is %d"
                 .formatted(length, keyBytesMax));
       }

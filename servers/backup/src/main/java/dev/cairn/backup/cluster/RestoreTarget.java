@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.Printable;
+import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.error.RejectedException;
@@ -65,11 +66,20 @@ final class RestoreTarget {
           RestoreChecksumResponse::getRegionError,
           RestoreChecksumResponse::getError);
 
+  private static final long REQUEST_BYTES_MIN = 1 << 20;
+
   private final RawSender sender;
   private final RawExecutor executor;
+  private final Clock clock;
+  private final long slowAttemptNanos;
+
+  /// Falls when attempts time out, as large requests do on a slow network.
+  private volatile long requestBytesMax = Long.MAX_VALUE;
 
   /// Each request is retried for `timeout` through leader changes, splits and lost connections.
   RestoreTarget(ClusterConnection cluster, Duration timeout, Duration attemptTimeout) {
+    this.clock = cluster.router().clock();
+    this.slowAttemptNanos = attemptTimeout.toNanos() * 2 / 3;
     // A restore works on stored keys, which this codec leaves unchanged.
     this.sender = new RawSender(cluster, KeyCodec.RAW);
     this.executor =
@@ -85,10 +95,23 @@ final class RestoreTarget {
   }
 
   /// Writes pairs, which are in key order, with one request for each Region.
-  void write(List<RestorePair> pairs, RawFormat format, long commitTs) {
+  void write(List<RestorePair> pairs, RawFormat format, long commitTs, boolean asFiles) {
+    send(pairs, writeRequest(format, commitTs).setIngest(asFiles).build());
+  }
+
+  /// Removes what [#write] has stored for these pairs.
+  void undo(List<RestorePair> pairs, RawFormat format, long commitTs) {
+    send(pairs, writeRequest(format, commitTs).setUndo(true).build());
+  }
+
+  private static RestoreWriteRequest.Builder writeRequest(RawFormat format, long commitTs) {
+    return RestoreWriteRequest.newBuilder().setRawFormat(format.name()).setCommitTs(commitTs);
+  }
+
+  private void send(List<RestorePair> pairs, RestoreWriteRequest template) {
     for (int written = 0; written < pairs.size(); ) {
-      var batch = new Batch(pairs.subList(written, pairs.size()), format, commitTs);
-      var _ = await("writing restored keys", call -> sender.send(call, WRITE, batch));
+      var batch = new Batch(pairs.subList(written, pairs.size()), template);
+      var _ = await("writing keys", call -> sender.send(call, WRITE, batch));
       written += batch.pairs.size();
     }
   }
@@ -165,16 +188,16 @@ final class RestoreTarget {
   }
 
   /// The pairs of one write. Drops pairs from its end until it fits one Region and one Raft entry.
-  private static final class Batch implements RawSender.RequestSource<RestoreWriteRequest> {
-    private final RawFormat format;
-    private final long commitTs;
+  private final class Batch implements RawSender.RequestSource<RestoreWriteRequest> {
+    private final RestoreWriteRequest template;
     private List<RestorePair> pairs;
     private long store;
+    private long sentBytes;
+    private long sentNanos;
 
-    Batch(List<RestorePair> pairs, RawFormat format, long commitTs) {
+    Batch(List<RestorePair> pairs, RestoreWriteRequest template) {
       this.pairs = pairs;
-      this.format = format;
-      this.commitTs = commitTs;
+      this.template = template;
     }
 
     @Override
@@ -184,13 +207,21 @@ final class RestoreTarget {
 
     @Override
     public RestoreWriteRequest build(RegionLocation location, Context.Builder context) {
-      pairs = pairs.stream().takeWhile(pair -> location.range().contains(pair.key())).toList();
+      long now = clock.monotonicNanos();
+      if (sentBytes > REQUEST_BYTES_MIN && now - sentNanos > slowAttemptNanos) {
+        requestBytesMax = Math.max(REQUEST_BYTES_MIN, sentBytes / 2);
+      }
+      sentNanos = now;
+      sentBytes = 0;
+      int count = 0;
+      while (count < pairs.size()
+          && sentBytes < requestBytesMax
+          && location.range().contains(pairs.get(count).key())) {
+        sentBytes += pairs.get(count++).size();
+      }
+      pairs = pairs.subList(0, count);
       store = context.getPeer().getStoreId();
-      var request =
-          RestoreWriteRequest.newBuilder()
-              .setContext(context)
-              .setRawFormat(format.name())
-              .setCommitTs(commitTs);
+      var request = template.toBuilder().setContext(context);
       pairs.forEach(pair -> request.addRecords(pair.toProto()));
       return request.build();
     }

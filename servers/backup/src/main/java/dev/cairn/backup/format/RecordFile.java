@@ -2,6 +2,7 @@ package dev.cairn.backup.format;
 
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.UnusableDataException;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.Printable;
@@ -120,7 +121,7 @@ public final class RecordFile {
     }
     var in = ByteBuffer.wrap(Envelope.open(Envelope.Kind.DATA, file, where));
     if (file.length != ref.size() || Envelope.checksum(file) != ref.checksum()) {
-      throw new StorageException(
+      throw new UnusableDataException(
           where + " is not the file that the manifest lists; it may be from another backup");
     }
     try {
@@ -136,7 +137,7 @@ public final class RecordFile {
       }
       return batches;
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw new StorageException(
+      throw new UnusableDataException(
           where + " is corrupt: invalid record before offset " + in.position(), e);
     }
   }

@@ -8,10 +8,12 @@ import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.UnusableDataException;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.base.tso.Timestamps;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -57,6 +59,24 @@ final class FullBackupReader {
     return Invariant.present(byStart.floorEntry(key), "segment at the empty key").getValue();
   }
 
+  /// See [RestoreSource#checkFilesExist]. Reads only the files that the storage does not list.
+  boolean checkFilesExist() {
+    Set<String> listed;
+    try {
+      listed = Set.copyOf(storage.list("data/"));
+    } catch (StorageException _) {
+      return false;
+    }
+    for (var segment : manifest.segments()) {
+      for (var file : segment.files()) {
+        if (!listed.contains(file.name())) {
+          var _ = RecordFile.read(storage, file);
+        }
+      }
+    }
+    return true;
+  }
+
   /// Passes each record of a segment to `sink`.
   void read(Segment segment, Consumer<BackupRecord> sink) {
     for (var file : segment.files()) {
@@ -84,7 +104,7 @@ final class FullBackupReader {
   }
 
   private StorageException invalid(String reason) {
-    return new StorageException(
+    return new UnusableDataException(
         "the full backup in " + storage.location() + " is invalid: " + reason);
   }
 }

@@ -4,8 +4,6 @@ import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.Position;
-import dev.cairn.backup.format.RecordFile;
-import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.tso.Timestamps;
@@ -39,10 +37,6 @@ final class LogFold {
   private final List<String> warnings = new ArrayList<>();
   private boolean hasRaw;
 
-  private interface RecordVisitor {
-    void visit(BackupRecord record, Position position, long stamp);
-  }
-
   private LogFold(FullBackupReader full, long ts, Engine scratch) {
     this.full = full;
     this.rules = new FoldRules(full, ts);
@@ -52,7 +46,7 @@ final class LogFold {
 
   static LogFold of(
       FullBackupReader full,
-      ExternalStorage log,
+      LogFileReader log,
       LogBackupIndex index,
       long ts,
       Engine scratch,
@@ -69,23 +63,18 @@ final class LogFold {
         flush.files().forEach(file -> files.put(file.name(), file));
       }
     }
-    for (var file : files.values()) {
-      if (file.hasRangeDeletions()) {
-        visit(log, file, fold.rules::addRangeDeletion);
-      }
-    }
+    log.read(
+        files.values().stream().filter(FileRef::hasRangeDeletions).toList(),
+        fold.rules::addRangeDeletion);
     var afterBackup = new RestoreWindow(manifest.finishedTs(), window.to(), window.lostManifest());
-    for (var file : files.values()) {
-      visit(
-          log,
-          file,
-          (record, position, stamp) -> {
-            if (fold.rules.isIrreversible(record, position, stamp)) {
-              afterBackup.require(ts);
-            }
-            fold.add(record, position, stamp);
-          });
-    }
+    log.read(
+        files.values(),
+        (record, position, stamp) -> {
+          if (fold.rules.isIrreversible(record, position, stamp)) {
+            afterBackup.require(ts);
+          }
+          fold.add(record, position, stamp);
+        });
     fold.winners.flush();
     manifest.segments().forEach(segment -> fold.plan(segment, partBytes));
     index.rawGapStart(ts).ifPresent(start -> fold.warnOfRawGap(start, ts));
@@ -103,14 +92,6 @@ final class LogFold {
 
   List<String> warnings() {
     return List.copyOf(warnings);
-  }
-
-  private static void visit(ExternalStorage log, FileRef file, RecordVisitor visitor) {
-    for (var batch : RecordFile.read(log, file)) {
-      for (int i = 0; i < batch.records().size(); i++) {
-        visitor.visit(batch.records().get(i), batch.position().plus(i), batch.stamp());
-      }
-    }
   }
 
   private void add(BackupRecord record, Position position, long stamp) {

@@ -9,6 +9,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.Engine;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -59,19 +60,38 @@ public final class RestoreSource {
   }
 
   /// The same, for a caller that has read the `index` of `log`.
+  ///
+  /// @param forEach fetches files, as in [LogBackupIndex#read(ExternalStorage, BiConsumer)]
   public static RestoreSource point(
-      ExternalStorage full, ExternalStorage log, LogBackupIndex index, long ts, Engine scratch) {
-    return fold(new FullBackupReader(full), log, index, ts, scratch, PART_BYTES);
+      ExternalStorage full,
+      ExternalStorage log,
+      LogBackupIndex index,
+      long ts,
+      Engine scratch,
+      BiConsumer<List<FileRef>, Consumer<FileRef>> forEach) {
+    return fold(
+        new FullBackupReader(full),
+        new LogFileReader(log, forEach),
+        index,
+        ts,
+        scratch,
+        PART_BYTES);
   }
 
   static RestoreSource point(
       ExternalStorage full, ExternalStorage log, long ts, Engine scratch, long partBytes) {
-    return fold(new FullBackupReader(full), log, LogBackupIndex.read(log), ts, scratch, partBytes);
+    return fold(
+        new FullBackupReader(full),
+        new LogFileReader(log, List::forEach),
+        LogBackupIndex.read(log),
+        ts,
+        scratch,
+        partBytes);
   }
 
   private static RestoreSource fold(
       FullBackupReader reader,
-      ExternalStorage log,
+      LogFileReader log,
       LogBackupIndex index,
       long ts,
       Engine scratch,
@@ -86,6 +106,12 @@ public final class RestoreSource {
 
   public FullManifest manifest() {
     return full.manifest();
+  }
+
+  /// Throws if a file of the full backup is missing; the log's have been read already. Returns
+  /// false if that is unknown, because the storage cannot be listed.
+  public boolean checkFilesExist() {
+    return full.checkFilesExist();
   }
 
   /// The timestamp of the state; no version in it is later.

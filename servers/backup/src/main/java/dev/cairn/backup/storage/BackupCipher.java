@@ -104,7 +104,7 @@ final class BackupCipher {
       return cipher(Cipher.DECRYPT_MODE, name, object)
           .doFinal(object, HEADER_BYTES, object.length - HEADER_BYTES);
     } catch (AEADBadTagException e) {
-      throw new StorageException(
+      throw new UnusableDataException(
           where + " is truncated or corrupt, or was renamed: authentication failed", e);
     } catch (GeneralSecurityException e) {
       throw unavailable(e);
@@ -118,18 +118,19 @@ final class BackupCipher {
     int prefix = Math.min(object.length, MAGIC.length);
     boolean marked = Arrays.equals(object, 0, prefix, MAGIC, 0, prefix);
     if (!marked && !intact) {
-      throw new StorageException(where + " is not encrypted, but --key-file was given");
+      throw new UnusableDataException(where + " is not encrypted, but --key-file was given");
     }
     if (!marked || !intact) {
-      throw new StorageException(where + " is truncated or corrupt: invalid encryption header");
+      throw new UnusableDataException(
+          where + " is truncated or corrupt: invalid encryption header");
     }
     if (object[VERSION_AT] != VERSION) {
-      throw new StorageException(
+      throw new UnusableDataException(
           "%s has encryption format version %d, but this release reads version %d"
               .formatted(where, Byte.toUnsignedInt(object[VERSION_AT]), VERSION));
     }
     if (!Arrays.equals(object, KEY_ID_AT, NONCE_AT, keyId, 0, KEY_ID_BYTES)) {
-      throw new StorageException(
+      throw new UnusableDataException(
           where + " is encrypted with a different key than the one in " + keyFile);
     }
   }

@@ -23,7 +23,7 @@ record EncryptionLayer(ExternalStorage storage, @Nullable BackupCipher cipher)
       return cipher.decrypt(name, object, where);
     }
     if (BackupCipher.isEncrypted(object)) {
-      throw new StorageException(where + " is encrypted; --key-file is needed to read it");
+      throw new UnusableDataException(where + " is encrypted; --key-file is needed to read it");
     }
     return object;
   }

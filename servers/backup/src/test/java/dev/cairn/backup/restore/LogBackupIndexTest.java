@@ -6,12 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.backup.cluster.LogIndexReader;
+import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.Position;
+import dev.cairn.backup.format.RecordBatch;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.MemoryStorage;
 import dev.cairn.backup.storage.StorageException;
+import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.ColumnFamily;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -62,12 +69,47 @@ final class LogBackupIndexTest {
 
     var index = LogIndexReader.read(backup.log);
     try (var scratch = BackupFixture.scratch()) {
-      var source = RestoreSource.point(backup.full, backup.log, index, index.checkpoint(), scratch);
+      var source =
+          RestoreSource.point(
+              backup.full,
+              backup.log,
+              index,
+              index.checkpoint(),
+              scratch,
+              LogIndexReader::fetchAll);
       assertThat(source.timestamp()).isEqualTo(207);
     }
 
     assertThat(index.flushes()).isEqualTo(flushes);
     assertThat(backup.log.reads).containsOnlyOnceElementsOf(names);
+  }
+
+  @Test
+  void dataFilesAreFetchedAtTheSameTimeAndVisitedInOrder() {
+    List<BackupRecord> records =
+        List.of(new BackupRecord.Raw(ColumnFamily.DEFAULT, Key.of("k"), null));
+    var stamps = LongStream.range(0, 1500).boxed().toList();
+    var files =
+        stamps.stream()
+            .map(stamp ->
+                RecordFile.write(
+                    backup.log,
+                    "log/data/1/" + stamp,
+                    List.of(new RecordBatch(Position.ZERO, stamp, records))))
+            .toList();
+    var requested = new CountDownLatch(8);
+    backup.log.onRead =
+        _ -> {
+          requested.countDown();
+          assertThatCode(() -> assertThat(requested.await(1, TimeUnit.MINUTES)).isTrue())
+              .doesNotThrowAnyException();
+        };
+
+    var visited = new ArrayList<Long>();
+    new LogFileReader(backup.log, LogIndexReader::fetchAll)
+        .read(files, (_, _, stamp) -> visited.add(stamp));
+
+    assertThat(visited).isEqualTo(stamps);
   }
 
   @Test

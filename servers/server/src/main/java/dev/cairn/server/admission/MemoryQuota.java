@@ -87,6 +87,10 @@ public final class MemoryQuota {
         purpose + " have reached their memory limit of " + bytesMax + " bytes", backoff, wait);
   }
 
+  public long bytesMax() {
+    return bytesMax;
+  }
+
   public long inFlightBytes() {
     return inFlightBytes.get();
   }

@@ -6,6 +6,7 @@ import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.ResponseCallback;
+import dev.cairn.server.importer.BulkWrites;
 import dev.cairn.server.importer.RestoreChecksum;
 import dev.cairn.server.importer.RestoreWrite;
 import dev.cairn.server.raw.RawRules;
@@ -27,7 +28,7 @@ public final class RestoreService extends RestoreGrpc.RestoreImplBase {
   private final RestoreChecksum checksum;
   private final Consumer<RuntimeException> onUnexpected;
 
-  /// @param pool runs checksum scans
+  /// @param pool checks records and runs checksum scans
   /// @param onUnexpected receives exceptions that a call threw; the call fails with INTERNAL
   public RestoreService(
       ReplicatedKv kv,
@@ -37,7 +38,7 @@ public final class RestoreService extends RestoreGrpc.RestoreImplBase {
       Consumer<RuntimeException> onUnexpected) {
     var clock = rules.clock();
     var reads = new ReadExecutor(kv, pool, pool, new QueueLoad(clock, 1), quota, clock);
-    this.write = new RestoreWrite(kv, quota, rules.format(), rules.keyBytesMax());
+    this.write = new RestoreWrite(kv, quota, pool, rules.format(), rules.keyBytesMax());
     this.checksum = new RestoreChecksum(reads, rules.format());
     this.onUnexpected = onUnexpected;
   }
@@ -48,7 +49,8 @@ public final class RestoreService extends RestoreGrpc.RestoreImplBase {
     var response =
         RestoreDescribeResponse.newBuilder()
             .setRawFormat(write.format().name())
-            .setMaxKeySize(write.keyBytesMax());
+            .setMaxKeySize(write.keyBytesMax())
+            .setIngestBytes(BulkWrites.ingestBytes(write.kv(), write.quota()));
     serve(observer, callback -> callback.send(response.build()));
   }
 

@@ -2,6 +2,7 @@ package dev.cairn.server.grpc;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
@@ -56,6 +57,22 @@ public final class StartupGate
       done.accept(new WriteOutcome.Refused(notLeader(context)));
     } else {
       current.store.write(context, command, done);
+    }
+  }
+
+  @Override
+  public boolean ingestsFiles() {
+    var current = target;
+    return current != null && current.store.ingestsFiles();
+  }
+
+  @Override
+  public void ingest(RegionContext context, List<Mutation.Put> pairs, WriteListener done) {
+    var current = target;
+    if (current == null) {
+      done.accept(new WriteOutcome.Refused(notLeader(context)));
+    } else {
+      current.store.ingest(context, pairs, done);
     }
   }
 

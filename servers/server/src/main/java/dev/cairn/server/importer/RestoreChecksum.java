@@ -65,9 +65,11 @@ public record RestoreChecksum(ReadExecutor reads, RawFormat format) {
         inRegion = new KeyRange(range.start(), view.region().range().end());
         response.setNextKey(ByteString.copyFrom(inRegion.end().bytes()));
       }
-      try (var snapshot = view.snapshot();
-          var cursor = snapshot.cursor(family, inRegion)) {
-        return scan(cursor, response);
+      try (var snapshot = view.snapshot()) {
+        snapshot.prepareBulkScan();
+        try (var cursor = snapshot.cursor(family, inRegion)) {
+          return scan(cursor, response);
+        }
       } catch (CairnException unreadable) {
         return failure(String.valueOf(unreadable.getMessage()));
       }

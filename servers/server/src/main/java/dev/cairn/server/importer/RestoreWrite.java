@@ -4,6 +4,7 @@ import dev.cairn.backup.cluster.RestoredPairs;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.bytes.Printable;
+import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.ColumnFamily;
@@ -11,8 +12,8 @@ import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.ReplicatedKv;
-import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.RegionRequests;
@@ -20,40 +21,58 @@ import dev.cairn.server.handler.ResponseCallback;
 import dev.cairn.server.handler.WireBytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import kvproto.cairnpb.RestoreWriteRequest;
 import kvproto.cairnpb.RestoreWriteResponse;
 
-/// Writes a batch of restored records to one Region, as one Raft entry. Locks and existing versions
-/// are not checked.
+/// Writes a batch of restored records to one Region. Locks and existing versions are not checked.
 ///
+/// @param pool checks the records, of which there may be very many
 /// @param keyBytesMax the longest key that can be written, before encoding
-public record RestoreWrite(ReplicatedKv kv, MemoryQuota quota, RawFormat format, int keyBytesMax) {
+public record RestoreWrite(
+    ReplicatedKv kv, MemoryQuota quota, Loops.Pool pool, RawFormat format, int keyBytesMax) {
   /// `callback` may be called on a store thread.
   public void handle(RestoreWriteRequest request, ResponseCallback<RestoreWriteResponse> callback) {
+    long bytes =
+        request.getSerializedSize()
+            + (long) BulkWrites.PAIR_OVERHEAD_BYTES * request.getRecordsCount();
+    var redirect = kv.redirect(request.getContext().getRegionId());
+    if (redirect != null || !quota.tryAcquireWrite(bytes)) {
+      callback.send(refusal(redirect == null ? quota.busyError() : redirect));
+      return;
+    }
+    Consumer<RestoreWriteResponse> respond =
+        response -> {
+          quota.releaseWrite(bytes);
+          callback.send(response);
+        };
+    if (!pool.tryExecute(() -> write(request, respond))) {
+      respond.accept(refusal(quota.busyError()));
+    }
+  }
+
+  private void write(RestoreWriteRequest request, Consumer<RestoreWriteResponse> respond) {
     List<Mutation> mutations;
     try {
       mutations = mutations(request);
     } catch (CairnException invalid) {
       var reason = String.valueOf(invalid.getMessage());
-      callback.send(RestoreWriteResponse.newBuilder().setError(reason).build());
+      respond.accept(RestoreWriteResponse.newBuilder().setError(reason).build());
       return;
+    } catch (RuntimeException bug) {
+      respond.accept(RestoreWriteResponse.newBuilder().setError("internal error: " + bug).build());
+      throw bug;
     }
-    long bytes = request.getSerializedSize();
-    if (!quota.tryAcquireWrite(bytes)) {
-      var redirect = kv.redirect(request.getContext().getRegionId());
-      callback.send(refusal(redirect == null ? quota.busyError() : redirect));
-      return;
-    }
-    kv.write(
+    BulkWrites.write(
+        kv,
         RegionRequests.leaderContext(request.getContext()),
-        new WriteCommand.Mutate(mutations),
-        outcome -> {
-          quota.releaseWrite(bytes);
-          callback.send(
-              outcome instanceof WriteOutcome.Refused(var error)
-                  ? refusal(error)
-                  : RestoreWriteResponse.getDefaultInstance());
-        });
+        mutations,
+        request.getIngest(),
+        outcome ->
+            respond.accept(
+                outcome instanceof WriteOutcome.Refused(var error)
+                    ? refusal(error)
+                    : RestoreWriteResponse.getDefaultInstance()));
   }
 
   private static RestoreWriteResponse refusal(RegionError error) {
@@ -72,7 +91,9 @@ public record RestoreWrite(ReplicatedKv kv, MemoryQuota quota, RawFormat format,
       byte[] key = WireBytes.of(record.getKey());
       byte[] value = WireBytes.of(record.getValue());
       checkKey(key, !record.getRawCf().isEmpty());
-      if (record.getRawCf().isEmpty()) {
+      if (request.getUndo()) {
+        mutations.addAll(deletions(record.getRawCf(), key, request.getCommitTs()));
+      } else if (record.getRawCf().isEmpty()) {
         mutations.addAll(RestoredPairs.ofVersion(Key.of(key), value, request.getCommitTs()));
       } else {
         mutations.add(rawPut(record.getRawCf(), key, value));
@@ -81,11 +102,26 @@ public record RestoreWrite(ReplicatedKv kv, MemoryQuota quota, RawFormat format,
     return mutations;
   }
 
-  private Mutation rawPut(String familyName, byte[] key, byte[] value) {
+  private List<Mutation> deletions(String rawFamily, byte[] key, long commitTs) {
+    if (!rawFamily.isEmpty()) {
+      return List.of(new Mutation.Delete(rawFamily(rawFamily), key));
+    }
+    byte[] version = StoredKeys.version(Key.of(key), commitTs);
+    return List.of(
+        new Mutation.Delete(ColumnFamily.WRITE, version),
+        new Mutation.Delete(ColumnFamily.DEFAULT, version));
+  }
+
+  private ColumnFamily rawFamily(String familyName) {
     var family = ColumnFamily.ofData(familyName);
     if (family == null || (format == RawFormat.V2 && family != ColumnFamily.DEFAULT)) {
       throw invalid("invalid cf name: " + familyName);
     }
+    return family;
+  }
+
+  private Mutation rawPut(String familyName, byte[] key, byte[] value) {
+    var family = rawFamily(familyName);
     try {
       var _ = format.expiry(value);
     } catch (CairnException malformed) {

@@ -6,10 +6,10 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.ReplicatedKv;
-import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.store.ingest.IngestSubmitter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ingests staged files into their Regions as a series of ordinary Raft writes. No follower needs
-/// to have received the file, and an ingest can be repeated after a failure.
+/// Ingests staged files into their Regions as a series of [BulkWrites]. No follower needs to have
+/// received the file from the client, and an ingest can be repeated after a failure.
 ///
 /// Clients send a Region's pairs to all of its stores but ask only the leader to ingest. The other
 /// stores delete their files after [#RETENTION]. A restart deletes all files.
@@ -60,6 +60,10 @@ public final class SstImporter {
   private static final class StagedState {
     /// The file offset up to which it has been ingested.
     private volatile long ingestedOffset;
+
+    /// Whether an ingest has timed out, as on a slow network. The rest then goes in ordinary
+    /// writes.
+    private volatile boolean timedOut;
   }
 
   private SstImporter(Dependencies dependencies) {
@@ -129,15 +133,18 @@ public final class SstImporter {
   /// Ingests the files. `done` receives null on success, or the error.
   public void ingest(
       RegionContext context, Collection<String> names, Consumer<@Nullable Error> done) {
-    if (!dependencies.quota().tryAcquireWrite(StagedFile.BATCH_BYTES)) {
+    long ingestBytes = BulkWrites.ingestBytes(dependencies.kv(), dependencies.quota());
+    long reserved = Math.max(StagedFile.BATCH_BYTES, ingestBytes);
+    if (!dependencies.quota().tryAcquireWrite(reserved)) {
       done.accept(ErrorMapper.regionError(dependencies.quota().busyError()));
       return;
     }
     new IngestTask(
             context,
             new ArrayDeque<>(names),
+            ingestBytes,
             error -> {
-              dependencies.quota().releaseWrite(StagedFile.BATCH_BYTES);
+              dependencies.quota().releaseWrite(reserved);
               done.accept(error);
             })
         .scheduleNext();
@@ -147,12 +154,17 @@ public final class SstImporter {
   private final class IngestTask implements Runnable {
     private final RegionContext context;
     private final ArrayDeque<String> remaining;
+    private final long ingestBytes;
     private final Consumer<@Nullable Error> done;
 
     IngestTask(
-        RegionContext context, ArrayDeque<String> remaining, Consumer<@Nullable Error> done) {
+        RegionContext context,
+        ArrayDeque<String> remaining,
+        long ingestBytes,
+        Consumer<@Nullable Error> done) {
       this.context = context;
       this.remaining = remaining;
+      this.ingestBytes = ingestBytes;
       this.done = done;
     }
 
@@ -175,18 +187,20 @@ public final class SstImporter {
         return;
       }
       try (Disk.File file = dependencies.env().disk().openForRead(path(name))) {
-        var batch = StagedFile.read(file, staged.ingestedOffset);
+
+        var batch =
+            StagedFile.readJoined(file, staged.ingestedOffset, staged.timedOut ? 0 : ingestBytes);
         if (batch == null) {
           remaining.remove();
           deleteFile(name, staged);
           scheduleNext();
         } else {
-          dependencies
-              .kv()
-              .write(
-                  context,
-                  new WriteCommand.Mutate(batch.changes()),
-                  outcome -> onWritten(outcome, staged, batch.next()));
+          BulkWrites.write(
+              dependencies.kv(),
+              context,
+              batch.changes(),
+              !staged.timedOut && file.size() > BulkWrites.WRITE_BYTES_MAX,
+              outcome -> onWritten(outcome, staged, batch.next()));
         }
       } catch (IOException failure) {
         fail("cannot read import file " + name + ": " + failure);
@@ -195,6 +209,9 @@ public final class SstImporter {
 
     private void onWritten(WriteOutcome outcome, StagedState staged, long next) {
       if (outcome instanceof WriteOutcome.Refused(var error)) {
+        if (error.equals(IngestSubmitter.TIMED_OUT)) {
+          staged.timedOut = true;
+        }
         done.accept(ErrorMapper.regionError(error));
       } else {
         staged.ingestedOffset = next;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// A file of mutations waiting to be ingested. It need not survive a crash.
 ///
 /// ```
-/// file   = batch*                                  one batch becomes one write
+/// file   = batch*                                  a batch is never split between writes
 /// batch  = length(4) change*                       length: of all changes
 /// change = 0x01 family(1) bytes bytes              put: key, value
 ///        | 0x02 family(1) bytes                    delete: key
@@ -90,8 +90,28 @@ public final class StagedFile implements AutoCloseable {
   /// The mutations of one write, and the offset of the next batch.
   record StagedBatch(List<Mutation> changes, long next) {}
 
-  /// Reads the batch at `position`; null at the end of the file.
-  static @Nullable StagedBatch read(Disk.File file, long position) throws IOException {
+  /// Reads the batch at `position` and, while all changes are puts, further ones until they take
+  /// `memoryBytes`. Null at the end of the file.
+  static @Nullable StagedBatch readJoined(Disk.File file, long position, long memoryBytes)
+      throws IOException {
+    var first = read(file, position);
+    if (first == null || !BulkWrites.areAllPuts(first.changes())) {
+      return first;
+    }
+    var changes = new ArrayList<>(first.changes());
+    long next = first.next();
+    while (next - position + (long) BulkWrites.PAIR_OVERHEAD_BYTES * changes.size() < memoryBytes) {
+      var batch = read(file, next);
+      if (batch == null || !BulkWrites.areAllPuts(batch.changes())) {
+        break;
+      }
+      changes.addAll(batch.changes());
+      next = batch.next();
+    }
+    return new StagedBatch(changes, next);
+  }
+
+  private static @Nullable StagedBatch read(Disk.File file, long position) throws IOException {
     var header = ByteBuffer.allocate(Integer.BYTES);
     if (file.read(header, position) < Integer.BYTES) {
       return null;

@@ -2,9 +2,12 @@ package dev.cairn.store.command;
 
 import dev.cairn.base.bytes.FieldReader;
 import dev.cairn.base.format.UnknownFormatException;
+import dev.cairn.raft.log.Entry;
+import dev.cairn.raft.log.EntryKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes the payload of a Region's Raft log entries.
 ///
@@ -16,6 +19,7 @@ import java.util.List;
 ///          | 0x04 prepare                                       see PrepareMerge
 ///          | 0x05 commit                                        see CommitMerge
 ///          | 0x06 rollback                                      see RollbackMerge
+///          | 0x07 ingest                                        see IngestCommand
 ///          | 0x10                                               compute a checksum on every peer
 /// ```
 ///
@@ -28,6 +32,7 @@ public final class LogEntryCodec {
   static final byte PREPARE_MERGE = 4;
   static final byte COMMIT_MERGE = 5;
   static final byte ROLLBACK_MERGE = 6;
+  static final byte INGEST = 7;
   static final byte CHECKSUM = 0x10;
 
   private static final int WRITES_HEADER = 1 + 8 + 4;
@@ -53,6 +58,9 @@ public final class LogEntryCodec {
 
     /// Cancels the merge of this Region into another.
     record RollsBackMerge(RollbackMerge rollback) implements Decoded {}
+
+    /// Ingests sorted files.
+    record Ingests(IngestCommand ingest) implements Decoded {}
 
     /// Every peer computes a checksum of its data as of this entry. Changes nothing.
     record Checksum() implements Decoded {}
@@ -86,9 +94,28 @@ public final class LogEntryCodec {
     return ByteBuffer.allocate(1 + 16).put(COMPACT).putLong(index).putLong(term).array();
   }
 
-  /// Whether the entry may be in the log tail of a merge source: it changes at most the data.
+  /// Whether the entry may be in the log tail of a merge source: it changes at most the data, and
+  /// needs no file.
   public static boolean isAllowedInMergeTail(byte[] data) {
     return data.length == 0 || data[0] == WRITES || data[0] == CHECKSUM;
+  }
+
+  public static byte[] ingest(IngestCommand ingest) {
+    return entry(INGEST, ingest.encode());
+  }
+
+  /// The ingest that an entry holds; null for any other entry, which is not decoded.
+  public static @Nullable IngestCommand ingestOf(Entry entry) {
+    return entry.kind() == EntryKind.NORMAL ? ingestOf(entry.data()) : null;
+  }
+
+  /// The same for the data of an entry that is no conf change.
+  public static @Nullable IngestCommand ingestOf(byte[] data) {
+    return data.length > 0
+            && data[0] == INGEST
+            && decode(data) instanceof Decoded.Ingests(var ingest)
+        ? ingest
+        : null;
   }
 
   public static byte[] split(byte[] payload) {
@@ -125,6 +152,7 @@ public final class LogEntryCodec {
     byte kind = in.readByte();
     return switch (kind) {
       case WRITES -> decodeWrites(in);
+      case INGEST -> new Decoded.Ingests(IngestCommand.decode(in));
       case CHECKSUM -> new Decoded.Checksum();
       case SPLIT -> new Decoded.Splits(in.readRestAsSlice());
       case PREPARE_MERGE -> new Decoded.PreparesMerge(PrepareMerge.decode(in.readRestAsSlice()));

@@ -216,7 +216,7 @@ public final class WriteCodec {
     buffer.put(format.code()).putLong(nowSeconds);
   }
 
-  private static byte code(ColumnFamily family) {
+  static byte code(ColumnFamily family) {
     return switch (family) {
       case DEFAULT -> 0;
       case LOCK -> 1;
@@ -384,7 +384,7 @@ public final class WriteCodec {
     return new FieldReader("write in a Raft log entry", write);
   }
 
-  private static ColumnFamily readFamily(FieldReader in) {
+  static ColumnFamily readFamily(FieldReader in) {
     int code = in.readByte();
     if (code < 0 || code >= FAMILIES.length) {
       throw in.corrupt("unknown column family " + code);

@@ -40,6 +40,7 @@ public final class FlowControl {
   private final WriteRateController rate = new WriteRateController();
   private volatile Throttle throttle = UNTHROTTLED;
   private volatile int debtPercent;
+  private volatile long l0Files;
 
   /// Starts by accepting all writes. `limits` may change at any time.
   public FlowControl(Supplier<FlowLimits> limits, RandomSource random, WritePacer pacer) {
@@ -62,6 +63,7 @@ public final class FlowControl {
   public void update(Map<String, Long> statistics) {
     var currentLimits = limits.get();
     long files = maxOverFamilies(statistics, L0_FILES);
+    l0Files = files;
     double pressure = l0Pressure(files, currentLimits);
     if (maxOverFamilies(statistics, IMMUTABLE_MEMTABLES) >= IMMUTABLE_MEMTABLES_PACED) {
       pressure = Math.max(pressure, MEMTABLE_PRESSURE);
@@ -109,6 +111,16 @@ public final class FlowControl {
     return files >= limits.l0FilesMax()
         ? 1
         : (double) (files - unpaced) / (limits.l0FilesMax() - unpaced);
+  }
+
+  /// Returns why no ingest may start while `running` others are in progress, or null. Each may add
+  /// an L0 file, and ingests stop where other writes begin to be delayed.
+  public @Nullable RegionError checkIngest(int running) {
+    long files = l0Files;
+    return debtPercent == 0 && files + running < limits.get().l0FilesPaced()
+        ? null
+        : new RegionError.ServerBusy(
+            "ingests wait for compaction: engine has " + files + " L0 files", BACKOFF_MILLIS);
   }
 
   /// Why writes are currently rejected; empty if they are not.

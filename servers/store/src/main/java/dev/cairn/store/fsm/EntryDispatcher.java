@@ -5,6 +5,7 @@ import dev.cairn.multiraft.apply.ApplyContext;
 import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.command.LogEntryCodec.Decoded;
 import dev.cairn.store.confchange.ConfChangeApplier;
+import dev.cairn.store.ingest.IngestApplier;
 import dev.cairn.store.inspect.RegionChecksumCache;
 import dev.cairn.store.maintenance.RaftLogCompactor;
 import dev.cairn.store.merge.MergeApplier;
@@ -22,6 +23,7 @@ import java.util.function.Predicate;
 /// @param background computes checksums, or returns false if its queue is full
 record EntryDispatcher(
     WriteApplier writes,
+    IngestApplier ingests,
     SplitApplier splits,
     RegionChecksumCache checksums,
     Predicate<Runnable> background)
@@ -46,6 +48,7 @@ record EntryDispatcher(
     switch (command) {
       case Decoded.Empty _ -> {}
       case Decoded.Writes decoded -> writes.apply(applier, decoded, work, context);
+      case Decoded.Ingests(var ingest) -> ingests.apply(applier, ingest, work, context);
       case Decoded.Checksum _ -> applyChecksum(applier, work, context);
       case Decoded.Splits(var payload) ->
           splits.apply(applier, SplitCommand.decode(payload), entry, context);

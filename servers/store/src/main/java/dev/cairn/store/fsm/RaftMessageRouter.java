@@ -17,6 +17,8 @@ import dev.cairn.store.message.ReadMessage;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.read.ReplicaReads;
 import dev.cairn.store.transfer.LeaderEvictor;
+import java.io.IOException;
+import java.nio.file.Path;
 
 /// Routes the messages of other stores to the peers here. Thread-safe; never blocks, since it is
 /// called on event loops. A message for an absent peer needs the engine, so it goes to a pool.
@@ -76,6 +78,7 @@ public final class RaftMessageRouter implements TransportListener {
       case GroupMessage.ResolvedTs resolved -> replicaReads.onResolvedTs(resolved);
       case GroupMessage.ReadIndexRejected held ->
           multiRaft.trySend(held.group(), new ReadMessage.Blocked(held.requestId(), held.reason()));
+      case GroupMessage.EntryFiles request -> operations.ingestion.transfers().onRequest(request);
       case GroupMessage.Removed removed ->
           sendToRecipient(removed, new LifecycleMessage.Removed(removed.epoch()));
       case GroupMessage.Merged merged ->
@@ -145,6 +148,19 @@ public final class RaftMessageRouter implements TransportListener {
   public boolean acceptsSnapshots() {
     // Ingesting a snapshot reads the engine's files, and fails the engine if one is corrupt.
     return services.disk().localUsage() == DiskUsage.NORMAL && damaged.fileCount() == 0;
+  }
+
+  /// An almost full store needs them too, or it could not reach the deletions that follow.
+  @Override
+  public boolean acceptsFiles(long group) {
+    var delegate = services.regions().get(group);
+    return services.disk().acceptsEntries()
+        && (delegate == null || !damaged.isDamaged(delegate.region()));
+  }
+
+  @Override
+  public void onFiles(GroupMessage.EntryFiles message, Path directory) throws IOException {
+    operations.ingestion.transfers().receive(message, directory);
   }
 
   @Override

@@ -18,6 +18,7 @@ import dev.cairn.raft.log.SnapshotMeta;
 import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.confchange.ConfChangeHandler;
 import dev.cairn.store.heartbeat.RegionHeartbeatReporter;
+import dev.cairn.store.ingest.IngestHandler;
 import dev.cairn.store.lifecycle.LifecycleHandler;
 import dev.cairn.store.lifecycle.PeerRegistry;
 import dev.cairn.store.lifecycle.StalePeerChecker;
@@ -25,6 +26,7 @@ import dev.cairn.store.maintenance.RaftLogCompactor;
 import dev.cairn.store.merge.MergeHandler;
 import dev.cairn.store.merge.MergeTarget;
 import dev.cairn.store.message.ApplyResult;
+import dev.cairn.store.message.IngestMessage;
 import dev.cairn.store.message.LifecycleMessage;
 import dev.cairn.store.message.LogMessage;
 import dev.cairn.store.message.MergeMessage;
@@ -77,6 +79,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   private final MergeHandler merge;
   private final SnapshotHandler snapshot;
   private final RaftLogCompactor logCompactor;
+  private final IngestHandler ingest;
   private final ForceLeader forceLeader;
 
   RegionPeer(
@@ -121,6 +124,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
             mergeTarget);
     this.snapshot = new SnapshotHandler(peer, forSnapshot);
     this.logCompactor = new RaftLogCompactor(peer, store.maintenance);
+    this.ingest = new IngestHandler(peer, store.ingestion.files(), writeQueue, logCompactor);
     this.forceLeader = new ForceLeader(peer);
     group.setPolicy(new PeerRaftPolicy(peer, zones));
     peer.publish();
@@ -132,6 +136,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   public void onCommand(PeerMessage message) {
     switch (message) {
       case WriteMessage m -> writes.handle(m);
+      case IngestMessage m -> ingest.handle(m);
       case ReadMessage m -> reads.handle(m);
       case SplitMessage m -> split.handle(m);
       case MergeMessage m -> merge.handle(m);
@@ -204,7 +209,8 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
     if (peer.region().peer(message.from().id()) != null) {
       heartbeat.onPeerMessage(message.from().id());
     }
-    return stalePeerChecker.checkMessage(message, confChange.isUnconfirmed());
+    return stalePeerChecker.checkMessage(message, confChange.isUnconfirmed())
+        && ingest.admits(message);
   }
 
   @Override

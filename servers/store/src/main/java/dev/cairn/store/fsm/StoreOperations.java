@@ -4,6 +4,7 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.GroupInbox;
 import dev.cairn.store.corruption.DamagedRegions;
+import dev.cairn.store.ingest.Ingestion;
 import dev.cairn.store.inspect.RegionChecksumCache;
 import dev.cairn.store.lifecycle.AbsentPeerHandler;
 import dev.cairn.store.lifecycle.PeerDestroyer;
@@ -32,6 +33,7 @@ public final class StoreOperations {
   final SnapshotManager snapshots;
   final EngineMaintenance maintenance;
   final DamagedRegions damaged;
+  final Ingestion ingestion;
   final SnapshotOverlapResolver snapshotOverlaps;
   final PendingPeerCreations pendingPeers;
   final PeerDestroyer destroyer;
@@ -51,11 +53,13 @@ public final class StoreOperations {
       StoreLiveness liveness,
       RegionChecksumCache checksums,
       DamagedRegions damaged,
+      Ingestion ingestion,
       Loops.Pool flusher) {
     this.services = services;
     this.snapshots = snapshots;
     this.maintenance = maintenance;
     this.damaged = damaged;
+    this.ingestion = ingestion;
     this.snapshotOverlaps =
         new SnapshotOverlapResolver(
             services.regions(),
@@ -78,6 +82,7 @@ public final class StoreOperations {
     this.dispatcher =
         new EntryDispatcher(
             new WriteApplier(services),
+            ingestion.applier(),
             new SplitApplier(services, splitPeerCreator),
             checksums,
             snapshots::tryRun);

@@ -66,7 +66,7 @@ public final class LifecycleHandler {
       peer.services().regions().markStalled(peer.region().id());
       log.atError()
           .addKeyValue("region", peer.region().id())
-          .log("peer stopped, because a compare-and-swap needs data in a corrupt file");
+          .log("peer stopped, because a compare-and-swap or an ingest needs a corrupt file");
     }
     var undetermined =
         new WriteOutcome.Refused(new RegionError.Undetermined("the replica's data is corrupt"));

@@ -4,6 +4,8 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
+import dev.cairn.multiraft.group.StoredEntries;
+import dev.cairn.raft.log.EntryKind;
 import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.region.DataReads;
 import dev.cairn.store.region.LocalStateStorage;
@@ -45,7 +47,9 @@ public final class StoredData {
     long end = log.lastIndex(region) + 1;
     while (next < end) {
       for (var entry : log.entries(region, next, end, READ_BATCH_BYTES)) {
-        if (LogEntryCodec.isWrites(entry.data())) {
+        if (LogEntryCodec.isWrites(entry.data())
+            || (StoredEntries.kind(entry) == EntryKind.NORMAL
+                && LogEntryCodec.ingestOf(entry.data()) != null)) {
           return true;
         }
         next = entry.index() + 1;

@@ -60,6 +60,15 @@ public final class RaftLogCompactor {
     compactIndex = Math.max(compactIndex, index);
   }
 
+  /// Truncates this peer's log up to an applied entry, so that followers that lack it get a
+  /// snapshot.
+  public void truncateThrough(long index) {
+    if (canCompact() && index <= group.applied()) {
+      onCompactApplied(index);
+      compact(true);
+    }
+  }
+
   public void handle(LogMessage message) {
     switch (message) {
       case LogMessage.ForceCompact _ -> {

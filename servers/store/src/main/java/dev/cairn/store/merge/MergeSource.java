@@ -126,7 +126,7 @@ final class MergeSource {
         boolean allowed =
             entry.kind() == EntryKind.NORMAL && LogEntryCodec.isAllowedInMergeTail(entry.data());
         if (!allowed && entry.index() > minIndex) {
-          return "entry %d is an admin command".formatted(entry.index());
+          return "entry %d is an admin command or an ingest".formatted(entry.index());
         }
         if (!allowed && entry.index() > applied) {
           return "entry %d is not applied yet".formatted(entry.index());

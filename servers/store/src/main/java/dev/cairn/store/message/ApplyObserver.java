@@ -12,7 +12,8 @@ import java.util.List;
 /// snapshot or is destroyed. It is complete as long as the starting view still confirms and the
 /// Region still has that view's epoch version.
 ///
-/// Thread: the peer's apply worker, which must not be blocked.
+/// Thread: the peer's apply worker, which must not be blocked; during an ingest, the thread that it
+/// waits for.
 public interface ApplyObserver {
   /// Called once, before any entry, unless the observer is rejected.
   ///
@@ -23,7 +24,8 @@ public interface ApplyObserver {
   /// Called instead of [#onStart] if the peer is absent, has no data or is changing. Any thread.
   void onRejected();
 
-  /// Called for each committed entry with writes, before they become readable.
+  /// Called for each committed entry with writes, before they become readable. For an ingest it is
+  /// called several times with the same index and different keys.
   ///
   /// @param writes the mutations of each write in the entry, with client keys
   /// @param reads has all writes that were acknowledged before this entry was proposed

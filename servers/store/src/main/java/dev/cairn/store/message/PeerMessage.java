@@ -6,6 +6,7 @@ import java.util.Set;
 /// A message for a peer, other than a Raft message.
 public sealed interface PeerMessage
     permits WriteMessage,
+        IngestMessage,
         ReadMessage,
         SplitMessage,
         MergeMessage,

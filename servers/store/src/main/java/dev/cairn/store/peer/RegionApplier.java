@@ -1,8 +1,10 @@
 package dev.cairn.store.peer;
 
+import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.multiraft.apply.ApplyContext;
+import dev.cairn.multiraft.apply.ApplyTask;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.GroupInbox;
 import dev.cairn.raft.log.Entry;
@@ -33,6 +35,12 @@ public final class RegionApplier {
   private boolean paused;
   private boolean stalled;
   private long flushBeforeSplitIndex;
+  private long lastIngestIndex;
+  private long beforeIngestsIndex;
+
+  /// The tasks that wait for the ingest in progress; null if there is none.
+  private @Nullable List<ApplyTask> afterIngest;
+
   private final List<ApplyObserver> observers = new ArrayList<>();
 
   /// The entry before the current one, if it belongs to the same task.
@@ -168,6 +176,48 @@ public final class RegionApplier {
     paused = true;
   }
 
+  /// Pauses while another thread ingests the files of `entry`. Returns the index of the last
+  /// earlier entry that ingested nothing.
+  public long beginIngest(Entry entry) {
+    if (entry.index() != lastIngestIndex + 1) {
+      beforeIngestsIndex = entry.index() - 1;
+    }
+    lastIngestIndex = entry.index();
+    afterIngest = new ArrayList<>();
+    pause();
+    return beforeIngestsIndex;
+  }
+
+  /// Writes the applied index of the ingest in progress. Apply stays paused.
+  public void finishIngest(Entry entry, ApplyContext context) {
+    writeThrough(position(entry), context);
+    endIngest(context);
+  }
+
+  /// Stops for good, because the ingest in progress has failed.
+  public void stallIngest(Work work, ApplyContext context) {
+    stall();
+    reportUnapplied(List.of(work));
+    pending.forEach(this::reportUnapplied);
+    pending.clear();
+    endIngest(context);
+  }
+
+  private void endIngest(ApplyContext context) {
+    var waiting = Invariant.present(afterIngest, "ingest in progress");
+    afterIngest = null;
+    waiting.forEach(task -> task.run(context));
+  }
+
+  /// Runs `task` as soon as the Region's data matches its applied index.
+  public void runBetweenEntries(ApplyTask task, ApplyContext context) {
+    if (afterIngest == null) {
+      task.run(context);
+    } else {
+      afterIngest.add(task);
+    }
+  }
+
   private void reportUnapplied(List<Work> works) {
     send(
         new LifecycleMessage.ApplyStalled(
@@ -179,6 +229,11 @@ public final class RegionApplier {
     while (!paused && !pending.isEmpty()) {
       apply(pending.removeFirst(), context);
     }
+  }
+
+  /// Runs a task on the peer's apply worker, even while apply is paused. Any thread.
+  public void submit(ApplyTask task) {
+    group.submitApply(task);
   }
 
   /// Sends a message to the peer's poller. Any thread.

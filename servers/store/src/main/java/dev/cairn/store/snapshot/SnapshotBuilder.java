@@ -30,7 +30,7 @@ import java.util.zip.CRC32C;
 /// engine snapshot, so they are consistent without coordination with the apply worker.
 public final class SnapshotBuilder {
   private static final long FILE_BYTES_MAX = 128L << 20;
-  private static final int READ_BYTES = 1 << 20;
+  private static final int READ_BYTES = 128 << 10;
 
   private final Engine engine;
   private final Disk disk;
@@ -52,6 +52,7 @@ public final class SnapshotBuilder {
         return Optional.empty();
       }
       var applied = LocalStateStorage.applied(snapshot, region);
+      snapshot.prepareBulkScan();
       // Deleting a peer's data may drop whole files, which an engine snapshot loses but an open
       // cursor keeps. The peer's state changes first, so if it is unchanged now, the cursors see
       // all the data.
@@ -111,9 +112,9 @@ public final class SnapshotBuilder {
   }
 
   /// CRC-32C of a whole file.
-  static int checksum(Disk.File file) throws IOException {
+  public static int checksum(Disk.File file) throws IOException {
     var crc = new CRC32C();
-    var buffer = bufferFor(file);
+    var buffer = ByteBuffer.allocate(Math.clamp(file.size(), 1, READ_BYTES));
     long position = 0;
     while (true) {
       buffer.clear();
@@ -124,10 +125,5 @@ public final class SnapshotBuilder {
       crc.update(buffer.flip());
       position += read;
     }
-  }
-
-  /// Allocates a buffer for reading the file in chunks.
-  static ByteBuffer bufferFor(Disk.File file) throws IOException {
-    return ByteBuffer.allocateDirect(Math.clamp(file.size(), 1, READ_BYTES));
   }
 }

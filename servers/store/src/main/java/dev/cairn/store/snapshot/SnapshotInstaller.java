@@ -1,11 +1,13 @@
 package dev.cairn.store.snapshot;
 
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.CorruptionException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.WriteBatch;
 import dev.cairn.engine.replicated.Region;
@@ -128,11 +130,16 @@ public final class SnapshotInstaller {
     var region = header.region();
     try (var batch = engine.batch()) {
       var range = DataKeys.encode(region.range());
-      FAMILIES.forEach(family -> engine.deleteFilesIn(family, range));
-      deleteRange(batch, region);
+      for (var family : FAMILIES) {
+        engine.deleteFilesIn(family, range);
+        // Files that are ingested over a range tombstone land in level 0, and are written again.
+        if (!isEmpty(family, range)) {
+          batch.deleteRange(family, range);
+        }
+      }
       engine.write(batch);
     }
-    // Ingesting moves files: copies are ingested, so that a crash finds the originals.
+    // Ingesting moves files: links are ingested, so that a crash finds the originals.
     var ingestDir = root.resolve("ingest-" + region.id());
     disk.deleteRecursively(ingestDir);
     disk.createDirectories(ingestDir);
@@ -140,9 +147,9 @@ public final class SnapshotInstaller {
       var files = new ArrayList<Path>();
       for (int fileIndex = 0; fileIndex < header.files().size(); fileIndex++) {
         if (header.files().get(fileIndex).family() == family) {
-          var copy = ReceivedSnapshot.fileIn(ingestDir, fileIndex);
-          copy(ReceivedSnapshot.fileIn(regionDir, fileIndex), copy);
-          files.add(copy);
+          var link = ReceivedSnapshot.fileIn(ingestDir, fileIndex);
+          disk.link(ReceivedSnapshot.fileIn(regionDir, fileIndex), link);
+          files.add(link);
         }
       }
       if (!files.isEmpty()) {
@@ -159,6 +166,17 @@ public final class SnapshotInstaller {
     engine.flush();
     disk.deleteRecursively(ingestDir);
     disk.deleteRecursively(regionDir);
+  }
+
+  private boolean isEmpty(ColumnFamily family, KeyRange range) {
+    if (engine.approximateSize(family, range) > 0) {
+      return false;
+    }
+    try (var cursor = engine.cursor(family, range)) {
+      return !cursor.seekToFirst();
+    } catch (CorruptDataException _) {
+      return false;
+    }
   }
 
   private static void deleteRange(WriteBatch batch, Region region) {
@@ -189,21 +207,6 @@ public final class SnapshotInstaller {
       file.truncate(0);
       file.write(buffer, 0);
       file.sync();
-    }
-  }
-
-  private void copy(Path from, Path to) throws IOException {
-    try (var source = disk.openForRead(from);
-        var target = disk.openForWrite(to)) {
-      var buffer = SnapshotBuilder.bufferFor(source);
-      long position = 0;
-      while (source.read(buffer.clear(), position) > 0) {
-        buffer.flip();
-        int length = buffer.remaining();
-        target.write(buffer, position);
-        position += length;
-      }
-      target.sync();
     }
   }
 

@@ -41,13 +41,14 @@ final class SplitCheckTrigger {
       return false;
     }
     measuring = true;
+    // An invalidation during the check must outlast it.
+    known = true;
     writtenBytes = 0;
     return true;
   }
 
   void onChecked() {
     measuring = false;
-    known = true;
     measuredNanos = clock.monotonicNanos();
   }
 

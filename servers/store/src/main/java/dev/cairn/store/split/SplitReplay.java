@@ -73,7 +73,11 @@ public final class SplitReplay {
       case Decoded.Writes(_, var writes) ->
           !WriteCodec.isConditional(writes.getFirst())
               && WriteCodec.flashback(writes.getFirst()) == null;
-      case Decoded.PreparesMerge _, Decoded.CommitsMerge _, Decoded.RollsBackMerge _ -> false;
+      case Decoded.Ingests _,
+          Decoded.PreparesMerge _,
+          Decoded.CommitsMerge _,
+          Decoded.RollsBackMerge _ ->
+          false;
     };
   }
 

@@ -2,6 +2,8 @@ package dev.cairn.store.write;
 
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.multiraft.apply.ApplyTask;
+import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.message.ApplyObserver;
 import dev.cairn.store.message.WriteMessage;
 import dev.cairn.store.message.WriteRequest;
@@ -37,8 +39,8 @@ public final class WriteHandler {
       return;
     }
     var view = peer.delegate();
-    peer.group()
-        .submitApply(context -> {
+    ApplyTask attach =
+        context -> {
           var applier = peer.applier();
           if (applier.region().epoch().version() != view.region().epoch().version()) {
             observer.onRejected();
@@ -48,7 +50,8 @@ public final class WriteHandler {
           long index = LocalStateStorage.applied(context.engine(), view.region().id()).index();
           observer.onStart(view, index, view.snapshot());
           applier.addObserver(observer);
-        });
+        };
+    peer.group().submitApply(context -> peer.applier().runBetweenEntries(attach, context));
   }
 
   private void onWrite(WriteRequest request) {
@@ -63,7 +66,7 @@ public final class WriteHandler {
   private void onComputeChecksum(WriteListener callback) {
     var error = peer.checkProposal(peer.region().epoch().version());
     if (error == null) {
-      queue.proposeChecksum(callback);
+      queue.proposeAlone(LogEntryCodec.checksum(), callback);
     } else {
       callback.accept(new WriteOutcome.Refused(error));
     }

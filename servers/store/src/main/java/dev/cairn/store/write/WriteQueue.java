@@ -116,14 +116,15 @@ public final class WriteQueue {
     load.get().markReported();
   }
 
-  /// Proposes a checksum entry, after the writes collected so far.
-  void proposeChecksum(WriteListener callback) {
+  /// Proposes an entry of another kind, after the writes collected so far.
+  public ProposeResult proposeAlone(byte[] entry, WriteListener callback) {
     propose();
-    propose(LogEntryCodec.checksum(), List.of(callback));
+    return propose(entry, List.of(callback));
   }
 
-  private void propose(byte[] entry, List<WriteListener> callbacks) {
-    switch (group.propose(entry)) {
+  private ProposeResult propose(byte[] entry, List<WriteListener> callbacks) {
+    var result = group.propose(entry);
+    switch (result) {
       case ProposeResult.Accepted(var index, var term) -> {
         proposed.add(index, term, nextEntryTimes, callbacks);
         nextEntryTimes = new EntryTimes();
@@ -134,6 +135,7 @@ public final class WriteQueue {
       case ProposeResult.Dropped(_, var detail) ->
           reject(callbacks, new RegionError.ProposalDropped(detail));
     }
+    return result;
   }
 
   /// See [PendingProposals#onCommitted].

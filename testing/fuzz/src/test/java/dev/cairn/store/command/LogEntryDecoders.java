@@ -63,6 +63,8 @@ public final class LogEntryDecoders {
     return List.of(
         LogEntryCodec.writes(4, List.of(write, write), 2L * write.length),
         LogEntryCodec.compact(10, 6),
+        LogEntryCodec.ingest(
+            new IngestCommand(4, 77, List.of(new IngestCommand.File(ColumnFamily.WRITE, 900, -5)))),
         LogEntryCodec.checksum(),
         LogEntryCodec.split(split.encode()),
         LogEntryCodec.prepareMerge(new PrepareMerge(EPOCH, 10, Samples.REGION)),

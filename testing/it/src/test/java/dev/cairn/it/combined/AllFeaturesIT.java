@@ -95,6 +95,8 @@ final class AllFeaturesIT {
       load.start();
       nemesis.awaitProgress();
       backups.backUpFully();
+      // After the full backup, so that only the log has these keys.
+      BulkImport.run(cluster, network.home());
       // Not earlier: on a busy machine, GC could pass a backup's timestamp before the command has
       // set its barrier. This life time is the shortest that the client allows for.
       cluster.cairnUntilDone("ctl", "config", "set", "gc-life-time", "10s");
@@ -160,6 +162,7 @@ final class AllFeaturesIT {
     Log.info("replacing the cluster");
     cluster.replace();
     var atEnd = restore(cluster, backups, restorePoints.getLast(), "");
+    BulkImport.assertPresent(cluster);
     var inPast = restore(cluster, backups, restorePoints.getFirst(), PAST);
     assertThat(cluster.servers().members()).allMatch(member -> member.process().isAlive());
     assertConsistent();

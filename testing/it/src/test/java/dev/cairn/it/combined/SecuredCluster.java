@@ -86,8 +86,10 @@ final class SecuredCluster implements AutoCloseable {
   }
 
   /// Runs a `cairn` command as the administrator, in this JVM. It must succeed.
-  void cairn(String... arguments) {
-    run(arguments).assertSuccess();
+  String cairn(String... arguments) {
+    var command = run(arguments);
+    command.assertSuccess();
+    return command.output();
   }
 
   /// Repeats a command that a PD election can interrupt. An earlier attempt may have done its work.
@@ -149,7 +151,14 @@ final class SecuredCluster implements AutoCloseable {
 
   /// Whether GC has deleted records on a store since that store started.
   boolean hasCollectedGarbage() {
-    var sample = "cairn_garbage_records_deleted_total ";
+    return hasCounted("cairn_garbage_records_deleted_total ");
+  }
+
+  boolean hasIngested() {
+    return hasCounted("cairn_ingested_bytes_total ");
+  }
+
+  private boolean hasCounted(String sample) {
     return servers.stores().stream()
         .flatMap(store -> servers.get(store, "/metrics").body().lines())
         .filter(line -> line.startsWith(sample))

@@ -6,6 +6,7 @@ import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.RealCluster;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -96,6 +97,29 @@ final class SysbenchIT {
       var digest = "SELECT COUNT(*), SUM(CRC32(CONCAT(id, c, k))) FROM sbtest1 USE INDEX ";
       assertThat(session.run(digest + "(added)")).isEqualTo(session.run(digest + "()"));
     }
+  }
+
+  @Test
+  void importIntoIngestsFilesOnEveryStore() {
+    try (var session = tidb.connect()) {
+      session.run("USE sbtest");
+      session.run("CREATE TABLE imported LIKE sbtest1");
+      var before = ingestedBytes();
+
+      session.run("IMPORT INTO imported FROM SELECT * FROM sbtest1");
+
+      session.run("ADMIN CHECK TABLE imported");
+      var digest = "SELECT COUNT(*), SUM(CRC32(CONCAT(id, c, k, pad))) FROM ";
+      assertThat(session.run(digest + "imported")).isEqualTo(session.run(digest + "sbtest1"));
+      RealCluster.awaiting("all stores have ingested")
+          .until(() -> Collections.disjoint(before, ingestedBytes()));
+    }
+  }
+
+  private static List<String> ingestedBytes() {
+    return CLUSTER.cluster().stores().stream()
+        .map(store -> store.name() + " " + store.metric("cairn_ingested_bytes_total"))
+        .toList();
   }
 
   private static ExternalProgram sysbench(String... arguments) {

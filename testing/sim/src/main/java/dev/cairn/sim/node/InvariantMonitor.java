@@ -1,6 +1,9 @@
 package dev.cairn.sim.node;
 
+import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.raftlog.RaftLog;
@@ -42,6 +45,12 @@ public final class InvariantMonitor {
   /// By machine name, as of the last check.
   private final Map<String, StoredRegions> storedRegions = new TreeMap<>();
 
+  /// The positions whose next entry is an ingest. Its data arrives before its applied index, so
+  /// replicas may differ there.
+  private final Set<LogPosition> beforeIngest = new HashSet<>();
+
+  private record LogPosition(long region, long index) {}
+
   private record StoredRegions(MemoryEngine engine, Set<Long> ids) {}
 
   private record Applied(long term, long digest, String node) {}
@@ -59,6 +68,28 @@ public final class InvariantMonitor {
   /// Called when a store's process has ended, before its engine loses unflushed data.
   void onStoreExit(StoreNode node) {
     pdMonitor.onStoreExit(node);
+  }
+
+  /// Called before a store ingests a file with `key`, also for a snapshot.
+  void onIngest(StoreNode node, Key key) {
+    for (var state : LocalStateStorage.allPeers(node.memory())) {
+      long region = state.region().id();
+      if (state.phase() == LocalPeerState.Phase.NORMAL
+          && DataKeys.encode(state.region().range()).contains(key)) {
+        beforeIngest.add(
+            new LogPosition(region, LocalStateStorage.applied(node.memory(), region).index()));
+      }
+    }
+  }
+
+  /// A peer stalls if the files of an ingest are gone or damaged. Like any corruption, that is a
+  /// violation unless a fault explains it.
+  private void checkNotStalled(StoreNode node) {
+    var store = node.store();
+    if (store != null && node.isRunning() && !store.corruption().ids().isEmpty()) {
+      var problem = "an ingest entry lacks intact files in regions " + store.corruption().ids();
+      cluster.onStoreFailure(node, new CairnException(ErrorCode.FILE_CORRUPT, problem));
+    }
   }
 
   /// PD's running operators with a timeout of at most one minute.
@@ -138,6 +169,7 @@ public final class InvariantMonitor {
     for (var node : cluster.stores()) {
       var states = LocalStateStorage.allPeers(node.memory());
       checkTombstones(node, states);
+      checkNotStalled(node);
       for (var state : states) {
         if (state.phase() == LocalPeerState.Phase.NORMAL) {
           checkInvariants(node, state);
@@ -172,7 +204,8 @@ public final class InvariantMonitor {
                   known.node(),
                   observed.term(),
                   observed.node()));
-    } else if (known.digest() != observed.digest()) {
+    } else if (known.digest() != observed.digest()
+        && !beforeIngest.contains(new LogPosition(region, at.index()))) {
       cluster.reportViolation(
           "equal data at equal applied index",
           "region %d at index %d has different data on %s and %s"

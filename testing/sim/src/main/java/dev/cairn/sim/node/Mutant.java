@@ -22,6 +22,7 @@ public enum Mutant {
   CHILD_BEFORE_DATA("a split that cannot be replayed takes effect before it is durable"),
   SPLIT_NOT_REPLAYED("a start deletes the new Regions' logs instead of replaying their split"),
   MERGE_WITHOUT_TAIL("a merge loses the last key of the source Region"),
+  INGEST_WITHOUT_FILE("a follower applies an ingest entry although it lacks the file"),
   EPOCH_NOT_CHECKED("writes are applied without an epoch check"),
   TOMBSTONE_FORGOTTEN("a destroyed peer leaves no tombstone"),
   /// Every store always appears alive.

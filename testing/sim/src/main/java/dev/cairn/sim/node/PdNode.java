@@ -174,7 +174,7 @@ public final class PdNode implements RaftEndpoint {
     try {
       env.disk().createDirectories(HOME);
       env.disk().syncDirectory(Path.of("/"));
-      var engine = new SimEngine(memory, process, Mutant.NONE);
+      var engine = new SimEngine(memory, process, Mutant.NONE, _ -> {});
       var log = SegmentRaftLog.open(env.disk(), HOME.resolve("raft"), logConfig);
       var identity = loadOrJoin(engine, log, env.disk());
       pdCluster.register(identity.self(), this);

@@ -19,19 +19,35 @@ final class ReceivedSnapshotWriter {
     this.root = root;
   }
 
-  GroupMessage.OfRaft write(GroupMessage.OfRaft message, byte[] header, List<byte[]> files) {
+  /// Flips a bit in one of ten transfers.
+  Path writeUnreliably(long group, List<byte[]> files) throws IOException {
+    var random = process.env().random();
+    if (!files.isEmpty() && random.nextInt(10) == 0) {
+      byte[] file = files.getFirst();
+      file[random.nextInt(file.length)] ^= 1;
+    }
+    return write(group, files);
+  }
+
+  private Path write(long group, List<byte[]> files) throws IOException {
     var disk = process.env().disk();
-    var directory = root.resolve(message.group() + "-" + process.env().random().nextLong());
-    try {
-      disk.createDirectories(directory);
-      for (int index = 0; index < files.size(); index++) {
-        try (var file = disk.openForWrite(ReceivedSnapshot.fileIn(directory, index))) {
-          file.write(ByteBuffer.wrap(files.get(index)), 0);
-          file.sync();
-        }
+    var directory = root.resolve(group + "-" + process.env().random().nextLong());
+    disk.createDirectories(directory);
+    for (int index = 0; index < files.size(); index++) {
+      try (var file = disk.openForWrite(ReceivedSnapshot.fileIn(directory, index))) {
+        file.write(ByteBuffer.wrap(files.get(index)), 0);
+        file.sync();
       }
+    }
+    return directory;
+  }
+
+  GroupMessage.OfRaft write(GroupMessage.OfRaft message, byte[] header, List<byte[]> files) {
+    Path directory;
+    try {
+      directory = write(message.group(), files);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot write a snapshot to " + directory, e);
+      throw new UncheckedIOException("cannot write a snapshot under " + root, e);
     }
     return new GroupMessage.OfRaft(
         message.group(),

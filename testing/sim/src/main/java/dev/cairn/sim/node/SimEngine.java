@@ -1,5 +1,6 @@
 package dev.cairn.sim.node;
 
+import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -9,6 +10,7 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
+import dev.cairn.engine.SstReader;
 import dev.cairn.engine.SstWriter;
 import dev.cairn.engine.WriteBatch;
 import dev.cairn.engine.memory.MemoryEngine;
@@ -16,6 +18,7 @@ import dev.cairn.sim.runtime.SimProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +30,11 @@ final class SimEngine implements Engine {
   private final Mutant mutant;
   private final EngineStateMutant stateMutant;
 
-  SimEngine(MemoryEngine memory, SimProcess process, Mutant mutant) {
+  private final Consumer<Key> onIngest;
+
+  /// @param onIngest receives a key of the files before they are ingested
+  SimEngine(MemoryEngine memory, SimProcess process, Mutant mutant, Consumer<Key> onIngest) {
+    this.onIngest = onIngest;
     this.memory = memory;
     this.process = process;
     this.mutant = mutant;
@@ -141,8 +148,18 @@ final class SimEngine implements Engine {
   }
 
   @Override
+  public SstReader sstReader(Path file) {
+    return memory.sstReader(file);
+  }
+
+  @Override
   public void ingest(ColumnFamily family, List<Path> files) {
     process.yieldPoint();
+    try (var pairs = memory.sstReader(files.getFirst())) {
+      if (pairs.next()) {
+        onIngest.accept(Key.of(pairs.key()));
+      }
+    }
     memory.ingest(family, files);
     process.yieldPoint();
   }

@@ -115,4 +115,10 @@ final class SimStoreTransport implements Transport {
       GroupMessage.OfRaft message, OutgoingSnapshot snapshot, Consumer<SnapshotResult> done) {
     delegate.sendSnapshot(message, snapshot, done);
   }
+
+  @Override
+  public void sendFiles(
+      GroupMessage.EntryFiles message, OutgoingSnapshot files, Consumer<SnapshotResult> done) {
+    delegate.sendFiles(message, files, done);
+  }
 }

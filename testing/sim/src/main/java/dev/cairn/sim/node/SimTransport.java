@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Sends one process's Raft messages over the simulated network. A snapshot travels as one slow
@@ -116,6 +117,7 @@ final class SimTransport implements Transport {
     return switch (message) {
       case GroupMessage.OfRaft raft -> raft.message().getClass().getSimpleName();
       case GroupMessage.Removed _ -> "Removed";
+      case GroupMessage.EntryFiles _ -> "EntryFiles";
       case GroupMessage.Merged _ -> "Merged";
       case GroupMessage.Hibernate rest -> "Rest " + rest.kind();
       case GroupMessage.StoreAlive _ -> "Alive";
@@ -131,6 +133,41 @@ final class SimTransport implements Transport {
   public void sendSnapshot(
       GroupMessage.OfRaft message, OutgoingSnapshot snapshot, Consumer<SnapshotResult> done) {
     observe(message);
+    stream(
+        message,
+        () -> read(snapshot),
+        (target, files, reply) -> target.receiveSnapshot(message, snapshot.header(), files, reply),
+        done);
+  }
+
+  @Override
+  public void sendFiles(
+      GroupMessage.EntryFiles message, OutgoingSnapshot outgoing, Consumer<SnapshotResult> done) {
+    stream(
+        message,
+        () -> readIfPresent(outgoing),
+        (target, files, reply) -> ((StoreNode) target).receiveFiles(message, files, reply),
+        done);
+  }
+
+  /// The files of an ingest may expire while they are sent. The receiver then refuses them.
+  private List<byte[]> readIfPresent(OutgoingSnapshot files) {
+    try {
+      return read(files);
+    } catch (UncheckedIOException _) {
+      return List.of();
+    }
+  }
+
+  private interface Arrival {
+    void at(RaftEndpoint target, List<byte[]> files, Consumer<SnapshotResult> reply);
+  }
+
+  private void stream(
+      GroupMessage message,
+      Supplier<List<byte[]>> content,
+      Arrival arrival,
+      Consumer<SnapshotResult> done) {
     process.spawn(
         "snapshot-send",
         () -> {
@@ -138,25 +175,20 @@ final class SimTransport implements Transport {
           var fiber = process.machine().world().fiber();
           var target = endpoints.apply(message.to().store());
           if (target != null) {
-            var files = read(snapshot);
+            var files = content.get();
             fiber.sleep(cluster.snapshotNanos());
-            transmit(
-                target,
-                () ->
-                    target.receiveSnapshot(
-                        message,
-                        snapshot.header(),
-                        files,
-                        arrived ->
-                            cluster
-                                .network()
-                                .send(
-                                    target.machine().number(),
-                                    node.machine().number(),
-                                    () -> {
-                                      result.set(arrived);
-                                      fiber.wake();
-                                    })));
+            Consumer<SnapshotResult> reply =
+                arrived ->
+                    cluster
+                        .network()
+                        .send(
+                            target.machine().number(),
+                            node.machine().number(),
+                            () -> {
+                              result.set(arrived);
+                              fiber.wake();
+                            });
+            transmit(target, () -> arrival.at(target, files, reply));
             fiber.await(() -> result.get() != null, SNAPSHOT_TIMEOUT_NANOS);
           }
           var known = result.get();

@@ -67,6 +67,7 @@ public final class SimulatedCluster {
   private Predicate<GroupMessage> dropped = _ -> false;
   private final TimerSource timerSource;
   private final boolean semiSync;
+  private final double ingestedShare;
   private @Nullable Violation violation;
   private @Nullable SimBackup backup;
   private GcSafePoints gcSafePoints = GcSafePoints.NONE;
@@ -102,6 +103,13 @@ public final class SimulatedCluster {
               this, pd, new SimMachine(world, number, "pd" + (i + 1), random.fork()), logConfig()));
     }
     this.semiSync = random.nextBoolean(0.15);
+    this.ingestedShare = random.nextBoolean(0.35) ? 0.4 : 0;
+  }
+
+  /// The share of raw puts that are ingested as files. Most runs have none, because the flushes of
+  /// ingests would hide bugs in the recovery of unflushed data.
+  public double ingestedShare() {
+    return ingestedShare;
   }
 
   private SegmentRaftLogConfig logConfig() {

@@ -18,6 +18,7 @@ import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.Transport;
+import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.mvcc.gc.GcRunner;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.sim.runtime.SimMachine;
@@ -38,7 +39,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated store. Its disk and flushed engine data survive the process.
@@ -51,6 +54,7 @@ public final class StoreNode implements RaftEndpoint {
   private final SimulatedCluster cluster;
   private final SimMachine machine;
   private final SegmentRaftLogConfig logConfig;
+  private final MissingFilesMutant missingFiles = new MissingFilesMutant();
   private MemoryEngine memory;
   private @Nullable Incarnation incarnation;
   private boolean stopping;
@@ -152,7 +156,9 @@ public final class StoreNode implements RaftEndpoint {
       env.disk().createDirectories(HOME);
       env.disk().syncDirectory(Path.of("/"));
       var mutant = cluster.mutant();
-      var engine = new SimEngine(memory, started.process, mutant);
+      var engine =
+          new SimEngine(
+              memory, started.process, mutant, key -> cluster.monitor().onIngest(this, key));
       RaftLog log = SegmentRaftLog.open(env.disk(), HOME.resolve("raft"), logConfig);
       if (mutant == Mutant.VOTE_NOT_PERSISTED) {
         log = new LostVoteMutant(log);
@@ -218,6 +224,7 @@ public final class StoreNode implements RaftEndpoint {
           CHILD_BEFORE_DATA,
           SPLIT_NOT_REPLAYED,
           MERGE_WITHOUT_TAIL,
+          INGEST_WITHOUT_FILE,
           EPOCH_NOT_CHECKED,
           TOMBSTONE_FORGOTTEN,
           NEVER_WAKES,
@@ -333,7 +340,9 @@ public final class StoreNode implements RaftEndpoint {
                 store -> store.inbound().deliver(new GroupMessage.StoreAlive(from, to, status)));
           });
     }
-    return runOnNetworkLoop(store -> store.inbound().deliver(message));
+    var delivered =
+        cluster.mutant() == Mutant.INGEST_WITHOUT_FILE ? missingFiles.change(message) : message;
+    return runOnNetworkLoop(store -> store.inbound().deliver(delivered));
   }
 
   @Override
@@ -379,23 +388,50 @@ public final class StoreNode implements RaftEndpoint {
       byte[] header,
       List<byte[]> files,
       Consumer<Transport.SnapshotResult> done) {
+    receive(
+        TransportListener::acceptsSnapshots,
+        done,
+        (store, writer) -> {
+          store.inbound().deliver(writer.write(message, header, files));
+          done.accept(Transport.SnapshotResult.DELIVERED);
+        });
+  }
+
+  /// Receives the files of an ingest. Some arrive damaged, so that replicas often lack them.
+  void receiveFiles(
+      GroupMessage.EntryFiles message,
+      List<byte[]> files,
+      Consumer<Transport.SnapshotResult> done) {
+    receive(
+        inbound -> inbound.acceptsFiles(message.group()),
+        done,
+        (store, writer) -> {
+          try {
+            store.inbound().onFiles(message, writer.writeUnreliably(message.group(), files));
+            missingFiles.onFiles(message);
+            done.accept(Transport.SnapshotResult.DELIVERED);
+          } catch (IOException _) {
+            done.accept(Transport.SnapshotResult.FAILED);
+          }
+        });
+  }
+
+  private void receive(
+      Predicate<TransportListener> accepts,
+      Consumer<Transport.SnapshotResult> done,
+      BiConsumer<Store, ReceivedSnapshotWriter> work) {
     var current = incarnation;
     if (current == null || !current.process.isAlive() || current.store == null) {
       return;
     }
     var store = current.store;
-    if (!store.inbound().acceptsSnapshots()) {
+    if (!accepts.test(store.inbound())) {
       done.accept(Transport.SnapshotResult.RECEIVER_BUSY);
       return;
     }
     var writer =
         new ReceivedSnapshotWriter(current.process, HOME.resolve("snap").resolve("receive"));
-    current.process.spawn(
-        "snapshot-receive",
-        () -> {
-          store.inbound().deliver(writer.write(message, header, files));
-          done.accept(Transport.SnapshotResult.DELIVERED);
-        });
+    current.process.spawn("snapshot-receive", () -> work.accept(store, writer));
   }
 
   /// Delivers a command from PD.

@@ -130,12 +130,10 @@ public final class SimRawClient {
       case RegisterCall.Get get ->
           send(target, deadline, (kv, done) -> read(kv, context(target), get, done));
       case RegisterCall.Put(_, var value) ->
-          write(
+          put(
               target,
               deadline,
-              new WriteCommand.Mutate(
-                  List.of(
-                      new Mutation.Put(ColumnFamily.DEFAULT, key.bytes(), value.getBytes(UTF_8)))));
+              new Mutation.Put(ColumnFamily.DEFAULT, key.bytes(), value.getBytes(UTF_8)));
       case RegisterCall.Delete _ ->
           write(
               target,
@@ -208,23 +206,31 @@ public final class SimRawClient {
         target.mode() == ReadMode.FOLLOWER);
   }
 
+  /// Some puts are ingested as files, which must make no difference to any checker.
+  private Attempt put(Target target, CallDeadline deadline, Mutation.Put put) {
+    return random.nextBoolean(cluster.ingestedShare())
+        ? send(
+            target,
+            deadline,
+            (kv, done) ->
+                kv.ingest(context(target), List.of(put), outcome -> done.accept(reply(outcome))))
+        : write(target, deadline, new WriteCommand.Mutate(List.of(put)));
+  }
+
   private Attempt write(Target target, CallDeadline deadline, WriteCommand command) {
     return send(
         target,
         deadline,
-        (kv, done) ->
-            kv.write(
-                context(target),
-                command,
-                outcome ->
-                    done.accept(
-                        switch (outcome) {
-                          case WriteOutcome.Applied _ ->
-                              new Reply.Success(new RegisterOutcome.Done());
-                          case WriteOutcome.Swapped(var wrote, var previous) ->
-                              new Reply.Success(new RegisterOutcome.Swapped(wrote, text(previous)));
-                          case WriteOutcome.Refused(var error) -> new Reply.Failure(error);
-                        })));
+        (kv, done) -> kv.write(context(target), command, outcome -> done.accept(reply(outcome))));
+  }
+
+  private static Reply reply(WriteOutcome outcome) {
+    return switch (outcome) {
+      case WriteOutcome.Applied _ -> new Reply.Success(new RegisterOutcome.Done());
+      case WriteOutcome.Swapped(var wrote, var previous) ->
+          new Reply.Success(new RegisterOutcome.Swapped(wrote, text(previous)));
+      case WriteOutcome.Refused(var error) -> new Reply.Failure(error);
+    };
   }
 
   private static void read(

@@ -70,6 +70,7 @@ final class MutantsTest {
       case EPOCH_NOT_CHECKED ->
           new Bound(
               30, Set.of(FaultKind.SPLIT, FaultKind.MERGE, FaultKind.SLOW_DISK, FaultKind.KILL));
+      case INGEST_WITHOUT_FILE -> new Bound(10, Set.of(FaultKind.KILL, FaultKind.PARTITION));
       case TOMBSTONE_FORGOTTEN -> new Bound(10, Set.of(FaultKind.MEMBERSHIP));
       case NEVER_WAKES -> new Bound(50, Set.of(FaultKind.WIPE));
       case TSO_RESET -> new Bound(10, Set.of(FaultKind.PD_KILL, FaultKind.WALL_CLOCK));

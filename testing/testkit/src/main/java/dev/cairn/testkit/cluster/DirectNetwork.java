@@ -27,6 +27,7 @@ final class DirectNetwork implements AutoCloseable {
   private final Map<Long, TransportListener> stores = new ConcurrentHashMap<>();
   private final Set<Long> isolated = ConcurrentHashMap.newKeySet();
   private final AtomicLong snapshots = new AtomicLong();
+  private final AtomicLong fileTransfers = new AtomicLong();
   private volatile Predicate<GroupMessage> dropFilter = _ -> false;
 
   DirectNetwork(Env env, Path root, Consumer<Throwable> onFatal) {
@@ -74,6 +75,16 @@ final class DirectNetwork implements AutoCloseable {
           GroupMessage.OfRaft message, OutgoingSnapshot snapshot, Consumer<SnapshotResult> done) {
         loop.execute(() -> deliverSnapshot(store, message, snapshot, done));
       }
+
+      @Override
+      public void sendFiles(
+          GroupMessage.EntryFiles message, OutgoingSnapshot files, Consumer<SnapshotResult> done) {
+        loop.execute(() ->
+            done.accept(
+                deliverFiles(store, message, files)
+                    ? SnapshotResult.DELIVERED
+                    : SnapshotResult.FAILED));
+      }
     };
   }
 
@@ -106,13 +117,7 @@ final class DirectNetwork implements AutoCloseable {
     }
     var target = root.resolve("received-" + snapshots.incrementAndGet());
     try {
-      disk.createDirectories(target);
-      for (int index = 0; index < snapshot.fileCount(); index++) {
-        FileCopier.copyFile(
-            disk,
-            ReceivedSnapshot.fileIn(snapshot.directory(), index),
-            ReceivedSnapshot.fileIn(target, index));
-      }
+      copy(snapshot, target);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -126,6 +131,36 @@ final class DirectNetwork implements AutoCloseable {
             message.keys(),
             new ReceivedSnapshot(target, snapshot.header())));
     done.accept(Transport.SnapshotResult.DELIVERED);
+  }
+
+  private boolean deliverFiles(long from, GroupMessage.EntryFiles message, OutgoingSnapshot files) {
+    long to = message.to().store();
+    var inbound = stores.get(to);
+    if (inbound == null
+        || isolated.contains(from)
+        || isolated.contains(to)
+        || dropFilter.test(message)
+        || !inbound.acceptsFiles(message.group())) {
+      return false;
+    }
+    var target = root.resolve("files-" + fileTransfers.incrementAndGet());
+    try {
+      copy(files, target);
+      inbound.onFiles(message, target);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private void copy(OutgoingSnapshot files, Path target) throws IOException {
+    disk.createDirectories(target);
+    for (int index = 0; index < files.fileCount(); index++) {
+      FileCopier.copyFile(
+          disk,
+          ReceivedSnapshot.fileIn(files.directory(), index),
+          ReceivedSnapshot.fileIn(target, index));
+    }
   }
 
   @Override

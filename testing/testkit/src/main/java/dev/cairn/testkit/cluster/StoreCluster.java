@@ -160,6 +160,7 @@ public final class StoreCluster implements AutoCloseable {
         FileCopier.copyDirectory(env.disk(), dir.resolve(part), crashImage.resolve(part));
       }
     }
+    env.disk().rename(dir.resolve("ingest"), crashImage.resolve("ingest"));
     wipe(number);
     env.disk().rename(crashImage, dir);
   }

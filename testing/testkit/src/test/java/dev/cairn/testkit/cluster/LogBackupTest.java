@@ -5,6 +5,7 @@ import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.backup.cluster.RestoredPairs;
 import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FlushManifest;
@@ -111,6 +112,31 @@ final class LogBackupTest {
     assertThat(backup.reports.getLast().checkpoints())
         .singleElement()
         .matches(checkpoint -> checkpoint.ts() > beforeFlush);
+  }
+
+  @Test
+  void anIngestIsLoggedWithoutANewScan() {
+    assertThat(flush()).isEqualTo(SUCCESS);
+    var pairs = new ArrayList<Mutation.Put>();
+    pairs.add(new Mutation.Put(ColumnFamily.DEFAULT, bytes("raw"), bytes("1")));
+    for (var key : List.of("a", "b")) {
+      pairs.addAll(RestoredPairs.ofVersion(StoredKeys.of(bytes(key)), new byte[300_000], 500));
+    }
+    var outcome = new CompletableFuture<WriteOutcome>();
+    cluster.store(1).ingest(cluster.context(1, false), pairs, outcome::complete);
+    assertThat(outcome.join()).isEqualTo(WriteOutcome.Applied.INSTANCE);
+
+    assertThat(flush()).isEqualTo(SUCCESS);
+
+    assertThat(backup.rawRecords()).containsExactly("before=0", "raw=1");
+    assertThat(
+            backup.flushes().stream()
+                .flatMap(flush -> flush.files().stream())
+                .flatMap(file -> RecordFile.read(backup.objects, file).stream())
+                .flatMap(batch -> batch.records().stream()))
+        .filteredOn(record ->
+            record instanceof BackupRecord.Version version && version.value().length == 300_000)
+        .hasSize(2);
   }
 
   @Test

@@ -112,6 +112,12 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   }
 
   @Override
+  public void sendFiles(
+      GroupMessage.EntryFiles message, OutgoingSnapshot files, Consumer<SnapshotResult> done) {
+    snapshots.send(message, files, done);
+  }
+
+  @Override
   public void locate(long store, Consumer<String> found) {
     dependencies
         .addresses()

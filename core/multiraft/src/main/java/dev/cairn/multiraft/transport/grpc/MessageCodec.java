@@ -87,9 +87,19 @@ final class MessageCodec {
                       .setType(type(hibernate.kind()))
                       .setIndex(hibernate.index()))
               .build();
+      case GroupMessage.EntryFiles files -> proto.setMessage(encodeFiles(files)).build();
       case GroupMessage.Merged merged ->
           proto.setMergeTarget(Region.newBuilder().setId(merged.target())).build();
     };
+  }
+
+  /// Proposals are never forwarded, so their message type is free.
+  private static kvproto.eraftpb.Message encodeFiles(GroupMessage.EntryFiles files) {
+    return kvproto.eraftpb.Message.newBuilder()
+        .setMsgType(MessageType.MsgPropose)
+        .setIndex(files.index())
+        .setContext(UnsafeByteOperations.unsafeWrap(files.entry()))
+        .build();
   }
 
   /// Decodes a message and attaches `received`. Returns null if it is malformed or of a type
@@ -127,6 +137,10 @@ final class MessageCodec {
       return new GroupMessage.Merged(group, from, to, messageEpoch, proto.getMergeTarget().getId());
     }
     var raft = proto.getMessage();
+    if (raft.getMsgType() == MessageType.MsgPropose && !raft.getContext().isEmpty()) {
+      byte[] entry = raft.getContext().toByteArray();
+      return new GroupMessage.EntryFiles(group, from, to, messageEpoch, raft.getIndex(), entry);
+    }
     if (raft.getMsgType() == MessageType.MsgReadIndexResp && raft.getReject()) {
       byte[] reason = proto.getExtraCtx().toByteArray();
       return new GroupMessage.ReadIndexRejected(

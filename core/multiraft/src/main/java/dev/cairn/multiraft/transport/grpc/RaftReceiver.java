@@ -4,6 +4,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
+import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.TransportListener;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -126,13 +127,6 @@ public final class RaftReceiver implements AutoCloseable {
   /// `Tikv/Snapshot`.
   public StreamObserver<SnapshotChunk> snapshot(StreamObserver<Done> responses) {
     var call = (ServerCallStreamObserver<Done>) responses;
-    if (!inbound.acceptsSnapshots()) {
-      call.onError(
-          Status.RESOURCE_EXHAUSTED
-              .withDescription("the disk is almost full; try again later")
-              .asRuntimeException());
-      return new DiscardingObserver();
-    }
     if (receiving.incrementAndGet() > limits.receivingMax()) {
       receiving.decrementAndGet();
       call.onError(
@@ -162,7 +156,7 @@ public final class RaftReceiver implements AutoCloseable {
 
     @Override
     public void onNext(SnapshotChunk chunk) {
-      var mismatch = chunk.hasMessage() ? checkRecipient(chunk) : null;
+      var mismatch = chunk.hasMessage() ? checkHeader(chunk) : null;
       if (mismatch != null) {
         rejected = true;
         loop.execute(() -> {
@@ -181,6 +175,18 @@ public final class RaftReceiver implements AutoCloseable {
       });
     }
 
+    private @Nullable Status checkHeader(SnapshotChunk first) {
+      var error = checkRecipient(first);
+      boolean accepts =
+          MessageCodec.decode(first.getMessage(), null) instanceof GroupMessage.EntryFiles files
+              ? inbound.acceptsFiles(files.group())
+              : inbound.acceptsSnapshots();
+      return error != null || accepts
+          ? error
+          : Status.RESOURCE_EXHAUSTED.withDescription(
+              "the disk is almost full or has a corrupt file; try again later");
+    }
+
     private @Nullable Status checkRecipient(SnapshotChunk first) {
       var error = recipient.checkCluster(first);
       return error == null ? recipient.checkStore(first.getMessage()) : error;
@@ -188,7 +194,8 @@ public final class RaftReceiver implements AutoCloseable {
 
     /// HTTP/2 flow control blocks the sender until then.
     private void requestNextChunk(int bytes) {
-      long wait = limits.rateLimiter().reserve(bytes, clock.monotonicNanos());
+      long wait =
+          receiver.isSnapshot() ? limits.rateLimiter().reserve(bytes, clock.monotonicNanos()) : 0;
       if (wait > 0) {
         loop.schedule(Duration.ofNanos(wait), () -> call.request(1));
       } else {

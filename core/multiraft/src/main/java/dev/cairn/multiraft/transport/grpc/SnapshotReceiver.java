@@ -11,16 +11,22 @@ import java.nio.file.Path;
 import kvproto.raft_serverpb.RaftMessage;
 import kvproto.raft_serverpb.SnapshotChunk;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Receives one snapshot: writes its files, then delivers its InstallSnapshot message.
+/// Receives one snapshot: writes its files, then delivers its InstallSnapshot message. The files of
+/// a log entry arrive in the same way.
 ///
 /// Runs on the [RaftReceiver]'s loop.
 final class SnapshotReceiver {
+  private static final Logger log = LoggerFactory.getLogger(SnapshotReceiver.class);
+
   private final Disk disk;
   private final Path directory;
   private final TransportListener inbound;
   private final Runnable onEnd;
   private @Nullable RaftMessage message;
+  private GroupMessage.@Nullable EntryFiles entry;
   private Disk.@Nullable File file;
   private int fileIndex = -1;
   private long position;
@@ -41,12 +47,17 @@ final class SnapshotReceiver {
     try {
       return chunk.hasMessage() ? begin(chunk.getMessage()) : write(chunk);
     } catch (IOException e) {
+      if (entry != null) {
+        return refuse(e);
+      }
       throw new UncheckedIOException("cannot write a snapshot to " + directory, e);
     }
   }
 
   private @Nullable String begin(RaftMessage first) throws IOException {
     message = first;
+    entry =
+        MessageCodec.decode(first, null) instanceof GroupMessage.EntryFiles files ? files : null;
     disk.createDirectories(directory);
     return null;
   }
@@ -90,6 +101,9 @@ final class SnapshotReceiver {
     if (ended) {
       return "snapshot transfer was aborted";
     }
+    if (entry != null) {
+      return completeEntry(entry);
+    }
     var first = message;
     if (first == null) {
       abort();
@@ -110,6 +124,30 @@ final class SnapshotReceiver {
     end();
     inbound.deliver(decoded);
     return null;
+  }
+
+  boolean isSnapshot() {
+    return entry == null;
+  }
+
+  private @Nullable String completeEntry(GroupMessage.EntryFiles files) {
+    try {
+      syncAndCloseFile();
+      inbound.onFiles(files, directory);
+    } catch (IOException e) {
+      return refuse(e);
+    }
+    end();
+    return null;
+  }
+
+  /// Nothing depends on an entry's files yet, so a full disk need not stop the store.
+  private String refuse(IOException cause) {
+    abort();
+    log.atWarn()
+        .addKeyValue("reason", cause)
+        .log("cannot store the files of an ingest; they will be requested again");
+    return "cannot store the files: " + cause;
   }
 
   /// Abandons the transfer and deletes its files.

@@ -73,15 +73,20 @@ final class SnapshotSender {
     this.links = links;
   }
 
-  /// Waits for the store-wide snapshot rate limit, then for bandwidth on the link to `store`.
-  private void throttle(long store, long bytes) throws InterruptedException, TimeoutException {
+  /// Waits for the store-wide snapshot rate limit, then for bandwidth on the link. The files of log
+  /// entries are clients' writes, so the first does not apply to them.
+  private void throttle(GroupMessage message, long bytes)
+      throws InterruptedException, TimeoutException {
     var permit = new Semaphore(0);
-    long wait = rateLimiter.reserve(bytes, env.clock().monotonicNanos());
+    long wait =
+        message instanceof GroupMessage.EntryFiles
+            ? 0
+            : rateLimiter.reserve(bytes, env.clock().monotonicNanos());
     if (wait > 0) {
       timers.schedule(Duration.ofNanos(wait), permit::release);
       await(permit);
     }
-    var link = links.apply(store);
+    var link = links.apply(message.to().store());
     if (link != null) {
       link.requestSnapshotChunk(bytes, permit::release);
       await(permit);
@@ -101,7 +106,7 @@ final class SnapshotSender {
     return read.get(IDLE_TIMEOUT_MINUTES, TimeUnit.MINUTES);
   }
 
-  void send(GroupMessage.OfRaft message, OutgoingSnapshot snapshot, Consumer<SnapshotResult> done) {
+  void send(GroupMessage message, OutgoingSnapshot snapshot, Consumer<SnapshotResult> done) {
     addresses.find(
         message.to().store(),
         found -> {
@@ -117,7 +122,7 @@ final class SnapshotSender {
 
   private void stream(
       String address,
-      GroupMessage.OfRaft message,
+      GroupMessage message,
       OutgoingSnapshot snapshot,
       Consumer<SnapshotResult> done) {
     var call = new SnapshotCall(done);
@@ -126,14 +131,14 @@ final class SnapshotSender {
     try {
       call.send(headerChunk(message, snapshot));
       for (int fileIndex = 0; fileIndex < snapshot.fileCount() && !call.ended(); fileIndex++) {
-        sendFile(message.to().store(), fileIndex, snapshot, call);
+        sendFile(message, fileIndex, snapshot, call);
       }
       call.complete();
     } catch (IOException | ExecutionException | TimeoutException e) {
       log.atWarn()
           .setCause(e)
           .addKeyValue("region", message.group())
-          .log("failed to send snapshot; a new one will be generated");
+          .log("failed to send a snapshot or the files of an ingest; it will be retried");
       call.cancel(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -141,7 +146,7 @@ final class SnapshotSender {
     }
   }
 
-  private SnapshotChunk headerChunk(GroupMessage.OfRaft message, OutgoingSnapshot snapshot) {
+  private SnapshotChunk headerChunk(GroupMessage message, OutgoingSnapshot snapshot) {
     var proto = MessageCodec.encode(message).toBuilder();
     proto
         .getMessageBuilder()
@@ -153,7 +158,8 @@ final class SnapshotSender {
         .build();
   }
 
-  private void sendFile(long store, int fileIndex, OutgoingSnapshot snapshot, SnapshotCall call)
+  private void sendFile(
+      GroupMessage message, int fileIndex, OutgoingSnapshot snapshot, SnapshotCall call)
       throws IOException, InterruptedException, ExecutionException, TimeoutException {
     var path = ReceivedSnapshot.fileIn(snapshot.directory(), fileIndex);
     try (var file = env.disk().openForRead(path)) {
@@ -165,7 +171,7 @@ final class SnapshotSender {
           return;
         }
         position += read;
-        throttle(store, read);
+        throttle(message, read);
         call.send(SnapshotChunk.newBuilder().setData(ChunkCodec.encode(fileIndex, chunk)).build());
       }
     }

@@ -1,0 +1,41 @@
+package dev.cairn.cli.transfer;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.backup.cluster.PairIngester;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.tools.transfer.BulkWriter;
+import dev.cairn.tools.transfer.DataMode;
+import dev.cairn.tools.transfer.ExportLine;
+import java.util.List;
+
+/// Imports pairs by file ingestion.
+record IngestWriter(PairIngester ingester, KeyCodec codec, DataMode mode) implements BulkWriter {
+
+  @Override
+  public boolean isFull(int pairs, long bytes) {
+    return ingester.isFull(pairs, bytes);
+  }
+
+  @Override
+  public boolean tryWrite(List<ExportLine.Pair> pairs) {
+    if (pairs.stream().anyMatch(this::mayBeInvalid)) {
+      return false;
+    }
+    for (var pair : pairs) {
+      var key = codec.toStored(codec.toWire(ByteString.copyFrom(pair.data().key())));
+      switch (mode) {
+        case RAW -> ingester.putRaw(key, pair.data().value(), pair.expiresAt());
+        case TXN -> ingester.putVersion(key, pair.data().value());
+      }
+    }
+    ingester.flush();
+    return true;
+  }
+
+  /// An ordinary write decides about these, and explains a refusal.
+  private boolean mayBeInvalid(ExportLine.Pair pair) {
+    return pair.data().key().length == 0
+        || (mode == DataMode.TXN && pair.data().value().length == 0)
+        || (pair.expiresAt() != ExportLine.Pair.NEVER && !ingester.format().hasExpiry());
+  }
+}

@@ -1,0 +1,200 @@
+package dev.cairn.backup.cluster;
+
+import dev.cairn.backup.restore.RestoreSource;
+import dev.cairn.backup.storage.UnusableDataException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The passes of one restore over the parts of its source. Blocking.
+final class RestoreLoader {
+  /// The size of a request that goes through the Raft log.
+  private static final long WRITE_BYTES = 1 << 20;
+
+  /// For all batches that are being filled or sent.
+  private static final long MEMORY_BYTES = 256 << 20;
+
+  private final Input input;
+  private final RestoreTarget target;
+  private final RestoreSurvey survey;
+  private final ProgressListener progress;
+  private final Set<RestoreSource.Part> checked = new HashSet<>();
+  private final Queue<RestoreSource.Part> started = new ConcurrentLinkedQueue<>();
+  private volatile @Nullable UnusableDataException unusable;
+
+  /// What to restore.
+  ///
+  /// @param concurrency how many parts are read at a time
+  record Input(
+      RestoreSource source,
+      RestoreKeys keys,
+      long commitTs,
+      int concurrency,
+      LongSupplier nowSeconds) {}
+
+  /// @param survey gets the pairs of each part when it is first read
+  RestoreLoader(
+      Input input, RestoreTarget target, RestoreSurvey survey, ProgressListener progress) {
+    this.input = input;
+    this.target = target;
+    this.survey = survey;
+    this.progress = progress;
+  }
+
+  /// Reads parts without writing them.
+  void check(List<RestoreSource.Part> parts) {
+    forEachPart(
+        "check", parts, (part, meter) -> read(part, pairs -> meter.advance(survey.add(pairs))));
+    checked.addAll(parts);
+  }
+
+  /// Writes parts. If it throws [UnusableDataException], all writes that it began have ended.
+  ///
+  /// @param ingestBytes the size of a request that stores ingest as files; 0 if they cannot
+  void write(
+      List<RestoreSource.Part> parts, long ingestBytes, Consumer<RestoreSource.Part> onWritten) {
+    int inFlight = ingestBytes == 0 ? 2 * input.concurrency() : input.concurrency() + 1;
+    long batchBytes =
+        Math.max(
+            WRITE_BYTES, Math.min(ingestBytes, MEMORY_BYTES / (input.concurrency() + inFlight)));
+    var slots = new Semaphore(inFlight, true);
+    forEachPart(
+        "restore",
+        parts,
+        (part, meter) -> {
+          if (unusable == null && tryWrite(part, batchBytes, slots, meter)) {
+            onWritten.accept(part);
+          }
+        });
+    var failure = unusable;
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  private boolean tryWrite(
+      RestoreSource.Part part, long batchBytes, Semaphore slots, PartMeter meter) {
+    started.add(part);
+    try (var writes = new RestoreTasks(slots)) {
+      var batcher =
+          new PairBatcher(
+              batchBytes,
+              batch ->
+                  writes.start(() -> {
+                    // Even a small rest becomes a file: in a memtable with others it would span the
+                    // ranges
+                    // between them, and keep later files out of the lowest level.
+                    target.write(
+                        batch, input.keys().format(), input.commitTs(), batchBytes > WRITE_BYTES);
+                    meter.advance(batch.stream().mapToLong(RestorePair::size).sum());
+                  }));
+      boolean isComplete =
+          tryRead(
+              part,
+              pairs -> {
+                if (!checked.contains(part)) {
+                  survey.add(pairs);
+                }
+                pairs.forEach(batcher::add);
+              });
+      if (isComplete) {
+        batcher.flush();
+      }
+      writes.awaitAll();
+      return isComplete;
+    }
+  }
+
+  /// The parts of which [#write] may have written anything.
+  List<RestoreSource.Part> started() {
+    return List.copyOf(started);
+  }
+
+  /// Deletes parts key by key, so that other data in the target stays.
+  void undo(List<RestoreSource.Part> parts) {
+    forEachPart(
+        "undo",
+        parts,
+        (part, _) -> {
+          var batcher =
+              new PairBatcher(
+                  WRITE_BYTES,
+                  batch -> target.undo(batch, input.keys().format(), input.commitTs()));
+          // It ends where the first read did.
+          tryRead(
+              part,
+              pairs -> {
+                pairs.forEach(survey::checkLength);
+                pairs.forEach(pair -> batcher.add(pair.withoutValue()));
+              });
+          batcher.flush();
+        });
+  }
+
+  private boolean tryRead(RestoreSource.Part part, Consumer<List<RestorePair>> sink) {
+    try {
+      read(part, sink);
+      return true;
+    } catch (UnusableDataException e) {
+      unusable = e;
+      return false;
+    }
+  }
+
+  private void read(RestoreSource.Part part, Consumer<List<RestorePair>> sink) {
+    input
+        .source()
+        .read(
+            part,
+            records ->
+                sink.accept(RestorePair.of(records, input.keys(), input.nowSeconds().getAsLong())));
+  }
+
+  private void forEachPart(
+      String phase,
+      List<RestoreSource.Part> parts,
+      BiConsumer<RestoreSource.Part, PartMeter> action) {
+    if (parts.isEmpty()) {
+      return;
+    }
+    progress.begin(phase, size(parts));
+    RestoreTasks.forEach(
+        parts,
+        input.concurrency(),
+        part -> {
+          var meter = new PartMeter(part);
+          action.accept(part, meter);
+          meter.finish();
+        });
+  }
+
+  static long size(List<RestoreSource.Part> parts) {
+    return parts.stream().mapToLong(RestoreSource.Part::dataBytes).sum();
+  }
+
+  /// Reports exactly a part's `dataBytes`, although its live pairs may be smaller or larger.
+  private final class PartMeter {
+    private long unitsLeft;
+
+    PartMeter(RestoreSource.Part part) {
+      unitsLeft = part.dataBytes();
+    }
+
+    synchronized void advance(long bytes) {
+      long units = Math.min(bytes, unitsLeft);
+      unitsLeft -= units;
+      progress.advance(units, bytes);
+    }
+
+    synchronized void finish() {
+      progress.advance(unitsLeft, 0);
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package dev.cairn.backup.restore;
+
+import dev.cairn.backup.format.BackupRecord;
+import dev.cairn.backup.format.FileRef;
+import dev.cairn.backup.format.Position;
+import dev.cairn.backup.format.RecordBatch;
+import dev.cairn.backup.format.RecordFile;
+import dev.cairn.backup.scan.SnapshotWriter;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.base.error.Invariant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/// Reads the data files of a log in groups of bounded size, since a long log has many small ones.
+///
+/// @param forEach fetches a group's files, possibly in parallel
+record LogFileReader(ExternalStorage log, BiConsumer<List<FileRef>, Consumer<FileRef>> forEach) {
+  private static final long GROUP_BYTES = 64 << 20;
+  private static final int GROUP_FILES_MAX = 1024;
+
+  interface RecordVisitor {
+    void visit(BackupRecord record, Position position, long stamp);
+  }
+
+  /// Passes all records to `visitor`, in order and on the caller's thread.
+  void read(Collection<FileRef> files, RecordVisitor visitor) {
+    var group = new ArrayList<FileRef>();
+    long bytes = 0;
+    for (var file : files) {
+      group.add(file);
+      bytes += file.dataBytes() + file.records() * SnapshotWriter.RECORD_OVERHEAD_BYTES;
+      if (bytes >= GROUP_BYTES || group.size() == GROUP_FILES_MAX) {
+        readGroup(group, visitor);
+        group.clear();
+        bytes = 0;
+      }
+    }
+    readGroup(group, visitor);
+  }
+
+  private void readGroup(List<FileRef> group, RecordVisitor visitor) {
+    var fetched = new ConcurrentHashMap<String, List<RecordBatch>>();
+    forEach.accept(group, file -> fetched.put(file.name(), RecordFile.read(log, file)));
+    for (var file : group) {
+      for (var batch : Invariant.present(fetched.get(file.name()), "fetched log file")) {
+        for (int i = 0; i < batch.records().size(); i++) {
+          visitor.visit(batch.records().get(i), batch.position().plus(i), batch.stamp());
+        }
+      }
+    }
+  }
+}
