@@ -45,7 +45,7 @@ public interface Disk {
   default void link(Path existing, Path link) throws IOException {
     try (var source = openForRead(existing);
         var target = openForWrite(link)) {
-      var buffer = ByteBuffer.allocate(Math.clamp(source.size(), 1, 1 << 20));
+      var buffer = ByteBuffer.allocate((int) Math.min(source.size() + 1, 1 << 20));
       for (long position = 0;
           source.read(buffer.clear(), position) > 0;
           position += buffer.limit()) {

@@ -89,7 +89,7 @@ final class SystemDisk implements Disk {
       Files.createLink(link, existing);
     } catch (FileAlreadyExistsException e) {
       throw e;
-    } catch (UnsupportedOperationException | FileSystemException _) {
+    } catch (UnsupportedOperationException | FileSystemException noLinks) {
       Disk.super.link(existing, link);
     }
   }
