@@ -6,6 +6,7 @@ import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
 import dev.cairn.engine.Snapshot;
+import dev.cairn.engine.SstReader;
 import dev.cairn.engine.SstWriter;
 import dev.cairn.engine.WriteBatch;
 import java.nio.file.Path;
@@ -37,6 +38,11 @@ final class CrashInjectingEngine implements Engine {
   @Override
   public void deleteFilesIn(ColumnFamily family, KeyRange range) {
     injector.run(() -> engine.deleteFilesIn(family, range));
+  }
+
+  @Override
+  public SstReader sstReader(Path file) {
+    return engine.sstReader(file);
   }
 
   @Override
