@@ -195,6 +195,7 @@ public final class MetaReplica implements AutoCloseable {
             multiRaft.trySend(identity.group(), new MetaGroupLogic.Command.RemovalNotice());
         case GroupMessage.Removed _,
             GroupMessage.StoreAlive _,
+            GroupMessage.EntryFiles _,
             GroupMessage.Merged _,
             GroupMessage.ReadIndexRejected _,
             GroupMessage.ResolvedTs _ ->
