@@ -87,7 +87,7 @@ public final class ImportCommand implements Callable<Integer> {
   }
 
   private Optional<BulkWriter> bulkWriter(ClusterConnection connection, DataMode mode) {
-    var ingester = mode == DataMode.RAW || ingest ? PairIngester.open(connection) : null;
+    var ingester = mode == DataMode.RAW || ingest ? PairIngester.open(connection, ingest) : null;
     if (ingester == null && ingest) {
       console.note(
           "warning: using ordinary writes; --ingest needs Cairn at format level 3, and the admin role");

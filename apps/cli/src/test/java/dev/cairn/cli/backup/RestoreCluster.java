@@ -1,12 +1,10 @@
 package dev.cairn.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.cairn.backup.cluster.PairIngester;
 import dev.cairn.backup.cluster.ProgressListener;
 import dev.cairn.backup.cluster.RestoreJob;
 import dev.cairn.backup.restore.RestoreSource;
@@ -98,7 +96,6 @@ final class RestoreCluster implements AutoCloseable {
 
   private RestoreJob.Result restore(
       Path backup, RestoreJob.Options options, String phase, Runnable action) {
-    await().atMost(TIMEOUT).until(() -> PairIngester.open(connection) != null);
     var progress =
         new ProgressListener() {
           @Override

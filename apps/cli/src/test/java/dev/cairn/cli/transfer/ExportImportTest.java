@@ -93,12 +93,12 @@ final class ExportImportTest {
     var sorted = String.join("", lines);
     var expiring = "{\"key\":\"large/ttl\",\"value\":\"v\",\"expires_at\":4000000000}\n";
 
-    v2.run(0, "import --raw --keyspace shop", sorted + expiring);
-    assertThat(v2.text("export --raw --keyspace shop --prefix large/"))
-        .contains(sorted, "expires_at");
     assertThat(v2.run(0, "import --txn --ingest --keyspace shop", sorted))
         .doesNotContain("warning");
     assertThat(v2.text("export --txn --keyspace shop --prefix large/")).contains(sorted);
+    v2.run(0, "import --raw --keyspace shop", sorted + expiring);
+    assertThat(v2.text("export --raw --keyspace shop --prefix large/"))
+        .contains(sorted, "expires_at");
     v1.run(0, "import --raw", String.join("", lines.reversed()));
     assertThat(v1.text("export --raw --prefix large/")).contains(sorted);
     assertThat(v1.run(1, "import --raw", sorted + expiring)).containsIgnoringCase("ttl");

@@ -30,10 +30,12 @@ public final class PairIngester {
   }
 
   /// Null if the cluster cannot ingest files, or does not allow it to this caller.
-  public static @Nullable PairIngester open(ClusterConnection cluster) {
+  ///
+  /// @param waits whether to wait a little for a new cluster's format level
+  public static @Nullable PairIngester open(ClusterConnection cluster, boolean waits) {
     var target = new RestoreTarget(cluster, TIMEOUT, ATTEMPT_TIMEOUT);
     try {
-      var stores = target.describe();
+      var stores = waits ? target.describeForIngest() : target.describe();
       return stores.getIngestBytes() == 0
           ? null
           : new PairIngester(

@@ -112,7 +112,10 @@ public final class RestoreJob {
     long startSeconds = nowSeconds();
     var manifest = source.manifest();
     var keys = new RestoreKeys(manifest.rawFormat(), options.prefix());
-    var stores = checkStores(manifest.rawFormat());
+    var parts = source.parts();
+    long bytes = RestoreLoader.size(parts);
+    boolean isLarge = bytes > options.checkFirstBytes();
+    var stores = checkStores(manifest.rawFormat(), isLarge);
     long newestTs = Math.max(source.timestamp(), manifest.finishedTs());
     var earlier = journal.task();
     var task = identify(source, newestTs, earlier);
@@ -123,17 +126,15 @@ public final class RestoreJob {
       requireEmpty(keys.targetRanges(List.of()));
     }
 
-    var parts = source.parts();
     var remaining = earlier == null ? parts : journal.unfinished(parts);
-    long bytes = RestoreLoader.size(parts);
+
     var survey =
         new RestoreSurvey(keys, task.commitTs(), stores.getMaxKeySize(), nowSeconds(), bytes);
     var input =
         new RestoreLoader.Input(
             source, keys, task.commitTs(), options.concurrency(), this::nowSeconds);
     var loader = new RestoreLoader(input, target, survey, progress);
-    boolean checksFirst =
-        bytes <= options.checkFirstBytes() || !canUndo(stores) || !source.checkFilesExist();
+    boolean checksFirst = !isLarge || !canUndo(stores) || !source.checkFilesExist();
     loader.check(
         checksFirst
             ? parts
@@ -223,8 +224,8 @@ public final class RestoreJob {
   }
 
   /// Checks the raw format and returns the limits of the stores.
-  private RestoreDescribeResponse checkStores(RawFormat format) {
-    var stores = target.describe();
+  private RestoreDescribeResponse checkStores(RawFormat format, boolean isLarge) {
+    var stores = isLarge ? target.describeForIngest() : target.describe();
     if (!stores.getRawFormat().equals(format.name())) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,

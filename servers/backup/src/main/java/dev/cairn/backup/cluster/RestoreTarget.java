@@ -8,6 +8,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.internal.ClientTimers;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.raw.RawCall;
 import dev.cairn.client.internal.raw.RawExecutor;
@@ -67,9 +68,12 @@ final class RestoreTarget {
           RestoreChecksumResponse::getError);
 
   private static final long REQUEST_BYTES_MIN = 1 << 20;
+  private static final Duration LEVEL_POLL_INTERVAL = Duration.ofMillis(250);
+  private static final int LEVEL_POLLS_MAX = 80;
 
   private final RawSender sender;
   private final RawExecutor executor;
+  private final ClientTimers timers;
   private final Clock clock;
   private final long slowAttemptNanos;
 
@@ -78,6 +82,7 @@ final class RestoreTarget {
 
   /// Each request is retried for `timeout` through leader changes, splits and lost connections.
   RestoreTarget(ClusterConnection cluster, Duration timeout, Duration attemptTimeout) {
+    this.timers = cluster.timers();
     this.clock = cluster.router().clock();
     this.slowAttemptNanos = attemptTimeout.toNanos() * 2 / 3;
     // A restore works on stored keys, which this codec leaves unchanged.
@@ -92,6 +97,17 @@ final class RestoreTarget {
     return await(
         "asking a store for its raw format",
         call -> sender.send(call, DESCRIBE, ByteString.EMPTY, _ -> request));
+  }
+
+  /// The same, but waits a little until the store can ingest files: a new cluster reaches its
+  /// format level only after a few heartbeats.
+  RestoreDescribeResponse describeForIngest() {
+    var stores = describe();
+    for (int polls = 0; stores.getIngestBytes() == 0 && polls < LEVEL_POLLS_MAX; polls++) {
+      timers.after(LEVEL_POLL_INTERVAL).join();
+      stores = describe();
+    }
+    return stores;
   }
 
   /// Writes pairs, which are in key order, with one request for each Region.

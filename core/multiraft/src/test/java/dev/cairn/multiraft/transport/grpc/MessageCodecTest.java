@@ -172,6 +172,13 @@ final class MessageCodecTest {
   }
 
   @Test
+  void aRequestForFilesRoundTrips() throws InvalidProtocolBufferException {
+    var message =
+        new GroupMessage.EntryFiles(2, peer(), peer(), randomEpoch(), number(), new byte[] {7, 1});
+    assertThat(roundTrip(message)).usingRecursiveComparison().isEqualTo(message);
+  }
+
+  @Test
   void aMergedMessageRoundTrips() throws InvalidProtocolBufferException {
     var message = new GroupMessage.Merged(number(), peer(), peer(), randomEpoch(), number());
     assertThat(roundTrip(message)).isEqualTo(message);

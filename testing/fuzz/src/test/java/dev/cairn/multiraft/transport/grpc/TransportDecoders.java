@@ -74,6 +74,7 @@ public final class TransportDecoders {
         new GroupMessage.Hibernate(2, FROM, TO, EPOCH, GroupMessage.Hibernate.Kind.REQUEST, 7, 9),
         new GroupMessage.StoreAlive(FROM, TO, new StoreStatus(3, true, "zone")),
         new GroupMessage.Merged(2, FROM, TO, EPOCH, 8),
+        new GroupMessage.EntryFiles(2, FROM, TO, EPOCH, 9, new byte[] {7}),
         new GroupMessage.Removed(2, FROM, TO, EPOCH));
   }
 
