@@ -6,10 +6,12 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.mvcc.command.AcquirePessimisticLock;
+import dev.cairn.mvcc.command.Commit;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import kvproto.kvrpcpb.Action;
+import kvproto.kvrpcpb.CommitRequest;
 import kvproto.kvrpcpb.Mutation;
 import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PessimisticLockRequest;
@@ -104,6 +106,18 @@ final class AsyncCommitTest {
     region.txn(20).prewrites("a", "2");
     assertThat(txn.prewrite().getOnePcCommitTs()).isEqualTo(11);
     assertThat(region.requireLock("a").startTs()).isEqualTo(20);
+  }
+
+  @Test
+  void aCommitAfterAOnePhaseCommitReturnsTheActualCommitTs() {
+    assertThat(region.txn(10).inOnePhase().put("a", "1").prewrite().getOnePcCommitTs())
+        .isEqualTo(11);
+    var late =
+        CommitRequest.newBuilder()
+            .setStartVersion(10)
+            .setCommitVersion(30)
+            .addKeys(ByteString.copyFromUtf8("a"));
+    assertThat(region.send(new Commit(late.build())).get().getCommitVersion()).isEqualTo(11);
   }
 
   @Test

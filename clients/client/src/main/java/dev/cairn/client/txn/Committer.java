@@ -395,7 +395,8 @@ final class Committer {
     return Next.DONE;
   }
 
-  /// The second phase of 2PC: committing the primary key commits the transaction.
+  /// The second phase of 2PC: committing the primary key commits the transaction. An unanswered
+  /// prewrite may have done that already, at another timestamp.
   private CommitOutcome commitPrimary(CallDeadline deadline) {
     var stored = sender.codec().toStored(plan.primary());
     var backoff = sender.backoff();
@@ -416,13 +417,15 @@ final class Committer {
         var response = attempt.response();
         if (response != null) {
           if (!response.hasError()) {
-            long finalCommitTs = ts;
+            long finalCommitTs =
+                response.getCommitVersion() == 0 ? ts : response.getCommitVersion();
             sender.runInBackground(() -> commit(keys(), finalCommitTs));
-            return new Committed(ts);
+            return new Committed(finalCommitTs);
           }
           if (!response.getError().hasCommitTsExpired()) {
             var reason = KeyErrorMapper.toException(response.getError());
-            return wasUndetermined && !response.getError().getAbort().isEmpty()
+            return (wasUndetermined || hasUndeterminedRequests())
+                    && !response.getError().getAbort().isEmpty()
                 ? unknown(reason)
                 : rollBackAsync(reason);
           }
@@ -437,7 +440,7 @@ final class Committer {
         sender.sleepBeforeRetry(backoff.next(), deadline);
       }
     } catch (CairnException error) {
-      return mayBeCommitted ? unknown(error) : rollBackAsync(error);
+      return mayBeCommitted || hasUndeterminedRequests() ? unknown(error) : rollBackAsync(error);
     }
   }
 

@@ -9,6 +9,8 @@ import dev.cairn.client.txn.TxnCluster.Reply;
 import java.util.ArrayDeque;
 import java.util.List;
 import kvproto.kvrpcpb.BatchRollbackRequest;
+import kvproto.kvrpcpb.CommitRequest;
+import kvproto.kvrpcpb.CommitResponse;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.Op;
@@ -108,6 +110,37 @@ final class CommitterTest {
     prewritesGet(List.of(new Reply.Lost<>(), lockedBy(1)));
     assertThat(transaction.commit()).isInstanceOf(CommitOutcome.Committed.class);
     assertThat(cluster.requests(BatchRollbackRequest.class)).isEmpty();
+  }
+
+  /// The first attempt may have committed. After a split, its repetition falls back to 2PC.
+  private void loseOnePhaseResponse(CommitResponse commit) {
+    put("a", 1);
+    cluster.respondWith(request -> {
+      if (request instanceof PrewriteRequest) {
+        return cluster.requests(PrewriteRequest.class).size() == 1
+            ? new Reply.Lost<>()
+            : new Reply.Answered<>(PrewriteResponse.getDefaultInstance());
+      }
+      return request instanceof CommitRequest
+          ? new Reply.Answered<>(commit)
+          : ScriptedCluster.success(request);
+    });
+  }
+
+  @Test
+  void theCommitTsIsThatOfALostAttemptThatCommitted() {
+    long actual = transaction.startTs() + 1;
+    loseOnePhaseResponse(CommitResponse.newBuilder().setCommitVersion(actual).build());
+    assertThat(transaction.commit()).isEqualTo(new CommitOutcome.Committed(actual));
+  }
+
+  @Test
+  void aFailedSecondPhaseDoesNotRuleOutThatALostAttemptCommitted() {
+    loseOnePhaseResponse(
+        CommitResponse.newBuilder()
+            .setError(KeyError.newBuilder().setAbort("below the GC safe point"))
+            .build());
+    assertThat(transaction.commit()).isInstanceOf(CommitOutcome.Unknown.class);
   }
 
   @Test

@@ -33,7 +33,17 @@ public final class Commit implements Command<CommitResponse> {
         return errorResponse(error);
       }
     }
-    return CommitResponse.newBuilder().setCommitVersion(commitTs).build();
+    return CommitResponse.newBuilder().setCommitVersion(actualCommitTs(txn)).build();
+  }
+
+  /// Differs from the request's if a 1PC attempt, whose response was lost, has committed the keys.
+  private long actualCommitTs(MvccTxn txn) {
+    return txn.releasedKeys().isEmpty()
+            && !keys.isEmpty()
+            && TxnCommitRecord.find(txn.reader(), keys.getFirst(), request.getStartVersion())
+                instanceof TxnCommitRecord.Committed(var version)
+        ? version.commitTs()
+        : request.getCommitVersion();
   }
 
   @Override
