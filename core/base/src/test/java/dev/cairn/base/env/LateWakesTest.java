@@ -7,6 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,18 +29,15 @@ final class LateWakesTest {
     loop.close();
   }
 
-  /// Submits `tasks` tasks in sequence from a thread that defers wake-ups.
-  private void assertTasksRun(int tasks, Executor endOfTurn, Runnable turn)
-      throws InterruptedException {
+  /// Submits a task from a thread that defers wake-ups.
+  private void assertTaskRuns(Executor endOfTurn, Runnable turn) throws InterruptedException {
     for (int round = 0; round < ROUNDS; round++) {
-      var done = new CountDownLatch(tasks);
+      var done = new CountDownLatch(1);
       var thread =
           Thread.ofPlatform()
               .start(() -> {
                 LateWakes.begin(endOfTurn);
-                for (int i = 0; i < tasks; i++) {
-                  loop.execute(done::countDown);
-                }
+                loop.execute(done::countDown);
                 turn.run();
               });
       assertThat(done.await(1, TimeUnit.MINUTES)).isTrue();
@@ -50,8 +48,7 @@ final class LateWakesTest {
   @Test
   void aSingleTaskRunsAfterThePendingWork() throws InterruptedException {
     var queued = new ArrayDeque<Runnable>();
-    assertTasksRun(
-        1,
+    assertTaskRuns(
         queued::add,
         () -> {
           while (!queued.isEmpty()) {
@@ -62,13 +59,27 @@ final class LateWakesTest {
 
   @Test
   void aSecondTaskWakesTheLoopImmediately() throws InterruptedException {
-    assertTasksRun(2, _ -> {}, () -> {});
+    for (int round = 0; round < ROUNDS; round++) {
+      var done = new CountDownLatch(1);
+      var deferred = new ArrayDeque<Runnable>();
+      Thread.ofPlatform()
+          .daemon()
+          .start(() -> {
+            LateWakes.begin(deferred::add);
+            // A task that finds the loop awake defers nothing, so it does not count as the first.
+            while (deferred.isEmpty()) {
+              LockSupport.parkNanos(100_000);
+              loop.execute(() -> {});
+            }
+            loop.execute(done::countDown);
+          });
+      assertThat(done.await(1, TimeUnit.MINUTES)).isTrue();
+    }
   }
 
   @Test
   void aStoppingThreadWakesTheLoopImmediately() throws InterruptedException {
-    assertTasksRun(
-        1,
+    assertTaskRuns(
         _ -> {
           throw new RejectedExecutionException();
         },
