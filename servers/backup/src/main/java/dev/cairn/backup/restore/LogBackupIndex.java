@@ -7,6 +7,7 @@ import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.bytes.RangeMax;
 import dev.cairn.base.tso.Timestamps;
@@ -14,9 +15,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -62,6 +65,7 @@ public final class LogBackupIndex {
       ExternalStorage log, BiConsumer<List<String>, Consumer<String>> forEach) {
     long taskStartTs = readHeader(log).startTs();
     var byName = new ConcurrentSkipListMap<String, FlushManifest>();
+    var ranges = new ConcurrentHashMap<KeyRange, KeyRange>();
     var pending = log.list(FlushManifest.DIRECTORY);
     var seen = new HashSet<>(pending);
     while (!pending.isEmpty()) {
@@ -71,7 +75,7 @@ public final class LogBackupIndex {
             var flush = JsonFile.read(log, name, FlushManifest.class);
             if (flush != null) {
               validate(flush, name, taskStartTs, log);
-              byName.put(name, flush);
+              byName.put(name, withSharedRanges(flush, ranges));
             }
           });
       // A listing is not atomic, so it may have a flush without the previous one.
@@ -86,6 +90,27 @@ public final class LogBackupIndex {
     }
     // A truncation writes the header first, so this one accounts for all that it has deleted.
     return new LogBackupIndex(readHeader(log), byName);
+  }
+
+  /// Every flush of a store repeats its ranges, which would take most of the index's memory.
+  private static FlushManifest withSharedRanges(
+      FlushManifest flush, Map<KeyRange, KeyRange> ranges) {
+    var checkpoints =
+        flush.checkpoints().stream()
+            .map(one ->
+                new FlushManifest.Checkpoint(
+                    ranges.computeIfAbsent(one.range(), range -> range), one.ts()))
+            .toList();
+    return new FlushManifest(
+        flush.taskStartTs(),
+        flush.store(),
+        flush.flushTs(),
+        flush.maxTs(),
+        flush.files(),
+        flush.images(),
+        checkpoints,
+        flush.previous(),
+        flush.scannedFromTs());
   }
 
   private static LogHeader readHeader(ExternalStorage log) {

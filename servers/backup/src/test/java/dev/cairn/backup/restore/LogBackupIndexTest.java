@@ -41,6 +41,17 @@ final class LogBackupIndexTest {
   }
 
   @Test
+  void aRangeThatManyFlushesRepeatIsHeldOnce() {
+    reach(1, 100, range("a", "m"), 90);
+    reach(1, 120, range("a", "m"), 110);
+
+    var flushes = LogBackupIndex.read(backup.log).flushes();
+
+    assertThat(flushes.get(0).checkpoints().getFirst().range())
+        .isSameAs(flushes.get(1).checkpoints().getFirst().range());
+  }
+
+  @Test
   void aFlushThatTheListingMissedIsFoundThroughItsSuccessor() {
     var first = backup.flush(1, 100);
     var second = backup.flush(1, 200);
