@@ -8,11 +8,14 @@ import dev.cairn.benchmarks.harness.Workspace;
 import dev.cairn.net.port.FreePorts;
 import dev.cairn.tools.tidb.TidbProcess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -105,6 +108,7 @@ public final class SqlBenchmark extends Benchmark {
     System.out.printf(
         "oltp_read_only: Cairn %.0f, unistore %.0f transactions/s, %.2f times as fast%n",
         ours, theirs, ours / theirs);
+    reportPointReads(cairn);
     System.out.printf(
         "Regions of the table: %d on Cairn, %d on unistore%n", cairn.regions(), unistore.regions());
   }
@@ -126,5 +130,33 @@ public final class SqlBenchmark extends Benchmark {
     database.sysbench(arguments); // warms up
     return Double.parseDouble(
         find("transactions:.*\\(([\\d.]+) per sec", database.sysbench(arguments)).group(1));
+  }
+
+  private static void reportPointReads(Database database) throws IOException {
+    var idle = pointReadMillis(database);
+    var isDone = new AtomicBoolean();
+    var scans =
+        CompletableFuture.runAsync(() -> {
+          try {
+            while (!isDone.get()) {
+              database.sql(SUM);
+            }
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+    try {
+      System.out.printf(
+          "p99 of point reads on Cairn: %s ms alone, %s ms during scans%n",
+          idle, pointReadMillis(database));
+    } finally {
+      isDone.set(true);
+      scans.join();
+    }
+  }
+
+  private static String pointReadMillis(Database database) throws IOException {
+    var output = database.sysbench("oltp_point_select --rate=200 --time=10 --percentile=99 run");
+    return find("99th percentile:\\s+([\\d.]+)", output).group(1);
   }
 }
