@@ -54,7 +54,8 @@ public interface Engine extends AutoCloseable, Reads {
 
   /// Deletes the files that lie entirely inside the range. A fast, non-atomic first step before a
   /// batch's `deleteRange`, which removes the rest. The pairs also disappear from existing
-  /// snapshots; only cursors that are already open keep them.
+  /// snapshots; only cursors that are already open keep them. It may keep files that refer to blob
+  /// files.
   void deleteFilesIn(ColumnFamily family, KeyRange range);
 
   /// Frees the disk space of deleted data by compacting only the files that hold tombstones.

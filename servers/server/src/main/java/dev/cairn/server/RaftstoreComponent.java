@@ -90,10 +90,22 @@ final class RaftstoreComponent implements AutoCloseable {
           .setFileRanges(storage.dataFiles().corrupt().stream().map(DataFile::range).toList());
       store.start();
       startRepair(context, storage, store, opened);
+      startBlobFiles(context, dependencies, opened);
       context.gate().open(store, receiver);
       store.setPreAdminHook(dependencies.txn().transactions()::persistLocksBefore);
       teardown = opened.transfer();
     }
+  }
+
+  private static void startBlobFiles(
+      ServerContext context, Dependencies dependencies, Teardown opened) {
+    var updater =
+        new BlobFileUpdater(
+            dependencies.storage().engine(),
+            context.config().extension().rocksdb().minBlobSize().bytes(),
+            dependencies.placement()::formatLevel,
+            context.unwatchedEnv().loops().open("blob-files", context.onFatal()));
+    opened.push("blob file updater", updater::close);
   }
 
   private static void startRepair(
@@ -104,7 +116,8 @@ final class RaftstoreComponent implements AutoCloseable {
           return new Scrubber.Limits(disk.scrubBytesPerSec().bytes(), disk.scrubInterval());
         };
     var repair =
-        new CorruptFileRepair(storage.dataFiles(), store, limits, context.env(), context.onFatal());
+        new CorruptFileRepair(
+            storage.dataFiles(), store, limits, context.unwatchedEnv(), context.onFatal());
     opened.push("corrupt file repair", repair::close);
     repair.register(context.metrics());
   }

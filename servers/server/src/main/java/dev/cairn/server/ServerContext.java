@@ -11,12 +11,14 @@ import java.util.function.Consumer;
 /// What all components of one [StoreServer] share.
 ///
 /// @param env the environment, whose threads the readiness checks watch
+/// @param unwatchedEnv the same for loops whose tasks may take long, such as compactions
 /// @param config the configuration at start; `settings` has the current one
 /// @param gate the way to the Raft store for components that open before it
 /// @param onFatal stops the store
 /// @param onRequestFailure receives an exception that a request handler threw
 record ServerContext(
     Env env,
+    Env unwatchedEnv,
     StoreServerConfig config,
     LiveSettings settings,
     MemoryPlan memory,

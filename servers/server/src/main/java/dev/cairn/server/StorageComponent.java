@@ -5,6 +5,7 @@ import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.rocks.DataFiles;
 import dev.cairn.engine.rocks.RepairableEngine;
+import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.SlowScanCompactor;
 import dev.cairn.net.limit.ConnectionLimit;
 import dev.cairn.server.config.ComponentConfigs;
@@ -17,7 +18,7 @@ import java.util.function.BooleanSupplier;
 
 /// Owns a store's RocksDB engine and Raft log.
 final class StorageComponent implements AutoCloseable {
-  private final Engine engine;
+  private final RocksEngine engine;
   private final DataFiles dataFiles;
   private final EngineProbe probe;
   private final RaftLog raftLog;
@@ -48,7 +49,7 @@ final class StorageComponent implements AutoCloseable {
       opened.push("stall triggers", stallTriggers::close);
       context.settings().follow(stallTriggers::update);
       dataFiles = repairable.files();
-      var loop = context.env().loops().open("slow-scan-compactor", context.onFatal());
+      var loop = context.unwatchedEnv().loops().open("slow-scan-compactor", context.onFatal());
       var compactor = SlowScanCompactor.start(rocks, context.env().clock(), loop);
       opened.push("slow scan compactor", compactor::close);
       probe = new EngineProbe(rocks);
@@ -74,7 +75,7 @@ final class StorageComponent implements AutoCloseable {
     }
   }
 
-  Engine engine() {
+  RocksEngine engine() {
     return engine;
   }
 

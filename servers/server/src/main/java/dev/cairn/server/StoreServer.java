@@ -104,6 +104,7 @@ public final class StoreServer implements AutoCloseable {
     this.context =
         new ServerContext(
             new Env(unwatched.clock(), unwatched.random(), unwatched.disk(), threads),
+            unwatched,
             settings.get(),
             settings,
             memory,

@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawCASRequest;
 import kvproto.tikvpb.TikvGrpc;
@@ -221,6 +223,21 @@ final class StoreReadinessTest {
           }
           return held::countDown;
         });
+  }
+
+  @Test
+  void aLongCompactionOrScrubIsNoStuckThread() {
+    var held =
+        Stream.of("slow-scan-compactor", "-scrub", "blob-files", "-expiry")
+            .map(loops::block)
+            .toList();
+    try {
+      // The watched thread shows that the others have been silent for long enough.
+      awaitResponse("/ready/threads", 503, "-expiry for ");
+      assertThat(httpGet("/ready/threads").body()).doesNotContain("compactor", "scrub", "blob");
+    } finally {
+      held.forEach(CountDownLatch::countDown);
+    }
   }
 
   @Test

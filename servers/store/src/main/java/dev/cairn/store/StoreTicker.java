@@ -118,7 +118,11 @@ final class StoreTicker implements AutoCloseable {
   }
 
   private void checkDiskSpace() {
-    long used = engine.statistics().getOrDefault("sst_bytes", 0L) + raftLog.diskBytes();
+    var statistics = engine.statistics();
+    long used =
+        statistics.getOrDefault("sst_bytes", 0L)
+            + statistics.getOrDefault("blob_bytes", 0L)
+            + raftLog.diskBytes();
     var space = measureSpace().limitedTo(config.capacityBytes(), used);
     var before = deps.disk.localUsage();
     deps.disk.updateLocalSpace(space.available(), space.total());

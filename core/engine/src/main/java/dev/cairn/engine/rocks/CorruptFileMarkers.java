@@ -6,8 +6,9 @@ import dev.cairn.base.error.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
-/// Remembers corrupt SST files across restarts, as empty files in the subdirectory `corrupt` of an
+/// Remembers corrupt files across restarts, as empty files in the subdirectory `corrupt` of an
 /// engine: `NAME` while the engine may still have the file, and `NAME.removed` afterwards.
 final class CorruptFileMarkers {
   private static final String REMOVED = ".removed";
@@ -22,7 +23,7 @@ final class CorruptFileMarkers {
 
   /// The names of the files that are marked and not removed.
   List<String> marked() {
-    return list(".sst");
+    return Stream.concat(list(".sst").stream(), list(BlobFile.SUFFIX).stream()).toList();
   }
 
   /// The number of removed files whose marker no operator has deleted yet.

@@ -1,6 +1,7 @@
 package dev.cairn.engine.rocks;
 
 import dev.cairn.base.env.Disk;
+import dev.cairn.base.error.Invariant;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
-/// Removes an SST file from a closed RocksDB by appending an edit to its MANIFEST. RocksDB's Java
+/// Removes a data file from a closed RocksDB by appending an edit to its MANIFEST. RocksDB's Java
 /// API cannot remove a file of level 0, except by a compaction, which has to read it.
 ///
 /// The MANIFEST is a sequence of 32 KiB blocks. A record does not cross a block boundary, and zeros
@@ -18,6 +19,7 @@ import java.util.zip.CRC32C;
 /// ```
 /// record = masked CRC-32C of type and edit (4), length of edit (2), type (1), edit; little-endian
 /// edit   = 6, level, file number, 200, column family id; all varints
+///        | 401, blob file number, values, bytes, 0
 /// ```
 final class ManifestEditor {
   private static final int BLOCK_BYTES = 32 << 10;
@@ -27,8 +29,7 @@ final class ManifestEditor {
   private static final byte LAST_FRAGMENT = 4;
   private static final int DELETED_FILE_TAG = 6;
   private static final int COLUMN_FAMILY_TAG = 200;
-  private static final int CRC_ROTATION = 15;
-  private static final int CRC_MASK = 0xa282ead8;
+  private static final int BLOB_GARBAGE_TAG = 401;
 
   private ManifestEditor() {}
 
@@ -36,19 +37,33 @@ final class ManifestEditor {
   /// with a complete record. RocksDB deletes the file itself when it is opened next.
   static void removeFile(Disk disk, Path directory, DataFile file, int familyId)
       throws IOException {
-    var current = new String(read(disk, directory.resolve("CURRENT")), StandardCharsets.US_ASCII);
+    appendEdit(
+        disk,
+        directory,
+        DELETED_FILE_TAG,
+        file.level(),
+        file.number(),
+        COLUMN_FAMILY_TAG,
+        familyId);
+  }
+
+  /// The same for a blob file to which nothing refers: declares its remaining values garbage.
+  static void removeFile(Disk disk, Path directory, BlobFile file) throws IOException {
+    long values = file.values() - file.garbageValues();
+    Invariant.check(values > 0, "RocksDB keeps a blob file that is all garbage");
+    appendEdit(disk, directory, BLOB_GARBAGE_TAG, file.number(), values, file.liveBytes(), 0);
+  }
+
+  private static void appendEdit(Disk disk, Path directory, long... fields) throws IOException {
+    var current =
+        new String(WholeFiles.read(disk, directory.resolve("CURRENT")), StandardCharsets.US_ASCII);
     var manifest = directory.resolve(current.strip());
     var edit = new ByteArrayOutputStream();
-    for (long value :
-        new long[] {DELETED_FILE_TAG, file.level(), file.number(), COLUMN_FAMILY_TAG, familyId}) {
+    for (long value : fields) {
       writeVarint(edit, value);
     }
     var temporary = directory.resolve("edited-manifest.tmp");
-    try (var out = disk.openForWrite(temporary)) {
-      out.truncate(0);
-      out.write(ByteBuffer.wrap(append(read(disk, manifest), edit.toByteArray())), 0);
-      out.sync();
-    }
+    WholeFiles.write(disk, temporary, append(WholeFiles.read(disk, manifest), edit.toByteArray()));
     disk.rename(temporary, manifest);
     disk.syncDirectory(directory);
   }
@@ -77,7 +92,7 @@ final class ManifestEditor {
     crc.update(edit, offset, length);
     return ByteBuffer.allocate(HEADER_BYTES + length)
         .order(ByteOrder.LITTLE_ENDIAN)
-        .putInt(Integer.rotateRight((int) crc.getValue(), CRC_ROTATION) + CRC_MASK)
+        .putInt(MaskedCrc.of(crc))
         .putShort((short) length)
         .put(type)
         .put(edit, offset, length)
@@ -91,13 +106,5 @@ final class ManifestEditor {
       rest >>>= 7;
     }
     out.write((int) rest);
-  }
-
-  private static byte[] read(Disk disk, Path path) throws IOException {
-    try (var file = disk.openForRead(path)) {
-      var content = ByteBuffer.allocate(Math.toIntExact(file.size()));
-      file.read(content, 0);
-      return content.array();
-    }
   }
 }

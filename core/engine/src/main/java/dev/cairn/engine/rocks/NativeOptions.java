@@ -169,6 +169,7 @@ final class NativeOptions implements AutoCloseable {
     }
     return base.setTableFormatConfig(table)
         .setCompressionPerLevel(tuning.compression().stream().map(Compression::type).toList())
+        .setBlobCompressionType(BlobFileReader.COMPRESSION)
         .setWriteBufferSize(memtable)
         .setMaxWriteBufferNumber(3)
         // Large enough for huge pages, if malloc uses them, as lookups access the arena randomly.

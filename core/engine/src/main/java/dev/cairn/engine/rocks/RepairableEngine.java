@@ -10,17 +10,15 @@ import java.nio.file.Path;
 import java.util.function.BiPredicate;
 import org.rocksdb.RocksDBException;
 
-/// A [RocksEngine] that opens and keeps working with corrupt SST files. Reads that need one throw
+/// A [RocksEngine] that opens and keeps working with corrupt files. Reads that need one throw
 /// [CorruptDataException].
 public final class RepairableEngine implements AutoCloseable {
   private final RocksEngine engine;
   private final DataFiles files;
-  private final CorruptFileMarkers markers;
 
-  private RepairableEngine(RocksEngine engine, DataFiles files, CorruptFileMarkers markers) {
+  private RepairableEngine(RocksEngine engine, DataFiles files) {
     this.engine = engine;
     this.files = files;
-    this.markers = markers;
   }
 
   /// Opens the engine, and first removes the corrupt files whose range is not in use.
@@ -33,11 +31,12 @@ public final class RepairableEngine implements AutoCloseable {
       var opened = open(disk, directory, options, markers);
       DataFile unused;
       int familyId;
+      BlobFile remainingBlob;
       boolean keepOpen = false;
       try {
         opened.files.verifyMarked();
         unused =
-            opened.files.corrupt().stream()
+            opened.files.removable().stream()
                 .filter(file -> !isInUse.test(opened.engine, file))
                 .findFirst()
                 .orElse(null);
@@ -47,13 +46,19 @@ public final class RepairableEngine implements AutoCloseable {
         }
         opened.files.clearRange(unused);
         familyId = opened.engine.familyId(unused.family());
+        // It stays if SST files that referred to it were deleted without a compaction.
+        remainingBlob = opened.engine.blobs().find(unused.name());
       } finally {
         if (!keepOpen) {
           opened.close();
         }
       }
       try {
-        ManifestEditor.removeFile(disk, directory, unused, familyId);
+        if (!unused.isBlob()) {
+          ManifestEditor.removeFile(disk, directory, unused, familyId);
+        } else if (remainingBlob != null) {
+          ManifestEditor.removeFile(disk, directory, remainingBlob);
+        }
       } catch (IOException e) {
         throw new CairnException(
             ErrorCode.DISK_FAILED,
@@ -68,8 +73,7 @@ public final class RepairableEngine implements AutoCloseable {
       Disk disk, Path directory, RocksOptions options, CorruptFileMarkers markers) {
     try {
       var engine = RocksEngine.openForRepair(directory, options, false);
-      return new RepairableEngine(
-          engine, new DataFiles(directory, engine, markers, false), markers);
+      return new RepairableEngine(engine, new DataFiles(directory, engine, markers, false));
     } catch (CairnException unopenable) {
       var name = corruptFileOf(unopenable, disk, directory);
       // RocksDB opens without that file only if its checks are relaxed.
@@ -88,7 +92,7 @@ public final class RepairableEngine implements AutoCloseable {
       if (!confirmed) {
         throw unopenable;
       }
-      return new RepairableEngine(engine, files, markers);
+      return new RepairableEngine(engine, files);
     }
   }
 
@@ -126,6 +130,6 @@ public final class RepairableEngine implements AutoCloseable {
   @Override
   public void close() {
     engine.close();
-    engine.errors().takeSuspects().forEach(markers::mark);
+    files.markSuspects();
   }
 }

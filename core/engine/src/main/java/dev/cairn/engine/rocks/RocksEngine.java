@@ -6,6 +6,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Compaction;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
@@ -66,6 +67,8 @@ public final class RocksEngine implements Engine {
   private final PutListeners puts = new PutListeners();
   private final RangeDeletionBudget rangeDeletions = new RangeDeletionBudget();
   private final SlowScans slowScans = new SlowScans();
+  private final BlobCatalog blobs;
+  private final BlobPolicy blobPolicy;
   private final RocksReader reader;
   private final RocksReader cachedReader;
   private volatile boolean closed;
@@ -80,6 +83,9 @@ public final class RocksEngine implements Engine {
     this.errors = opened.errors;
     this.flushListener = opened.flushListener;
     flushListener.add(slowScans::onFlushed);
+    var values = families.of(ColumnFamily.DEFAULT);
+    this.blobs = new BlobCatalog(directory, db, values, errors);
+    this.blobPolicy = new BlobPolicy(db, values, blobs, slowScans, errors);
     this.cache = cache;
     this.ownsCache = ownsCache;
     this.writeOptions =
@@ -211,6 +217,7 @@ public final class RocksEngine implements Engine {
     var changes = (RocksBatch) batch;
     try {
       db.write(writeOptions, changes.toRocks());
+      blobPolicy.onDeleted(changes.rangeDeletions());
       if (!changes.rangeDeletions().isEmpty() && rangeDeletions.spend(changes.rangeDeletions())) {
         try (var start = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
           db.flush(start, families.all());
@@ -255,6 +262,13 @@ public final class RocksEngine implements Engine {
   @Override
   public void deleteFilesIn(ColumnFamily family, KeyRange range) {
     checkWritable();
+    // RocksDB would not count the values that the files refer to as garbage.
+    if (family != ColumnFamily.DEFAULT || blobs.bytesIn(range) == 0) {
+      deleteSstFilesIn(family, range);
+    }
+  }
+
+  void deleteSstFilesIn(ColumnFamily family, KeyRange range) {
     if (RangeBounds.isEmpty(range)) {
       return;
     }
@@ -271,6 +285,7 @@ public final class RocksEngine implements Engine {
     flush();
     try {
       TombstoneCompaction.run(db, families);
+      blobPolicy.reclaim();
     } catch (RocksDBException e) {
       throw errors.ofWrite("compact deleted data", e);
     }
@@ -293,6 +308,24 @@ public final class RocksEngine implements Engine {
     }
   }
 
+  BlobCatalog blobs() {
+    return blobs;
+  }
+
+  BlobPolicy blobPolicy() {
+    return blobPolicy;
+  }
+
+  /// Starts and stops the garbage collection of blob files. Call it about once a second. Blocks on
+  /// the disk.
+  ///
+  /// @param valueBytesMin from now on, values of at least this size in the column family `default`
+  ///   are written to blob files; 0 for none
+  public void updateBlobFiles(long valueBytesMin) {
+    checkOpen();
+    blobPolicy.update(valueBytesMin);
+  }
+
   SlowScans slowScans() {
     return slowScans;
   }
@@ -300,6 +333,21 @@ public final class RocksEngine implements Engine {
   @Override
   public long approximateSize(ColumnFamily family, KeyRange range) {
     checkOpen();
+    long inline = sizeWithoutBlobs(family, range);
+    long inBlobs = family == ColumnFamily.DEFAULT ? blobs.bytesIn(range) : 0;
+    // The keys of a deleted range stay in the blob files until those are collected.
+    return inline == 0 && inBlobs > 0 && isEmpty(family, range) ? 0 : inline + inBlobs;
+  }
+
+  private boolean isEmpty(ColumnFamily family, KeyRange range) {
+    try (var cursor = cursor(family, range)) {
+      return !cursor.seekToFirst();
+    } catch (CorruptDataException _) {
+      return false;
+    }
+  }
+
+  private long sizeWithoutBlobs(ColumnFamily family, KeyRange range) {
     try (var start = new Slice(range.start().bytes());
         var end = new Slice(RangeBounds.endOf(range))) {
       return db.getApproximateSizes(

@@ -19,7 +19,9 @@ import org.rocksdb.Status;
 final class RocksErrorMapper {
   private static final Pattern FILE =
       Pattern.compile("\\b(\\d{6,}\\.(?:sst|log)|MANIFEST-\\d+|CURRENT)\\b");
-  private static final Pattern SST_FILE = Pattern.compile("\\b\\d{6,}\\.sst\\b");
+  private static final Pattern DATA_FILE = Pattern.compile("\\b\\d{6,}\\.(?:sst|blob)\\b");
+  private static final Pattern BLOB_ERROR =
+      Pattern.compile("\\b[Bb]lob\\b|Column family ID mismatch");
   private static final Pattern OFFSET = Pattern.compile("\\boffset:? (\\d+)");
 
   private final Path directory;
@@ -34,8 +36,8 @@ final class RocksErrorMapper {
     this(directory, false);
   }
 
-  /// @param tracksFiles whether corrupt SST files are collected for [#takeSuspects] and reported as
-  ///   [CorruptDataException]
+  /// @param tracksFiles whether corrupt data files are collected for [#takeSuspects] and reported
+  ///   as [CorruptDataException]
   RocksErrorMapper(Path directory, boolean tracksFiles) {
     this.directory = directory;
     this.tracksFiles = tracksFiles;
@@ -54,7 +56,7 @@ final class RocksErrorMapper {
     unopenableFile = name;
   }
 
-  /// The names of the SST files that operations have failed on since the last call.
+  /// The names of the data files that operations have failed on since the last call.
   List<String> takeSuspects() {
     var taken = List.copyOf(suspects);
     taken.forEach(suspects::remove);
@@ -64,13 +66,21 @@ final class RocksErrorMapper {
   /// Maps the failure of an operation that does not modify the engine.
   CairnException of(String action, RocksDBException cause) {
     var message = String.valueOf(cause.getMessage());
-    var file = SST_FILE.matcher(message);
-    var name = file.find() ? file.group() : unopenableFile;
+    var name = dataFileOf(message);
     if (tracksFiles && isCorruptOrMissing(cause) && name != null) {
       suspects.add(name);
       return new CorruptDataException(name, formatMessage(action, message), cause);
     }
     return of(action, cause.getStatus(), message, cause);
+  }
+
+  private @Nullable String dataFileOf(String message) {
+    var file = DATA_FILE.matcher(message);
+    if (file.find()) {
+      return file.group();
+    }
+    boolean isAboutBlob = BLOB_ERROR.matcher(message.replace(directory.toString(), "")).find();
+    return isAboutBlob ? BlobFile.UNKNOWN_NAME : unopenableFile;
   }
 
   /// Maps a write failure, and remembers it if it is the first.

@@ -20,6 +20,9 @@ final class RocksStatistics {
       statistics.put("sst_bytes", db.getAggregatedLongProperty("rocksdb.live-sst-files-size"));
       statistics.put(
           "sst_bytes_with_obsolete", db.getAggregatedLongProperty("rocksdb.total-sst-files-size"));
+      statistics.put("blob_bytes", db.getLongProperty("rocksdb.live-blob-file-size"));
+      statistics.put(
+          "blob_garbage_bytes", db.getLongProperty("rocksdb.live-blob-file-garbage-size"));
       statistics.put(
           "table_reader_bytes", db.getAggregatedLongProperty("rocksdb.estimate-table-readers-mem"));
       statistics.put(

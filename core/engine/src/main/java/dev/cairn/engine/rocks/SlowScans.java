@@ -41,18 +41,30 @@ final class SlowScans {
   }
 
   void add(Range report) {
-    record(report);
+    synchronized (this) {
+      wasted += report.wasted();
+    }
+    request(report);
+  }
+
+  /// Asks for a compaction for another reason, as urgently as if cursors had wasted that much.
+  void request(Range range) {
+    record(range);
     listener.run();
   }
 
   private synchronized void record(Range report) {
-    wasted += report.wasted();
     var joined = ranges.stream().filter(report::overlaps).reduce(report, Range::join);
     ranges.removeIf(report::overlaps);
     if (ranges.size() == RANGES_MAX) {
       ranges.remove(Collections.min(ranges, BY_WASTE));
     }
     ranges.add(joined);
+  }
+
+  /// Whether a further range is unlikely to displace another.
+  synchronized boolean hasRoom() {
+    return ranges.size() < RANGES_MAX / 2;
   }
 
   /// The range with the most waste among those worth a compaction, or null if there is none.

@@ -1,5 +1,6 @@
 package dev.cairn.server.config;
 
+import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.ConfigExtension;
 import dev.cairn.base.config.Default;
 import java.time.Duration;
@@ -7,7 +8,8 @@ import java.time.Duration;
 /// Declares the keys that are added to a store, in any table. The released records of
 /// [StoreServerConfig] cannot take them; [ConfigExtension] has the reason and an example. Not a
 /// public API.
-public record StoreConfigExtension(Raftstore raftstore) implements ConfigExtension {
+public record StoreConfigExtension(Raftstore raftstore, Rocksdb rocksdb)
+    implements ConfigExtension {
   /// Keys of `[raftstore]`.
   ///
   /// @param proposalPauseMax How long writes may wait to be proposed together while the store's
@@ -16,6 +18,19 @@ public record StoreConfigExtension(Raftstore raftstore) implements ConfigExtensi
     public Raftstore {
       if (proposalPauseMax.compareTo(Duration.ofMillis(100)) > 0) {
         throw new IllegalArgumentException("proposal-pause-max must be at most 100ms");
+      }
+    }
+  }
+
+  /// Keys of `[rocksdb]`.
+  ///
+  /// @param minBlobSize Values of at least this size are kept in blob files, which compactions do
+  ///   not rewrite and the block cache does not hold. 0 turns this off; otherwise at least 1KiB.
+  ///   Takes effect at format level 3.
+  public record Rocksdb(@Default("0B") ByteSize minBlobSize) {
+    public Rocksdb {
+      if (minBlobSize.bytes() != 0 && minBlobSize.bytes() < 1024) {
+        throw new IllegalArgumentException("min-blob-size must be 0 or at least 1KiB");
       }
     }
   }

@@ -61,7 +61,7 @@ public final class CorruptFileRepair implements AutoCloseable {
     publish();
     if (steps++ % STEPS_PER_REPAIR == 0) {
       store.corruption().checkStalledPeers();
-      files.corrupt().forEach(this::removeIfUnused);
+      files.removable().forEach(this::removeIfUnused);
       removedCount = files.removedCount();
     }
     loop.schedule(STEP, this::step);

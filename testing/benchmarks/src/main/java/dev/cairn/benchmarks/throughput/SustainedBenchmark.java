@@ -22,6 +22,9 @@ public final class SustainedBenchmark extends Benchmark {
       description = "Size of a value in KiB.")
   private int valueKib = 1;
 
+  @Option(names = "--blob-files", description = "Keeps values of 16 KiB or more in blob files.")
+  private boolean blobFiles;
+
   @Override
   protected void run() throws IOException, InterruptedException {
     try (var workspace = new Workspace()) {
@@ -30,7 +33,8 @@ public final class SustainedBenchmark extends Benchmark {
   }
 
   private void measure(Workspace workspace) throws IOException, InterruptedException {
-    var cluster = settings.startCluster(workspace, "");
+    var cluster =
+        settings.startCluster(workspace, blobFiles ? "--set rocksdb.min-blob-size=16KiB" : "");
     var load =
         "--batch --value-size %d --keys %d --pd %s"
             .formatted(1024L * valueKib, settings.keys(), cluster.pd());

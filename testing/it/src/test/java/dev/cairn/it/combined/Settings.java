@@ -47,6 +47,7 @@ record Settings(long seed) {
       settings.add("raftstore.raft-election-timeout-ticks=" + ticks);
       settings.add("raftstore.raft-store-max-leader-lease=" + leaseTicks * TICK_MILLIS + "ms");
     }
+    settings.add("rocksdb.min-blob-size=" + pick(random, "0B", "1KiB", "16KiB"));
     return settings;
   }
 
