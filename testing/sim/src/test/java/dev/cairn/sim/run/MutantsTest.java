@@ -1,7 +1,5 @@
 package dev.cairn.sim.run;
 
-import dev.cairn.sim.run.QuietLogsExtension;
-import dev.cairn.sim.run.SimulationAssertions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.sim.fault.FaultKind;
