@@ -91,6 +91,12 @@ public final class ClusterExtension
     throw withState(failure);
   }
 
+  @Override
+  public void handleAfterEachMethodExecutionException(ExtensionContext context, Throwable failure)
+      throws Throwable {
+    throw withState(failure);
+  }
+
   private Throwable withState(Throwable failure) {
     reusable = false;
     if (cluster != null) {

@@ -119,7 +119,7 @@ final class CorruptSstIT {
 
     assertRepaired("d", file);
     assertThat(victim.process().output())
-        .contains("a compare-and-swap needs data in a corrupt file");
+        .contains("a compare-and-swap or an ingest needs a corrupt file");
   }
 
   @Test

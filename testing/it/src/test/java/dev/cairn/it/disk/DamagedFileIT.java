@@ -57,6 +57,9 @@ final class DamagedFileIT {
 
   @Test
   void aFlippedByteInTheRaftLogIsFound() {
+    // The last batch may hold most of the load, and damage in it looks like a torn write.
+    client.raw().batchPut(Corpus.random("later/", 22, 10));
+    awaitEqualReplicas();
     victim.process().kill();
     var file = largest(victim.dataDir().resolve("raft"));
     long middle = contentLength(file) / 2;
