@@ -32,7 +32,7 @@ final class HashGrouper implements Grouper {
     hashes = new ValueHash[keys.size()];
     orders = new ValueOrder[keys.size()];
     for (int i = 0; i < hashes.length; i++) {
-      hashes[i] = ValueHash.of(keys.get(i).type());
+      hashes[i] = ValueHash.of(keys.get(i).type(), memory);
       orders[i] = ValueOrder.of(keys.get(i).type());
     }
   }

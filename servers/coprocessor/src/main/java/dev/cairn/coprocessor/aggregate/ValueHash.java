@@ -2,6 +2,7 @@ package dev.cairn.coprocessor.aggregate;
 
 import dev.cairn.coprocessor.collation.Collation;
 import dev.cairn.coprocessor.column.Column;
+import dev.cairn.coprocessor.context.MemoryBudget;
 import dev.cairn.coprocessor.decimal.DecimalCodec;
 import dev.cairn.coprocessor.json.Json;
 import dev.cairn.coprocessor.type.SqlType;
@@ -11,7 +12,7 @@ interface ValueHash {
   /// The hash of a value that is not NULL, continuing from `seed`.
   long hash(long seed, Column column, int row);
 
-  static ValueHash of(SqlType type) {
+  static ValueHash of(SqlType type, MemoryBudget memory) {
     return switch (type.evalType()) {
       case INT, DURATION -> (seed, column, row) -> add(seed, column.getLong(row));
       // Adding zero turns -0 into 0.
@@ -24,11 +25,15 @@ interface ValueHash {
             var value = column.getDecimal(row);
             return add(add(seed, value.scale()), DecimalCodec.hashKey(value));
           };
-      case JSON -> (seed, column, row) -> add(seed, Json.hashKey(column.getBytes(row)));
+      case JSON ->
+          (seed, column, row) -> {
+            memory.countTemporary(3L * column.getBytes(row).length);
+            return add(seed, Json.hashKey(column.getBytes(row)));
+          };
       case VECTOR -> (seed, column, row) -> add(seed, column.getBytes(row));
       case STRING -> {
         var collation = Collation.of(type);
-        yield (seed, column, row) -> add(seed, collation.sortKey(column.getBytes(row)));
+        yield (seed, column, row) -> add(seed, collation.sortKey(column.getBytes(row), memory));
       }
     };
   }

@@ -45,7 +45,7 @@ final class RowSamplingTask implements Task {
             .addAllPrimaryColumnIds(request.getPrimaryColumnIdsList())
             .addAllPrimaryPrefixColumnIds(request.getPrimaryPrefixColumnIdsList());
     this.scan = new TableScanExecutor(table.build(), input.ranges(), input.source(), context);
-    this.row = new SampledRow(scan.types());
+    this.row = new SampledRow(scan.types(), context.memory());
     this.sampler =
         new RowSampler(
             request.getSampleSize(), request.getSampleRate(), context.random(), context.memory());

@@ -4,6 +4,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.cairn.coprocessor.codec.DatumWriter;
 import dev.cairn.coprocessor.collation.Collation;
 import dev.cairn.coprocessor.column.Column;
+import dev.cairn.coprocessor.context.MemoryBudget;
+import dev.cairn.coprocessor.context.Reservation;
 import dev.cairn.coprocessor.type.EvalType;
 import dev.cairn.coprocessor.type.HybridValues;
 import dev.cairn.coprocessor.type.SqlType;
@@ -19,9 +21,13 @@ final class SampledRow {
   private final byte[][] datums;
   private final byte[][] comparisonDatums;
   private final boolean[] nulls;
+  private final MemoryBudget memory;
+  private final Reservation reserved;
   private final DatumWriter writer = new DatumWriter();
 
-  SampledRow(List<SqlType> types) {
+  SampledRow(List<SqlType> types, MemoryBudget memory) {
+    this.memory = memory;
+    this.reserved = new Reservation(memory);
     this.types = types;
     this.collations = new Collation[types.size()];
     this.datums = new byte[types.size()][];
@@ -37,6 +43,7 @@ final class SampledRow {
 
   /// Becomes `row` of the columns, whose TIMESTAMPs are in UTC.
   void set(List<Column> columns, int row) {
+    long bytes = 0;
     for (int offset = 0; offset < types.size(); offset++) {
       var type = types.get(offset);
       var column = columns.get(offset);
@@ -52,9 +59,12 @@ final class SampledRow {
                 ? HybridValues.toBytes(type, column.getLong(row))
                 : column.getBytes(row);
         writer.clear();
-        writer.writeBytes(collation.sortKey(text));
+        writer.writeBytes(collation.sortKey(text, memory));
         comparisonDatums[offset] = writer.toByteArray();
+        bytes += comparisonDatums[offset].length;
       }
+      bytes += datums[offset].length;
+      reserved.ensure(bytes);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.cairn.coprocessor.collation;
 
+import dev.cairn.coprocessor.context.MemoryBudget;
 import dev.cairn.coprocessor.context.RequestException;
 import dev.cairn.coprocessor.type.EvalType;
 import dev.cairn.coprocessor.type.SqlType;
@@ -17,7 +18,21 @@ public enum Collation {
   /// `utf8mb4_general_ci` and `utf8_general_ci`, which also ignore case and most accents.
   GENERAL_CI,
   /// `gbk_bin`: the order of the GBK bytes, without trailing spaces.
-  GBK_BIN;
+  GBK_BIN,
+  /// `utf8mb4_unicode_ci` and `utf8_unicode_ci`: the primary weights of the Unicode Collation
+  /// Algorithm (UCA) 4.0.0, without trailing spaces.
+  UNICODE_CI,
+  /// `utf8mb4_0900_ai_ci`: the primary weights of UCA 9.0.0. Trailing spaces count.
+  UNICODE_0900_AI_CI,
+  /// `gbk_chinese_ci`: Chinese characters by pinyin, without case and trailing spaces.
+  GBK_CHINESE_CI,
+  /// `gb18030_bin`: the order of the GB 18030 bytes, without trailing spaces.
+  GB18030_BIN,
+  /// `gb18030_chinese_ci`: like `gbk_chinese_ci`, for all of Unicode.
+  GB18030_CHINESE_CI;
+
+  /// In LIKE, a character of `unicode_ci` with a longer weight matches only itself.
+  private static final int MATCHED_WEIGHT_BYTES_MAX = 8;
 
   /// The type's collation, or throws [RequestException] with the name of one that Cairn lacks.
   public static Collation of(SqlType type) {
@@ -56,7 +71,7 @@ public enum Collation {
 
   /// Whether trailing spaces are ignored.
   public boolean padsSpaces() {
-    return this != BINARY && this != UNPADDED_BIN;
+    return this != BINARY && this != UNPADDED_BIN && this != UNICODE_0900_AI_CI;
   }
 
   /// Returns -1, 0 or 1.
@@ -68,6 +83,10 @@ public enum Collation {
           case BINARY, UNPADDED_BIN, PADDED_BIN -> Arrays.compareUnsigned(a, 0, aEnd, b, 0, bEnd);
           case GENERAL_CI -> compareWeights(a, aEnd, b, bEnd);
           case GBK_BIN -> Arrays.compareUnsigned(Gbk.encode(a, aEnd), Gbk.encode(b, bEnd));
+          case UNICODE_CI, UNICODE_0900_AI_CI, GB18030_BIN ->
+              variableWeights().compareKeys(a, aEnd, b, bEnd);
+          case GBK_CHINESE_CI, GB18030_CHINESE_CI ->
+              variableWeights().compareCharacters(a, aEnd, b, bEnd);
         });
   }
 
@@ -79,6 +98,47 @@ public enum Collation {
       case BINARY, UNPADDED_BIN, PADDED_BIN -> end == text.length ? text : Arrays.copyOf(text, end);
       case GENERAL_CI -> weights(text, end);
       case GBK_BIN -> Gbk.encode(text, end);
+      default -> variableWeights().key(text, end);
+    };
+  }
+
+  /// The same, after counting the key and one copy of it against `memory`.
+  public byte[] sortKey(byte[] text, MemoryBudget memory) {
+    if (text.length >= MemoryBudget.TEMPORARY_BYTES_MIN) {
+      memory.countTemporary(
+          switch (this) {
+            case BINARY, UNPADDED_BIN, PADDED_BIN -> text.length;
+            case GENERAL_CI, GBK_BIN -> 4L * text.length;
+            default -> 2 * variableWeights().keyLength(text, text.length);
+          });
+    }
+    return sortKey(text);
+  }
+
+  /// Whether LIKE takes two different characters for the same.
+  boolean areAlike(int a, int b) {
+    return switch (this) {
+      case BINARY, UNPADDED_BIN, PADDED_BIN, GBK_BIN, GB18030_BIN -> false;
+      case GENERAL_CI -> GeneralCiWeights.of(a) == GeneralCiWeights.of(b);
+      case UNICODE_CI ->
+          Character.isBmpCodePoint(a)
+              && Character.isBmpCodePoint(b)
+              && variableWeights().areEqual(a, b)
+              && CodePointTable.UNICODE_CI.get(a).length <= MATCHED_WEIGHT_BYTES_MAX;
+      case UNICODE_0900_AI_CI, GBK_CHINESE_CI, GB18030_CHINESE_CI ->
+          variableWeights().areEqual(a, b);
+    };
+  }
+
+  private Weights variableWeights() {
+    return switch (this) {
+      case UNICODE_CI -> Weights.UNICODE_CI;
+      case UNICODE_0900_AI_CI -> Weights.UNICODE_0900_AI_CI;
+      case GBK_CHINESE_CI -> Weights.GBK_CHINESE_CI;
+      case GB18030_BIN -> Gb18030Bin.WEIGHTS;
+      case GB18030_CHINESE_CI -> Weights.GB18030_CHINESE_CI;
+      case BINARY, UNPADDED_BIN, PADDED_BIN, GENERAL_CI, GBK_BIN ->
+          throw new IllegalStateException(this + " has no table of weights");
     };
   }
 

@@ -12,24 +12,24 @@ enum CollationId {
   LATIN1_BIN(47, CharacterSet.LATIN1, Collation.PADDED_BIN),
   UTF8_BIN(83, CharacterSet.UTF8, Collation.PADDED_BIN),
   UTF8_GENERAL_CI(33, CharacterSet.UTF8, Collation.GENERAL_CI),
-  UTF8_UNICODE_CI(192, CharacterSet.UTF8, null),
+  UTF8_UNICODE_CI(192, CharacterSet.UTF8, Collation.UNICODE_CI),
   UTF8MB4_BIN(46, CharacterSet.UTF8MB4, Collation.PADDED_BIN),
   UTF8MB4_0900_BIN(309, CharacterSet.UTF8MB4, Collation.UNPADDED_BIN),
   UTF8MB4_GENERAL_CI(45, CharacterSet.UTF8MB4, Collation.GENERAL_CI),
-  UTF8MB4_UNICODE_CI(224, CharacterSet.UTF8MB4, null),
-  UTF8MB4_0900_AI_CI(255, CharacterSet.UTF8MB4, null),
+  UTF8MB4_UNICODE_CI(224, CharacterSet.UTF8MB4, Collation.UNICODE_CI),
+  UTF8MB4_0900_AI_CI(255, CharacterSet.UTF8MB4, Collation.UNICODE_0900_AI_CI),
   UTF8MB4_ZH_PINYIN_TIDB_AS_CS(2048, CharacterSet.UTF8MB4, null),
   GBK_BIN(87, CharacterSet.GBK, Collation.GBK_BIN),
-  GBK_CHINESE_CI(28, CharacterSet.GBK, null),
-  GB18030_BIN(249, CharacterSet.GB18030, null),
-  GB18030_CHINESE_CI(248, CharacterSet.GB18030, null);
+  GBK_CHINESE_CI(28, CharacterSet.GBK, Collation.GBK_CHINESE_CI),
+  GB18030_BIN(249, CharacterSet.GB18030, Collation.GB18030_BIN),
+  GB18030_CHINESE_CI(248, CharacterSet.GB18030, Collation.GB18030_CHINESE_CI);
 
   private static final CollationId[] ALL = values();
 
   private final int id;
   final CharacterSet characterSet;
 
-  /// Null if Cairn lacks the collation's weights.
+  /// Null for a collation that TiDB names but does not implement.
   final @Nullable Collation collation;
 
   CollationId(int id, CharacterSet characterSet, @Nullable Collation collation) {

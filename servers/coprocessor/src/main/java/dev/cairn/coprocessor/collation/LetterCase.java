@@ -1,6 +1,5 @@
 package dev.cairn.coprocessor.collation;
 
-import dev.cairn.coprocessor.context.RequestException;
 import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 
@@ -15,7 +14,8 @@ public enum LetterCase {
         switch (characterSet) {
           case BINARY, ASCII, LATIN1, UTF8, UTF8MB4 -> this::map;
           case GBK -> this::mapWithinGbk;
-          case GB18030 -> throw RequestException.unsupported(this + " in character set gb18030");
+          case GB18030 ->
+              (this == UPPER ? CodePointTable.GB18030_UPPER : CodePointTable.GB18030_LOWER)::map;
         };
     return text -> convert(text, mapping);
   }

@@ -11,6 +11,7 @@ public final class LikePattern {
   private static final int ANY_CHARACTER = -2;
 
   private final Unit unit;
+  private final Collation collation;
 
   /// Wildcards, and the units that the text must have.
   private final int[] tokens;
@@ -18,8 +19,7 @@ public final class LikePattern {
   /// What is compared.
   private enum Unit {
     BYTE,
-    CODE_POINT,
-    WEIGHT;
+    CODE_POINT;
 
     int widthAt(byte[] text, int offset) {
       return this == BYTE ? 1 : Utf8.widthAt(text, offset);
@@ -28,20 +28,19 @@ public final class LikePattern {
     int characterAt(byte[] text, int offset, int width) {
       return this == BYTE ? text[offset] & 0xFF : Utf8.codePointAt(text, offset, width);
     }
-
-    int weigh(int character) {
-      return this == WEIGHT ? GeneralCiWeights.of(character) : character;
-    }
   }
 
   /// @param escape the character that makes the next one literal
   public LikePattern(byte[] pattern, int escape, Collation collation) {
+    this.collation = collation;
     this.unit =
         switch (collation) {
-          case BINARY -> Unit.BYTE;
+          // In gb18030_bin, TiDB matches the bytes of UTF-8.
+          case BINARY, GB18030_BIN -> Unit.BYTE;
           case UNPADDED_BIN, PADDED_BIN, GBK_BIN ->
               matchesAsBytes(pattern) ? Unit.BYTE : Unit.CODE_POINT;
-          case GENERAL_CI -> Unit.WEIGHT;
+          case GENERAL_CI, UNICODE_CI, UNICODE_0900_AI_CI, GBK_CHINESE_CI, GB18030_CHINESE_CI ->
+              Unit.CODE_POINT;
         };
     this.tokens = parse(pattern, escape, unit);
   }
@@ -65,7 +64,7 @@ public final class LikePattern {
       int character = unit.characterAt(pattern, offset, width);
       offset += width;
       if (escaped || (character == escape && offset == pattern.length)) {
-        tokens[count++] = unit.weigh(character);
+        tokens[count++] = character;
         escaped = false;
       } else if (character == escape) {
         escaped = true;
@@ -74,7 +73,7 @@ public final class LikePattern {
             switch (character) {
               case '%' -> ANY_SEQUENCE;
               case '_' -> ANY_CHARACTER;
-              default -> unit.weigh(character);
+              default -> character;
             };
       }
     }
@@ -117,7 +116,8 @@ public final class LikePattern {
   }
 
   private boolean accepts(int token, byte[] text, int offset, int width) {
-    return token == ANY_CHARACTER || token == unit.weigh(unit.characterAt(text, offset, width));
+    int character = unit.characterAt(text, offset, width);
+    return token == ANY_CHARACTER || token == character || collation.areAlike(token, character);
   }
 
   /// Skips, where that is cheap, the offsets at which `token` cannot match.

@@ -6,6 +6,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// The settings of one statement, and the warnings that it has raised. Not thread-safe.
 public final class EvalContext {
@@ -121,15 +122,16 @@ public final class EvalContext {
     warn(SqlException.divisionByZero());
   }
 
-  /// Runs an evaluation that repeats an earlier one, and drops the warnings that it raises.
-  public void repeat(Runnable evaluation) {
+  /// Runs `first`. If it raises an error, drops its warnings and runs `fallback` instead.
+  public <T> T withFallback(Supplier<T> first, Supplier<T> fallback) {
     int size = warnings.size();
     long count = warningCount;
     try {
-      evaluation.run();
-    } finally {
+      return first.get();
+    } catch (SqlException _) {
       warnings.subList(size, warnings.size()).clear();
       warningCount = count;
+      return fallback.get();
     }
   }
 

@@ -90,6 +90,13 @@ public final class DagTask implements Task {
     return null;
   }
 
+  @Override
+  public void endPage() {
+    if (pageRows > 0 || pageBytes > 0) {
+      pipeline.scan().endPage();
+    }
+  }
+
   private boolean isPageFull() {
     if (counted != null && counted.bytes() >= pageBytes) {
       return true;

@@ -2,6 +2,7 @@ package dev.cairn.coprocessor.expression;
 
 import dev.cairn.coprocessor.column.Column;
 import dev.cairn.coprocessor.context.MemoryBudget;
+import dev.cairn.coprocessor.context.Reservation;
 import dev.cairn.coprocessor.decimal.Decimal;
 import dev.cairn.coprocessor.time.DateTime;
 import org.jspecify.annotations.Nullable;
@@ -11,15 +12,14 @@ import org.jspecify.annotations.Nullable;
 public final class Row {
   final Column[] arguments;
   private final Column result;
-  private final MemoryBudget memory;
-  private long reserved;
+  private final Reservation reserved;
   private long resultBytes;
   int number;
 
   Row(int argumentCount, Column result, MemoryBudget memory) {
     this.arguments = new Column[argumentCount];
     this.result = result;
-    this.memory = memory;
+    this.reserved = new Reservation(memory);
   }
 
   void startBatch() {
@@ -86,11 +86,7 @@ public final class Row {
   /// Reserves memory for a result of `length` bytes. A function whose result can be much longer
   /// than its arguments calls this before it allocates.
   public void expectBytes(long length) {
-    long missing = resultBytes + length - reserved;
-    if (missing > 0) {
-      memory.reserve(missing);
-      reserved += missing;
-    }
+    reserved.ensure(resultBytes + length);
   }
 
   public void setDateTime(@Nullable DateTime value) {

@@ -3,11 +3,16 @@ package dev.cairn.coprocessor.expression;
 import dev.cairn.coprocessor.column.Batch;
 import dev.cairn.coprocessor.column.Column;
 import dev.cairn.coprocessor.column.Rows;
+import dev.cairn.coprocessor.context.MemoryBudget;
+import dev.cairn.coprocessor.type.EvalType;
 import dev.cairn.coprocessor.type.SqlType;
 import java.util.stream.IntStream;
 
 /// Evaluates the arguments column by column, then applies a [RowFunction] to each row.
 final class RowExpression implements Expression {
+  /// The most that the object of a DECIMAL takes.
+  private static final long DECIMAL_BYTES = 96;
+
   private final Call call;
   private final NullHandling nullHandling;
   private final RowFunction function;
@@ -51,21 +56,29 @@ final class RowExpression implements Expression {
     }
     var computed = evaluateArguments(batch, rows);
     row.startBatch();
+    if (result.type() == EvalType.DECIMAL) {
+      row.expectBytes(DECIMAL_BYTES * computed.size());
+    }
     for (int i = 0; i < computed.size(); i++) {
       row.number = computed.get(i);
+      long bytes = argumentBytes();
+      if (bytes >= MemoryBudget.TEMPORARY_BYTES_MIN) {
+        // Any function may copy its arguments once. One that needs more counts that itself.
+        call.context().memory().countTemporary(bytes);
+      }
       function.apply(row);
-      countWork();
+      // A batch of long strings, JSON documents or vectors can take very long.
+      call.context().countWork(bytes);
     }
     return result;
   }
 
-  /// A batch of long strings, JSON documents or vectors can take very long.
-  private void countWork() {
+  private long argumentBytes() {
+    long bytes = 0;
     for (int argument : byteArguments) {
-      if (!row.isNull(argument)) {
-        call.context().countWork(row.bytes(argument).length);
-      }
+      bytes += row.isNull(argument) ? 0 : row.bytes(argument).length;
     }
+    return bytes;
   }
 
   /// Returns the rows to which the function applies.

@@ -2,6 +2,7 @@ package dev.cairn.coprocessor.json;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A path expression, which selects values in a document. [JsonPathParser] has the grammar.
@@ -49,14 +50,24 @@ public final class JsonPath {
   }
 
   /// The result of `JSON_EXTRACT`: the selected value, or an array if there could be several.
-  public static @Nullable JsonValue extract(JsonValue document, List<JsonPath> paths) {
+  ///
+  /// @param expectBytes is told the memory that the call needs, before it is allocated
+  public static @Nullable JsonValue extract(
+      JsonValue document, List<JsonPath> paths, LongConsumer expectBytes) {
     if (paths.size() == 1 && !paths.getFirst().isMultiple) {
       var found = paths.getFirst().select(document);
       return found.size() > 1 ? JsonValues.ofArray(found) : first(found);
     }
     var found = new ArrayList<JsonValue>();
+    boolean selectsMany = paths.stream().anyMatch(path -> path.isMultiple);
+    long bytes = selectsMany ? JsonMemory.ELEMENT_BYTES * JsonMemory.valueCount(document) : 0;
+    expectBytes.accept(bytes);
     for (var path : paths) {
-      found.addAll(path.select(document));
+      for (var value : path.select(document)) {
+        found.add(value);
+        bytes += JsonMemory.ELEMENT_BYTES + value.size();
+      }
+      expectBytes.accept(bytes);
       JsonValues.checkSize((long) found.size() * JsonValue.VALUE_ENTRY_BYTES);
     }
     return found.isEmpty() ? null : JsonValues.ofArray(found);
@@ -65,7 +76,7 @@ public final class JsonPath {
   /// Like [#extract], for the functions that allow no wildcard or range.
   public @Nullable JsonValue extractSingle(JsonValue document) {
     requireSingle();
-    return extract(document, List.of(this));
+    return extract(document, List.of(this), _ -> {});
   }
 
   void requireSingle() {

@@ -94,7 +94,8 @@ public final class ExpressionCompiler {
   private Expression aggregateArgument(Expr expr) {
     var vectorized = compileRoot(expr, true);
     return expr.getTp() == ExprType.ScalarFunc
-        ? new AggregateArgument(vectorized, () -> compileRowByRow(expr), context)
+        ? new AggregateArgument(
+            new RetriedArgument(vectorized, () -> compileRowByRow(expr)), context)
         : vectorized;
   }
 

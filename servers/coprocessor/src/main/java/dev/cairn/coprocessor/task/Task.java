@@ -18,4 +18,8 @@ public interface Task extends AutoCloseable {
 
   @Override
   void close();
+
+  /// Asks for a result soon, with the rest left to another request. Ignored unless the client
+  /// accepts pages. There must have been a call of [#step].
+  default void endPage() {}
 }

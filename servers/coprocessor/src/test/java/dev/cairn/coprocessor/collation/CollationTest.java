@@ -49,6 +49,18 @@ class CollationTest {
   }
 
   @Test
+  void theUnicodeCollationsExpandAndIgnoreCharacters() {
+    for (int id : new int[] {-192, -224, -255}) {
+      assertThat(compare(id, "Straße ﬁn", "STRASSE\0 FIN")).as("%d", id).isZero();
+      assertThat(compare(id, "ß", "s")).as("%d", id).isEqualTo(1);
+      assertThat(compare(id, "_", "0")).as("%d", id).isEqualTo(-1);
+    }
+    assertThat(compare(-224, "😀 ", "😎")).isZero();
+    assertThat(compare(-255, "😀", "😎")).isEqualTo(-1);
+    assertThat(compare(-255, "a ", "a")).isEqualTo(1);
+  }
+
+  @Test
   void generalCiStopsAtAnInvalidByte() {
     var invalid = new byte[] {'a', (byte) 0xFF, 'b'};
 
@@ -95,9 +107,9 @@ class CollationTest {
 
   @Test
   void aMissingCollationIsNamed() {
-    assertThatThrownBy(() -> Collation.of(VARCHAR.withCollation(-255)))
+    assertThatThrownBy(() -> Collation.of(VARCHAR.withCollation(-2048)))
         .isInstanceOf(RequestException.class)
-        .hasMessageContaining("collation utf8mb4_0900_ai_ci is not supported");
+        .hasMessageContaining("collation utf8mb4_zh_pinyin_tidb_as_cs is not supported");
     assertThatThrownBy(() -> Collation.of(VARCHAR.withCollation(-8)))
         .hasMessageContaining("collation 8 is not supported");
   }

@@ -48,6 +48,18 @@ class AggregationTest {
   }
 
   @Test
+  void anArgumentThatNoRowNeedsCannotFail() {
+    var table = new Table(BIGINT, BIGINT).add("NULL,9223372036854775807", "1,1");
+    var sum =
+        Plans.call(
+            ScalarFuncSig.PlusInt,
+            column(1),
+            Plans.call(ScalarFuncSig.PlusInt, column(2), integer(1)));
+    var query = table.query(hashAggregation(List.of(), aggregate(ExprType.Max, BIGINT, sum)));
+    assertThat(query.returning(BIGINT).rows()).containsExactly("3");
+  }
+
+  @Test
   void noRowsMakeNoGroup() {
     assertThat(total(new Table(BIGINT), ExprType.Count, BIGINT)).isEmpty();
   }

@@ -60,6 +60,15 @@ class PagingTest {
   }
 
   @Test
+  void aLongAggregationEndsItsPageEarlyOnlyIfTheClientAcceptsPages() {
+    var count =
+        table.query(hashAggregation(List.of(), COUNT_ALL)).returning(BIGINT).endingPagesEarly();
+    assertThat(count.rows()).containsExactly("3000");
+    assertThat(count.paged(128, 0).pages()).hasSizeGreaterThan(2);
+    assertThat(count.rows().stream().mapToInt(Integer::parseInt).sum()).isEqualTo(3000);
+  }
+
+  @Test
   void manyGroupsArePagedWithoutLosingARow() {
     var sevens = new Table(BIGINT).generate(7000, i -> "" + i / 7);
     var keys = List.of(column(1));

@@ -35,6 +35,7 @@ final class Query {
   private List<KeyRange> ranges = List.of(Table.range(0, Long.MAX_VALUE));
   private TaskInput.Paging paging = TaskInput.Paging.NONE;
   private long memoryBytes = 256 << 20;
+  private boolean endsPagesEarly;
 
   Query(Table table, DAGRequest.Builder plan) {
     this.table = table;
@@ -73,6 +74,11 @@ final class Query {
     return this;
   }
 
+  Query endingPagesEarly() {
+    endsPagesEarly = true;
+    return this;
+  }
+
   Query withMemory(long bytes) {
     memoryBytes = bytes;
     return this;
@@ -93,6 +99,9 @@ final class Query {
         var result = task.step();
         if (result != null) {
           return result;
+        }
+        if (endsPagesEarly) {
+          task.endPage();
         }
       }
     }

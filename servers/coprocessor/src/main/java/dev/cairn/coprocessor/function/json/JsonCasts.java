@@ -8,12 +8,14 @@ import static dev.cairn.coprocessor.type.EvalType.JSON;
 import static dev.cairn.coprocessor.type.EvalType.REAL;
 import static dev.cairn.coprocessor.type.EvalType.STRING;
 
+import dev.cairn.coprocessor.context.MemoryBudget;
 import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.expression.FunctionTable;
 import dev.cairn.coprocessor.expression.Row;
 import dev.cairn.coprocessor.function.cast.StringResults;
 import dev.cairn.coprocessor.json.Json;
+import dev.cairn.coprocessor.json.JsonMemory;
 import dev.cairn.coprocessor.json.JsonParser;
 import dev.cairn.coprocessor.json.JsonValue;
 import dev.cairn.coprocessor.json.JsonValues;
@@ -126,9 +128,12 @@ final class JsonCasts {
 
   private static Expression toText(Call call) {
     return call.expect(STRING, JSON)
-        .strict(row ->
-            row.setBytes(
-                StringResults.cut(Json.toText(row.bytes(0)), call.type(), call.context())));
+        .strict(row -> {
+          if (row.bytes(0).length >= MemoryBudget.TEMPORARY_BYTES_MIN) {
+            call.context().memory().countTemporary(JsonMemory.toPrint(json(row)));
+          }
+          row.setBytes(StringResults.cut(Json.toText(row.bytes(0)), call.type(), call.context()));
+        });
   }
 
   private static JsonValue json(Row row) {

@@ -12,6 +12,7 @@ import dev.cairn.coprocessor.expression.Row;
 import dev.cairn.coprocessor.json.JsonEditor;
 import dev.cairn.coprocessor.json.JsonEditor.Mode;
 import dev.cairn.coprocessor.json.JsonErrors;
+import dev.cairn.coprocessor.json.JsonMemory;
 import dev.cairn.coprocessor.json.JsonMerger;
 import dev.cairn.coprocessor.json.JsonValue;
 import dev.cairn.coprocessor.json.JsonValues;
@@ -61,6 +62,7 @@ final class JsonConstructors {
     var paths = new PathArguments(call);
     return expectPathsAndValues(call)
         .withNulls(row -> {
+          expectEdit(call, row);
           var all = paths.all(row, 2);
           if (all != null) {
             set(row, JsonEditor.write(value(row, 0), mode, all, values(row, 2, 2)));
@@ -72,6 +74,7 @@ final class JsonConstructors {
     var paths = new PathArguments(call);
     return expectPathsAndValues(call)
         .withNulls(row -> {
+          expectEdit(call, row);
           var document = value(row, 0);
           for (int i = 1; i < row.count(); i += 2) {
             if (row.isNull(0) || row.isNull(i)) {
@@ -87,6 +90,7 @@ final class JsonConstructors {
     var paths = new PathArguments(call);
     return call.expect(JSON, 2, ANY, i -> i == 0 ? JSON : STRING)
         .withNulls(row -> {
+          expectEdit(call, row);
           var all = paths.all(row, 1);
           if (all != null) {
             var document = value(row, 0);
@@ -103,6 +107,7 @@ final class JsonConstructors {
         new SqlException(1681, "JSON_MERGE is deprecated and will be removed in a future release.");
     return call.expect(JSON, 2, ANY, _ -> JSON)
         .eager(row -> {
+          expectEdit(call, row);
           set(row, JsonMerger.merge(values(row, 0, 1)));
           call.context().warn(deprecation);
         });
@@ -112,6 +117,7 @@ final class JsonConstructors {
   private static Expression mergePatch(Call call) {
     return call.expect(JSON, 2, ANY, _ -> JSON)
         .withNulls(row -> {
+          expectEdit(call, row);
           var result = value(row, 0);
           boolean isKnown = !row.isNull(0);
           for (int i = 1; i < row.count(); i++) {
@@ -123,6 +129,16 @@ final class JsonConstructors {
             set(row, result);
           }
         });
+  }
+
+  private static void expectEdit(Call call, Row row) {
+    long bytes = 0;
+    for (int i = 0; i < row.count(); i++) {
+      if (call.argumentType(i).evalType() == JSON && !row.isNull(i)) {
+        bytes += JsonMemory.toEdit(value(row, i));
+      }
+    }
+    call.context().memory().countTemporary(bytes);
   }
 
   private static Call expectPathsAndValues(Call call) {

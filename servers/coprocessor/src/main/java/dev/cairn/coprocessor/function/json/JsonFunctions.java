@@ -47,7 +47,7 @@ public final class JsonFunctions {
     return call.expect(JSON, 2, Integer.MAX_VALUE, i -> i == 0 ? JSON : STRING)
         .withNulls(row -> {
           var all = paths.all(row, 1);
-          var found = all == null ? null : JsonPath.extract(json(row, 0), all);
+          var found = all == null ? null : JsonPath.extract(json(row, 0), all, row::expectBytes);
           if (found != null) {
             row.setBytes(found.toDocument());
           }

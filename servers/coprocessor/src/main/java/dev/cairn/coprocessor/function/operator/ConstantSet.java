@@ -2,6 +2,7 @@ package dev.cairn.coprocessor.function.operator;
 
 import dev.cairn.coprocessor.collation.Collation;
 import dev.cairn.coprocessor.column.Column;
+import dev.cairn.coprocessor.context.MemoryBudget;
 import dev.cairn.coprocessor.decimal.DecimalCodec;
 import dev.cairn.coprocessor.expression.Constant;
 import dev.cairn.coprocessor.type.EvalType;
@@ -14,13 +15,15 @@ import java.util.Set;
 final class ConstantSet {
   private final SqlType type;
   private final Collation collation;
+  private final MemoryBudget memory;
   private final Set<Long> numbers = new HashSet<>();
 
   /// Strings rather than buffers, because a hash table stays fast when comparable keys collide.
   private final Set<String> keys = new HashSet<>();
 
   /// @param type the type of the values that are looked up
-  ConstantSet(SqlType type, Collation collation) {
+  ConstantSet(SqlType type, Collation collation, MemoryBudget memory) {
+    this.memory = memory;
     this.type = type;
     this.collation = collation;
   }
@@ -34,7 +37,9 @@ final class ConstantSet {
   void add(Constant constant) {
     var value = constant.value();
     if (hasByteKeys()) {
-      keys.add(key(value, 0));
+      var key = key(value, 0);
+      memory.reserve(key.length());
+      keys.add(key);
     } else if (!isOutOfRange(constant)) {
       numbers.add(number(value, 0));
     }
@@ -57,7 +62,7 @@ final class ConstantSet {
   private String key(Column column, int row) {
     var bytes =
         column.type() == EvalType.STRING
-            ? collation.sortKey(column.getBytes(row))
+            ? collation.sortKey(column.getBytes(row), memory)
             : DecimalCodec.hashKey(column.getDecimal(row));
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }

@@ -32,7 +32,7 @@ final class InList implements Expression {
     var collated = type.evalType() == EvalType.STRING ? call.type() : SqlType.of(type.code());
     constants =
         ConstantSet.supports(type.evalType())
-            ? new ConstantSet(type, Collation.of(collated))
+            ? new ConstantSet(type, Collation.of(collated), call.context().memory())
             : null;
     boolean hasNull = false;
     for (int i = 1; i < call.arguments().size(); i++) {

@@ -60,7 +60,7 @@ public final class RegexpFunctions {
     if (call.type().collation() == SqlType.BINARY_COLLATION) {
       throw RequestException.unsupported("a regular expression in the collation binary");
     }
-    var patterns = new PatternCache(Collation.ignoresCase(call.type()));
+    var patterns = new PatternCache(Collation.ignoresCase(call.type()), call.context().memory());
     var checked =
         call.expect(
             result, required, matchType + 1, i -> i < required || i == matchType ? STRING : INT);

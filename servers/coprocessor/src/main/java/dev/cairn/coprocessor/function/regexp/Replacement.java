@@ -65,7 +65,8 @@ final class Replacement {
     if (length > RESULT_BYTES_MAX) {
       throw RequestException.limitExceeded("the result of REGEXP_REPLACE is longer than 1 GiB");
     }
-    row.expectBytes(length);
+    // The buffer doubles when it is full, and is copied at the end.
+    row.expectBytes(3 * length);
     result.write(source, from, to - from);
   }
 }

@@ -6,6 +6,7 @@ import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import dev.cairn.coprocessor.collation.Utf8;
 import dev.cairn.coprocessor.context.EvalContext;
+import dev.cairn.coprocessor.context.MemoryBudget;
 import java.util.Arrays;
 
 /// Finds the successive matches of a pattern in the end of a string. The text before that end is
@@ -18,6 +19,7 @@ final class Search {
   private final int from;
   private final String text;
   private final Matcher matcher;
+  private final MemoryBudget memory;
   private int next;
   private int previousEnd = -1;
 
@@ -28,6 +30,8 @@ final class Search {
   Search(Pattern pattern, byte[] bytes, int from, EvalContext context) {
     this.bytes = bytes;
     this.from = from;
+    this.memory = context.memory();
+    memory.countTemporary(3L * bytes.length);
     var searched = from == 0 ? bytes : Arrays.copyOfRange(bytes, from, bytes.length);
     this.text = new String(Utf8.repair(searched), UTF_8);
     context.countWork((long) text.length() * pattern.programSize());
@@ -63,6 +67,8 @@ final class Search {
 
   /// Whether the group took part in the match. Group 0 is the whole match.
   boolean has(int group) {
+    // To find groups, RE2/J keeps the bounds of each for every instruction, in two queues.
+    memory.countTemporary(4L * Integer.BYTES * groupCount() * matcher.pattern().programSize());
     return matcher.start(group) >= 0;
   }
 
@@ -80,6 +86,7 @@ final class Search {
       return from + index;
     }
     if (offsets.length == 0) {
+      memory.countTemporary((long) (Character.BYTES + Integer.BYTES) * text.length());
       offsets = new int[text.length() + 1];
       for (int i = 0, offset = from; offset < bytes.length; ) {
         offsets[i] = offset;

@@ -7,6 +7,7 @@ import static dev.cairn.coprocessor.type.EvalType.STRING;
 import dev.cairn.coprocessor.collation.Collation;
 import dev.cairn.coprocessor.collation.LikePattern;
 import dev.cairn.coprocessor.context.EvalContext;
+import dev.cairn.coprocessor.context.Reservation;
 import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.expression.FunctionTable;
@@ -56,6 +57,7 @@ final class MatchFunctions {
   private static final class Like implements RowFunction {
     private final Collation collation;
     private final EvalContext context;
+    private final Reservation reserved;
     private @Nullable LikePattern pattern;
     private byte[] source = {};
     private int escape;
@@ -63,6 +65,7 @@ final class MatchFunctions {
     Like(Call call) {
       this.collation = Collation.of(call.type());
       this.context = call.context();
+      this.reserved = new Reservation(context.memory());
     }
 
     @Override
@@ -71,6 +74,7 @@ final class MatchFunctions {
       if (pattern == null || escape != rowEscape || !Arrays.equals(source, row.bytes(1))) {
         source = row.bytes(1);
         escape = rowEscape;
+        reserved.ensure(2L * Integer.BYTES * source.length);
         pattern = new LikePattern(source, escape, collation);
       }
       row.setBoolean(pattern.matches(row.bytes(0), context));
