@@ -2,8 +2,7 @@ package dev.cairn.pd;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Printable;
-import dev.cairn.pd.service.etcd.EtcdCallback;
-import dev.cairn.pd.service.etcd.EtcdError;
+import dev.cairn.pd.service.etcd.BlockingReply;
 import dev.cairn.pd.service.etcd.EtcdStore;
 import dev.cairn.pd.service.safepoint.GcBarrier;
 import dev.cairn.pd.service.safepoint.GcEtcd;
@@ -12,10 +11,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import kvproto.etcdserverpb.PutRequest;
 import kvproto.etcdserverpb.PutResponse;
 import kvproto.etcdserverpb.RangeRequest;
@@ -27,7 +22,6 @@ import kvproto.etcdserverpb.RangeResponse;
 record EtcdGcKeys(EtcdStore etcdStore) implements GcEtcd {
   private static final String TXN_SAFE_POINT = "/tidb/store/gcworker/saved_safe_point";
   private static final String MIN_START_TS = "/tidb/server/minstartts";
-  private static final long TIMEOUT_SECONDS = 5;
 
   @Override
   public void publishTxnSafePoint(GcScope scope, long timestamp) throws IOException {
@@ -76,33 +70,6 @@ record EtcdGcKeys(EtcdStore etcdStore) implements GcEtcd {
       return OptionalLong.of(Long.parseUnsignedLong(value.toStringUtf8()));
     } catch (NumberFormatException _) {
       return OptionalLong.empty();
-    }
-  }
-
-  private static final class BlockingReply<T> implements EtcdCallback<T> {
-    private final CompletableFuture<T> result = new CompletableFuture<>();
-
-    @Override
-    public void onResponse(T message) {
-      result.complete(message);
-    }
-
-    @Override
-    public void sendError(EtcdError error) {
-      result.completeExceptionally(new IOException(error.text()));
-    }
-
-    T await() throws IOException {
-      try {
-        return result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-      } catch (ExecutionException e) {
-        throw new IOException(result.exceptionNow().getMessage(), e);
-      } catch (TimeoutException e) {
-        throw new IOException("etcd request timed out", e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IOException("etcd request was interrupted", e);
-      }
     }
   }
 }

@@ -9,6 +9,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.pd.api.admission.MethodLimitRegistry;
 import dev.cairn.pd.api.grpc.ClientPort;
+import dev.cairn.pd.api.grpc.DefinitionsService;
 import dev.cairn.pd.api.grpc.KeyspaceService;
 import dev.cairn.pd.api.grpc.LogBackupTaskService;
 import dev.cairn.pd.api.grpc.MemberInfoFetcher;
@@ -43,6 +44,8 @@ import dev.cairn.pd.service.gc.ExpiredLockResolver;
 import dev.cairn.pd.service.gc.GcWorker;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
+import dev.cairn.pd.service.resourcegroup.GroupUsage;
+import dev.cairn.pd.service.resourcegroup.ResourceControl;
 import dev.cairn.pd.service.safepoint.GcState;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.pd.service.tso.ExternalTimestamp;
@@ -51,8 +54,10 @@ import dev.cairn.pd.service.tso.TsoClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import kvproto.resource_manager.Consumption;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +73,7 @@ final class PdLeaderServices implements LeadershipListener {
   private static final Duration FAST_TICK = Duration.ofMillis(100);
   private static final Duration TSO_TICK = Duration.ofMillis(500);
   private static final Duration HOLD_REMINDER = Duration.ofMinutes(10);
+  private static final Duration STATISTICS_INTERVAL = Duration.ofSeconds(30);
   private static final long ID_MASK = Long.MAX_VALUE;
 
   private final Dependencies dependencies;
@@ -81,6 +87,7 @@ final class PdLeaderServices implements LeadershipListener {
   private volatile @Nullable TsoClock tsoClock;
   private volatile @Nullable GcStateManager gcStates;
   private volatile @Nullable LogBackupTasks logBackupTasks;
+  private volatile @Nullable GroupUsage groupUsage;
 
   /// The objects that outlive a term.
   ///
@@ -216,6 +223,12 @@ final class PdLeaderServices implements LeadershipListener {
     return logBackupTasks;
   }
 
+  /// What each resource group has used; empty unless this member is the leader. Any thread.
+  Map<String, Consumption> groupUsage() {
+    var current = groupUsage;
+    return current == null ? Map.of() : current.all();
+  }
+
   private RunningServices startServices(
       LeaderTerm leaderTerm, MembershipService membershipService, RecoveryRoutes recoveryRoutes) {
     var env = dependencies.env();
@@ -256,21 +269,18 @@ final class PdLeaderServices implements LeadershipListener {
             PdServer.VERSION);
     var service = new PdService(components, threads, jobLoop, dependencies.onFatal());
     var http = openHttpApi(membershipService, formats, driver, service);
-    var etcdServices =
-        EtcdServices.of(etcd::store, membership, membershipService, threads.commitPool());
-    var extraServices = new ArrayList<>(etcdServices.all());
+    var control = ResourceControl.open(etcd.store(), env.clock());
+    var extraServices = new ArrayList<>(openEtcdServices(etcd, membershipService, control).all());
+    extraServices.add(new DefinitionsService(components, threads, dependencies.onFatal()));
+    extraServices.add(openLogTaskService(logTasks, driver, threads));
     extraServices.add(
         new KeyspaceService(
             keyspaces, service, components, threads, jobLoop, dependencies.onFatal()));
-    var verifier = dependencies.probes().storeVerifier(driver);
-    extraServices.add(
-        new LogBackupTaskService(
-            logTasks, verifier, membership.clusterId(), threads, dependencies.onFatal()));
     var limits = new MethodLimitRegistry(meta, env.clock(), ClientPort.methods());
     Consumer<ServerBuilder> routes =
         server -> {
           extensions.forEach(extension -> extension.routes().accept(server));
-          http.registerRoutes(server, limits, keyspaces, gc, oracle);
+          http.registerRoutes(server, limits, keyspaces, gc, oracle, control);
           recoveryRoutes.register(server);
         };
     dependencies.port().serveAsLeader(service, limits, extraServices, routes);
@@ -279,6 +289,7 @@ final class PdLeaderServices implements LeadershipListener {
     scheduleDriver(timer, service, driver, membershipService);
     scheduleRepeating(timer, TICK, () -> tickFormats(formats));
     scheduleRepeating(timer, TSO_TICK, oracle::updateBoundIfNeeded);
+    scheduleStatistics(timer, control.tokens().usage(), http);
     var gcController = openGcController(driver, gc, oracle);
     scheduleRepeating(timer, TICK, gcController::tick);
     var lockResolver = scheduleLogBackup(timer, logTasks, driver, oracle);
@@ -287,6 +298,29 @@ final class PdLeaderServices implements LeadershipListener {
     logReady(leaderTerm);
     return new RunningServices(
         meta, hold, service, etcd, gcController, lockResolver, List.of(jobLoop, timer));
+  }
+
+  private EtcdServices openEtcdServices(
+      EtcdRuntime etcd, MembershipService membershipService, ResourceControl control) {
+    return EtcdServices.of(
+        etcd::store,
+        dependencies.membership(),
+        membershipService,
+        dependencies.commitPool(),
+        control);
+  }
+
+  private LogBackupTaskService openLogTaskService(
+      LogBackupTasks tasks, PlacementDriver driver, PdService.Threads threads) {
+    var verifier = dependencies.probes().storeVerifier(driver);
+    return new LogBackupTaskService(
+        tasks, verifier, dependencies.membership().clusterId(), threads, dependencies.onFatal());
+  }
+
+  private void scheduleStatistics(Loop timer, GroupUsage usage, HttpApi http) {
+    groupUsage = usage;
+    scheduleRepeating(timer, STATISTICS_INTERVAL, usage::save);
+    scheduleRepeating(timer, STATISTICS_INTERVAL, http::recordHotRegions);
   }
 
   private List<PdExtension.Term> startExtensions(
@@ -515,6 +549,7 @@ final class PdLeaderServices implements LeadershipListener {
     tsoClock = null;
     gcStates = null;
     logBackupTasks = null;
+    groupUsage = null;
     var stopping = running;
     running = null;
     if (stopping != null) {

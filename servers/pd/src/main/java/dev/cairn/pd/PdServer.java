@@ -1,6 +1,7 @@
 package dev.cairn.pd;
 
 import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.WatchedLoops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -15,6 +16,7 @@ import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.debug.DebugRoutes;
+import dev.cairn.net.debug.DiagnosticsService;
 import dev.cairn.net.placement.BackgroundMarker;
 import dev.cairn.net.ready.Readiness;
 import dev.cairn.net.ready.ReadyCheck;
@@ -47,6 +49,7 @@ import dev.cairn.pd.metadata.raft.RaftTimingConfig;
 import dev.cairn.pd.monitoring.metrics.GcMetrics;
 import dev.cairn.pd.monitoring.metrics.LogBackupMetrics;
 import dev.cairn.pd.monitoring.metrics.PdMetrics;
+import dev.cairn.pd.monitoring.metrics.ResourceGroupMetrics;
 import dev.cairn.pd.monitoring.metrics.TsoMetrics;
 import dev.cairn.pd.monitoring.ready.PdReadinessChecks;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
@@ -59,6 +62,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -67,6 +71,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import kvproto.resource_manager.Consumption;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -167,8 +172,7 @@ public final class PdServer implements AutoCloseable {
     var readiness = Readiness.open(unwatched, "pd-ready", checks, onFatal);
     resources.add(readiness::close);
     var listenAddress = new HostPort(listen.socketHost(), listen.port());
-    var routeDependencies =
-        new LocalStatusRoutes.Dependencies(slowQueryPool, env.loops(), tls.tls());
+    var routeDependencies = routeDependencies(env, config, slowQueryPool, tls);
     var metrics = new PrometheusRegistry();
     var extensions = openExtensions(unwatched, config, local, tls, metrics, onFatal, resources);
     var routes =
@@ -230,6 +234,12 @@ public final class PdServer implements AutoCloseable {
       marker.require(levels.required());
       return MemberFormat.of(directory);
     };
+  }
+
+  private static LocalStatusRoutes.Dependencies routeDependencies(
+      Env env, PdConfig config, Loops.Pool slowQueryPool, PdTls tls) {
+    var diagnostics = new DiagnosticsService(env.loops(), config.dataDir());
+    return new LocalStatusRoutes.Dependencies(slowQueryPool, env.loops(), tls.tls(), diagnostics);
   }
 
   private static PdTls openTls(
@@ -299,6 +309,10 @@ public final class PdServer implements AutoCloseable {
     return leaderServices != null && (driver == null || driver.isPrepared());
   }
 
+  private static Map<String, Consumption> groupUsage(@Nullable PdLeaderServices leaderServices) {
+    return leaderServices == null ? Map.of() : leaderServices.groupUsage();
+  }
+
   private static List<GcState> gcStates(@Nullable PdLeaderServices leaderServices) {
     return leaderServices == null ? List.of() : leaderServices.gcStates();
   }
@@ -337,6 +351,7 @@ public final class PdServer implements AutoCloseable {
     TsoMetrics.register(metrics, () -> tsoClock(leaderServices.get()));
     LogBackupMetrics.register(
         metrics, () -> tsoClock(leaderServices.get()), () -> logBackupTasks(leaderServices.get()));
+    ResourceGroupMetrics.register(metrics, () -> groupUsage(leaderServices.get()));
     PdMetrics.register(metrics, () -> driver(leaderServices.get()));
     var cheapRoutes = new ArrayList<>(ReadyRoutes.of(readiness));
     cheapRoutes.add(StatusRoutes.live(() -> livenessProblems(failureCause(failure))));

@@ -30,6 +30,7 @@ import kvproto.pdpb.LoadGlobalConfigRequest;
 import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.StoreGlobalConfigRequest;
 import kvproto.pdpb.WatchGlobalConfigRequest;
+import kvproto.resource_manager.Consumption;
 import kvproto.resource_manager.DeleteResourceGroupRequest;
 import kvproto.resource_manager.GetResourceGroupRequest;
 import kvproto.resource_manager.GetResourceGroupResponse;
@@ -167,6 +168,31 @@ final class TidbServicesTest {
   }
 
   @Test
+  void aLimitedGroupGetsItsRateAndReportsItsUse() throws StatusException, InterruptedException {
+    var limited =
+        group(
+            "small",
+            g -> g.getRUSettingsBuilder().getRUBuilder().getSettingsBuilder().setFillRate(100));
+    assertThat(groups.addResourceGroup(limited).hasError()).isFalse();
+    var request = TokenBucketsRequest.newBuilder().setTargetRequestPeriodMs(5000);
+    request.addRequestsBuilder().setResourceGroupName("unknown");
+    var small = request.addRequestsBuilder().setResourceGroupName("small");
+    small.getRuItemsBuilder().addRequestRUBuilder().setValue(1e9);
+    small.getConsumptionSinceLastRequestBuilder().setWRU(7).setRRU(Double.NaN);
+    var stream = ResourceManagerGrpc.newBlockingV2Stub(channel).acquireTokenBuckets();
+    stream.write(request.build());
+
+    var granted = stream.read().getResponses(0).getGrantedRUTokens(0);
+    assertThat(granted.getGrantedTokens().getTokens()).isEqualTo(500);
+    assertThat(granted.getTrickleTimeMs()).isEqualTo(5000);
+    var listed =
+        groups.listResourceGroups(
+            ListResourceGroupsRequest.newBuilder().setWithRuStats(true).build());
+    assertThat(listed.getGroups(1).getRUStats())
+        .isEqualTo(Consumption.newBuilder().setWRU(7).build());
+  }
+
+  @Test
   void acceptedGroupsSurviveARestartAndReachWatchers() throws InvalidProtocolBufferException {
     var killing =
         group("reports", g -> g.getRunawaySettingsBuilder().setAction(RunawayAction.Kill));
@@ -189,12 +215,10 @@ final class TidbServicesTest {
 
   @Test
   void limitsThatCairnDoesNotEnforceAreRefused() {
+    assertRefused("RU_PER_SEC", ResourceGroup.Builder::clearRUSettings);
+    assertRefused("PRIORITY", g -> g.setPriority(17));
     assertRefused(
-        "RU_PER_SEC = 100",
-        g -> g.getRUSettingsBuilder().getRUBuilder().getSettingsBuilder().setFillRate(100));
-    assertRefused("PRIORITY", g -> g.setPriority(16));
-    assertRefused("BACKGROUND", g -> g.getBackgroundSettingsBuilder().addJobTypes("ddl"));
-    assertRefused("COOLDOWN", g -> g.getRunawaySettingsBuilder().setAction(RunawayAction.CoolDown));
+        "UTILIZATION_LIMIT", g -> g.getBackgroundSettingsBuilder().setUtilizationLimit(30));
     assertRefused("RU mode", g -> g.setMode(GroupMode.RawMode));
     assertRefused("name", g -> g.setName(""));
     assertThat(names(-1)).containsExactly("default");

@@ -1,6 +1,7 @@
 package dev.cairn.server;
 
 import dev.cairn.backup.full.FullBackupWorker;
+import dev.cairn.backup.log.RangeDeletionGuard;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
@@ -8,7 +9,6 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
@@ -16,6 +16,7 @@ import dev.cairn.net.tls.Tls;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.grpc.BackupService;
+import dev.cairn.server.grpc.CallerNames;
 import dev.cairn.server.grpc.CompactHandler;
 import dev.cairn.server.grpc.DeadlockService;
 import dev.cairn.server.grpc.DebugService;
@@ -33,6 +34,7 @@ import dev.cairn.server.grpc.access.RequestPolicy;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.importer.SstImporter;
 import dev.cairn.server.pd.RequestCounts;
+import dev.cairn.server.quota.TenantLimiter;
 import dev.cairn.server.raw.RawImportFormat;
 import dev.cairn.server.raw.RawRpcs;
 import dev.cairn.server.region.HealthFeedbackSource;
@@ -59,6 +61,7 @@ import org.jspecify.annotations.Nullable;
 final class GrpcComponent implements AutoCloseable {
   private final GrpcServer server;
   private final GrpcMetrics metrics;
+  private final TenantLimiter tenants;
   private final Teardown teardown;
 
   /// What the services use from other components.
@@ -75,7 +78,7 @@ final class GrpcComponent implements AutoCloseable {
       Loops.Pool diskPool,
       InFlightRequests inFlight,
       LongSupplier safeTimestamp,
-      ReplicatedKv kv,
+      RangeDeletionGuard kv,
       Engine engine,
       ExtraServices extraServices) {}
 
@@ -101,7 +104,8 @@ final class GrpcComponent implements AutoCloseable {
       opened.push("read pool", readPool::close);
       metrics = new GrpcMetrics(context.metrics(), env.clock(), openTracing(context, opened));
       var reads = readExecutor(context, dependencies, readPool);
-      var tikv = tikvService(context, dependencies, reads, metrics);
+      tenants = tenantLimiter(context);
+      var tikv = tikvService(context, dependencies, reads, metrics, tenants);
       var compactions =
           new CompactHandler(
               dependencies.engine(), env.loops().pool("compact", 1, 1, context.onFatal()));
@@ -147,6 +151,24 @@ final class GrpcComponent implements AutoCloseable {
     return metrics.requestCounts();
   }
 
+  TenantLimiter tenants() {
+    return tenants;
+  }
+
+  private static TenantLimiter tenantLimiter(ServerContext context) {
+    var clock = context.env().clock();
+    var waiting =
+        new MemoryQuota("requests that wait for a quota", context.memory().arriving() / 4, clock);
+    return new TenantLimiter(
+        new TenantLimiter.Dependencies(
+            clock,
+            context.config().storage().rawFormat(),
+            CallerNames::current,
+            waiting,
+            GrpcServer::scheduleOnEventLoop),
+        context.metrics());
+  }
+
   private static RequestAuthorizer authorizer(ServerContext context, AccessControl access) {
     var format = context.config().storage().rawFormat();
     return new RequestAuthorizer(
@@ -173,7 +195,11 @@ final class GrpcComponent implements AutoCloseable {
   }
 
   private static TikvService tikvService(
-      ServerContext context, Dependencies dependencies, ReadExecutor reads, GrpcMetrics metrics) {
+      ServerContext context,
+      Dependencies dependencies,
+      ReadExecutor reads,
+      GrpcMetrics metrics,
+      TenantLimiter tenants) {
     var clock = context.env().clock();
     var config = context.config();
     var memory = context.memory();
@@ -193,7 +219,11 @@ final class GrpcComponent implements AutoCloseable {
                 dependencies.txn().maxTsLimit()::estimate),
             new TxnRpcs(reads, txn, txnRules, context.env().random(), memory.coprocessorRequest()),
             new RegionRpcs(
-                gate, gate, config.storage().rawFormat(), dependencies.safeTimestamp(), feedback)),
+                gate,
+                (range, done) -> dependencies.kv().destroyRange(range, gate::destroyRange, done),
+                config.storage().rawFormat(),
+                dependencies.safeTimestamp(),
+                feedback)),
         gate,
         metrics,
         new TikvService.LoadTracking(
@@ -201,7 +231,8 @@ final class GrpcComponent implements AutoCloseable {
             new ResponseMemoryQuota(responses),
             feedback,
             dependencies.inFlight(),
-            clock),
+            clock,
+            tenants),
         context.onRequestFailure());
   }
 

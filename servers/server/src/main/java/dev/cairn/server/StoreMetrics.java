@@ -1,6 +1,7 @@
 package dev.cairn.server;
 
 import dev.cairn.base.env.Disk;
+import dev.cairn.base.env.SystemLimits;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.mvcc.TxnScheduler;
@@ -140,6 +141,15 @@ final class StoreMetrics {
         .name("tikv_gcworker_autogc_safe_point")
         .help("Safe point of this store's current or last GC round")
         .callback(gauge -> gauge.call((double) worker.safePoint()))
+        .register(registry);
+  }
+
+  /// Under TiKV's name, which TiDB's `CALIBRATE RESOURCE` reads.
+  static void registerCores(PrometheusRegistry registry) {
+    GaugeWithCallback.builder()
+        .name("tikv_server_cpu_cores_quota")
+        .help("Processor cores that the store may use")
+        .callback(gauge -> gauge.call(SystemLimits.read().cores()))
         .register(registry);
   }
 }

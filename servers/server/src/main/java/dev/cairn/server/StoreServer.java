@@ -11,12 +11,14 @@ import dev.cairn.base.format.ActiveFormatLevel;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.base.format.TikvVersion;
 import dev.cairn.engine.CorruptDataException;
+import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.RocksLibrary;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.channel.Deadline;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.debug.DiagnosticsService;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.status.RuntimeMetrics;
 import dev.cairn.server.admission.MemoryQuota;
@@ -257,10 +259,6 @@ public final class StoreServer implements AutoCloseable {
     var relay = new ForwardingProxy(cluster.channels(), addresses::contains, quota);
     var logBackupService = new LogBackupService();
     var deletionGuard = new RangeDeletionGuard(context.gate());
-    var rules =
-        ComponentConfigs.rawRules(context.config(), context.memory(), context.env().clock());
-    var restore =
-        new RestoreService(context.gate(), quota, diskPool, rules, context.onRequestFailure());
     var grpc =
         new GrpcComponent(
             context,
@@ -277,7 +275,7 @@ public final class StoreServer implements AutoCloseable {
                 this::safeTimestamp,
                 deletionGuard,
                 storage.engine(),
-                ExtraServices.NONE.with(logBackupService).with(restore)));
+                extraServices(pd, deletionGuard, quota, diskPool).with(logBackupService)));
     teardown.push("gRPC", grpc::close);
 
     var self = StoreRegistration.describe(context, grpc.address(), handles.statusAddress);
@@ -296,7 +294,8 @@ public final class StoreServer implements AutoCloseable {
     var background =
         new BackgroundWorkers(
             context,
-            new BackgroundWorkers.Dependencies(store, storage.engine(), pd, txn, formatLevel));
+            new BackgroundWorkers.Dependencies(
+                store, storage.engine(), pd, txn, formatLevel, grpc.tenants()));
     teardown.push("background workers", background::close);
     workers = background;
     var logBackup =
@@ -312,6 +311,24 @@ public final class StoreServer implements AutoCloseable {
     markRunning(
         new Running(store, storage.probe(), grpc, logBackup, handles.statusAddress),
         handles.clusterId);
+  }
+
+  private ExtraServices extraServices(
+      PdClient pd, RangeDeletionGuard kv, MemoryQuota quota, Loops.Pool diskPool) {
+    var config = context.config();
+    var rules = ComponentConfigs.rawRules(config, context.memory(), context.env().clock());
+    return ExtraServices.NONE
+        .with(
+            new RestoreService(
+                kv, quota, diskPool, rules, () -> syncSafePoints(pd), context.onRequestFailure()))
+        .with(new DiagnosticsService(context.env().loops(), config.storage().dataDir()));
+  }
+
+  private CompletableFuture<GcSafePoints> syncSafePoints(PdClient pd) {
+    var store = context.gate().store();
+    return store == null
+        ? CompletableFuture.failedFuture(new IllegalStateException("the store is starting"))
+        : RaftstoreComponent.fetchSafePoints(pd, store);
   }
 
   private void watchForPdRecovery(
@@ -331,6 +348,7 @@ public final class StoreServer implements AutoCloseable {
       Store store, StorageComponent storage, TransactionComponent txn, MemoryQuota quota) {
     var metrics = context.metrics();
     RuntimeMetrics.register(metrics);
+    StoreMetrics.registerCores(metrics);
     store.metrics().register(metrics);
     StoreMetrics.register(metrics, store, storage.engine(), storage.raftLog(), quota);
     StoreMetrics.register(metrics, context.env().disk());

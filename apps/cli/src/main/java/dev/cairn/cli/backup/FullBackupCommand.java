@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
     name = "full",
     mixinStandardHelpOptions = true,
     description = {
-      "Backs up all transactional data at one timestamp, all raw data and the keyspace definitions.",
+      "Backs up all transactional data at one timestamp, all raw data, and the keyspaces, resource groups, quotas, placement rules and Region labels.",
       "",
       "The location must be empty, except for a log backup. If it holds an unfinished backup, the command resumes it.",
       ""

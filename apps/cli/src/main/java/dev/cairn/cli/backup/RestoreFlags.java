@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -99,7 +100,10 @@ final class RestoreFlags {
     result.warnings().forEach(warning -> console.note("warning: " + warning));
     double seconds = (env.clock().monotonicNanos() - startNanos) / 1e9;
     var time = new TimeArgument(result.task().restoredTs(), zone);
-    console.say(json ? toJson(result, time, seconds) : toText(result, time, seconds));
+    console.say(
+        json
+            ? toJson(result, time, seconds)
+            : toText(result, time, seconds) + describe(result.definitions()));
     return Exit.OK;
   }
 
@@ -119,6 +123,14 @@ final class RestoreFlags {
         : text;
   }
 
+  private static String describe(OptionalInt definitions) {
+    var kinds = "resource groups, quotas, placement rules and Region labels";
+    if (definitions.isEmpty()) {
+      return "\nThe backup has no record of " + kinds + "; create any that the cluster had again";
+    }
+    return definitions.getAsInt() == 0 ? "" : "\nRestored " + kinds + ": " + definitions.getAsInt();
+  }
+
   private static String toJson(RestoreJob.Result result, TimeArgument time, double seconds) {
     var out =
         JsonNodeFactory.instance
@@ -134,6 +146,9 @@ final class RestoreFlags {
             .put("parts", result.parts())
             .put("skipped_parts", result.skippedParts())
             .put("seconds", seconds);
+    result
+        .definitions()
+        .ifPresentOrElse(count -> out.put("definitions", count), () -> out.putNull("definitions"));
     var warnings = out.putArray("warnings");
     result.warnings().forEach(warnings::add);
     return PdHttpClient.pretty(out);

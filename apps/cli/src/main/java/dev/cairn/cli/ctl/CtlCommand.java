@@ -39,6 +39,7 @@ import picocli.CommandLine.Option;
       TopCtl.class,
       LogCtl.class,
       KeyspaceCtl.class,
+      QuotaCtl.class,
       GcCtl.class,
       CompactCtl.class,
       RuleCtl.class,

@@ -21,7 +21,7 @@ final class LineLayout extends LayoutBase<ILoggingEvent> {
   static final String REDACTS = "redacts";
 
   private static final Pattern MARKED = Pattern.compile("‹[^›]*›");
-  private static final DateTimeFormatter TIME =
+  static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy/MM/dd HH:mm:ss.SSS xxx", Locale.ROOT)
           .withZone(ZoneId.systemDefault());
 

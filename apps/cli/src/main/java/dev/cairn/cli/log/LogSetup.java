@@ -18,6 +18,7 @@ import dev.cairn.base.config.LogFileConfig;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.debug.ProcessLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ public final class LogSetup {
     var context = context();
     var appender = new ConsoleAppender<ILoggingEvent>();
     appender.setTarget(ConsoleTarget.SystemErr.getName());
-    useNonBlocking(context, appender, level(level));
+    useNonBlocking(context, appender, level(level), "");
   }
 
   /// Sends a server's log to `file`, with the default rotation.
@@ -83,7 +84,7 @@ public final class LogSetup {
     trigger.start();
     appender.setRollingPolicy(new NumberedRotation(config, SystemEnv.create().clock()));
     appender.setTriggeringPolicy(trigger);
-    useNonBlocking(context, appender, parsed);
+    useNonBlocking(context, appender, parsed, config.filename());
   }
 
   /// Sets the log level and whether user keys are redacted.
@@ -124,13 +125,22 @@ public final class LogSetup {
   }
 
   private static void useNonBlocking(
-      LoggerContext context, OutputStreamAppender<ILoggingEvent> target, Level level) {
+      LoggerContext context,
+      OutputStreamAppender<ILoggingEvent> target,
+      Level level,
+      String filename) {
+    var searchable =
+        new SearchableLog(
+            filename,
+            name -> adjust(name, Boolean.parseBoolean(context.getProperty(LineLayout.REDACTS))));
+    ProcessLog.install(searchable);
     start(
         context,
         target,
         new LayoutBase<>() {
           @Override
           public String doLayout(ILoggingEvent formatted) {
+            searchable.onWritten(formatted.getMessage());
             return formatted.getMessage();
           }
         });

@@ -130,4 +130,12 @@ final class BackupRpcTest {
                 .hasMessageContainingAll("INVALID_ARGUMENT", field));
     assertThat(dir.resolve("out")).doesNotExist();
   }
+
+  @Test
+  void refusesBrWhoseBackupNothingCouldRestore() {
+    var request = request();
+    request.getContextBuilder().setRequestSource("internal_br");
+    assertThat(send(request).getError().getMsg()).contains("cairn backup full");
+    assertThat(dir.resolve("out")).doesNotExist();
+  }
 }

@@ -40,9 +40,11 @@ import java.util.function.Function;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetRequest;
+import kvproto.kvrpcpb.PrepareFlashbackToVersionRequest;
 import kvproto.kvrpcpb.RawGetKeyTTLRequest;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawPutRequest;
+import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.tikvpb.TikvGrpc;
 
 /// A PD and a store in this process, with access to single keys in every raw format.
@@ -94,7 +96,7 @@ final class RestoreCluster implements AutoCloseable {
     return restore(backup, new RestoreJob.Options(Key.EMPTY, 1, TIMEOUT, false, 0), phase, action);
   }
 
-  private RestoreJob.Result restore(
+  RestoreJob.Result restore(
       Path backup, RestoreJob.Options options, String phase, Runnable action) {
     var progress =
         new ProgressListener() {
@@ -157,6 +159,47 @@ final class RestoreCluster implements AutoCloseable {
     var response = call(key, TikvGrpc.getKvGetMethod(), to -> request.setContext(to).build());
     assertThat(response.hasError()).as("%s", response).isFalse();
     return response.getValue().toStringUtf8();
+  }
+
+  /// The errors of a read and of a flashback at a timestamp.
+  List<String> errorsAt(String key, long timestamp) {
+    var get = GetRequest.newBuilder().setKey(wire(key)).setVersion(timestamp);
+    var flashback =
+        PrepareFlashbackToVersionRequest.newBuilder()
+            .setStartKey(wire(key))
+            .setEndKey(wire(key + "0"))
+            .setVersion(timestamp)
+            .setStartTs(timestamp());
+    return List.of(
+        call(key, TikvGrpc.getKvGetMethod(), to -> get.setContext(to).build())
+            .getError()
+            .getAbort(),
+        call(
+                key,
+                TikvGrpc.getKvPrepareFlashbackToVersionMethod(),
+                to -> flashback.setContext(to).build())
+            .getError());
+  }
+
+  /// Returns the error, or the empty string.
+  String destroyRange(String start, String end) {
+    var request =
+        UnsafeDestroyRangeRequest.newBuilder().setStartKey(wire(start)).setEndKey(wire(end));
+    return Futures.getUnchecked(
+            connection.call(
+                store.address().toString(),
+                TikvGrpc.getUnsafeDestroyRangeMethod(),
+                request.build(),
+                TIMEOUT))
+        .getError();
+  }
+
+  void post(String path, String json) {
+    try (var http = JsonHttpClient.local(TIMEOUT)) {
+      var _ =
+          new PdHttpClient(List.of(pd.clientAddress()), http)
+              .send("POST", path, PdHttpClient.parse(json.replace('\'', '"')));
+    }
   }
 
   private <Q, R extends Message> R call(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.cairn.backup.cluster.RestoreJob;
 import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.FullManifest;
@@ -419,6 +420,59 @@ final class RestoreCommandTest {
       assertThat(cluster.txnGet("k")).isEqualTo("second");
       assertThat(cluster.txnGet("latest/k")).isEqualTo("third");
       assertThat(temp).isEmptyDirectory();
+    }
+  }
+
+  @Test
+  void aResumedRestoreRemovesWhatClientsHaveWrittenToItsTargetAndNothingElse() {
+    var backup = Path.of(backup(version("a", "1"), raw("z", "2")));
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      cluster.run(Exit.OK, "ctl", "split", "--txn", "c", "p/c");
+      for (var prefix : List.of("", "p/")) {
+        var options = new RestoreJob.Options(Key.of(prefix), 1, Duration.ofSeconds(30), false);
+        Runnable writes =
+            () -> {
+              cluster.run(Exit.OK, "txn", "put", prefix + "a", "newer");
+              cluster.rawPut(prefix + "extra", "3", 0);
+            };
+        assertThatThrownBy(() -> cluster.restore(backup, options, "verify", writes))
+            .hasMessageContainingAll("verification failed", "the next run deletes");
+
+        var result = cluster.restore(backup, options, "", () -> {});
+        assertThat(result.warnings()).singleElement().asString().contains("changes were deleted");
+        assertThat(result.keys()).isEqualTo(2);
+        assertThat(cluster.txnGet(prefix + "a")).isEqualTo("1");
+        assertThat(cluster.rawGet(prefix + "extra")).isEmpty();
+        assertThat(cluster.txnGet("a") + cluster.rawGet("z")).isEqualTo("12");
+      }
+    }
+  }
+
+  @Test
+  void aReadOrFlashbackFromBeforeTheRestoreIsTooOld() {
+    var backup = backup(version("a", "1"));
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      long before = cluster.timestamp();
+      assertThat(restore(cluster, Exit.OK, backup)).contains("no record of resource groups");
+
+      assertThat(cluster.errorsAt("a", before)).allMatch(error -> error.contains("too old"));
+      assertThat(cluster.txnGet("a")).isEqualTo("1");
+      assertThat(cluster.run(Exit.OK, "ctl", "gc")).contains(" pd ");
+    }
+  }
+
+  @Test
+  void aRestoreThatIsInterruptedAfterItsVerificationKeepsLaterWrites() {
+    var backup = backup(raw("a", "1"));
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      assertThatThrownBy(
+              () -> cluster.restore(Path.of(backup), "finish", () -> fail("interrupted")))
+          .hasMessage("interrupted");
+      cluster.rawPut("a", "live", 0);
+
+      restore(cluster, Exit.OK, backup);
+      assertThat(cluster.rawGet("a")).isEqualTo("live");
+      assertThat(cluster.run(Exit.OK, "restore", "abort")).contains("no unfinished restore");
     }
   }
 }

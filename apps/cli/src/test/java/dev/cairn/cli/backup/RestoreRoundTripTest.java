@@ -98,4 +98,59 @@ final class RestoreRoundTripTest {
           .contains("bytes exceeds the " + setting);
     }
   }
+
+  @Test
+  void theLogHasNewDefinitionsAndDestroyedRanges() {
+    var full = dir.resolve("full").toString();
+    var log = dir.resolve("log").toString();
+    String beforeDestruction;
+    try (var source = new RestoreCluster(dir.resolve("source"), RawFormat.V2)) {
+      source.rawPut("r\0\0\0a1", "in the full backup", 0);
+      source.run(Exit.OK, "log", "start", "--storage", log);
+      source.run(Exit.OK, "backup", "full", "--storage", full);
+      source.run(Exit.OK, "ctl", "keyspace", "create", "late");
+      source.run(Exit.OK, "ctl", "quota", "set", "--keyspace", "late", "700");
+      var rule =
+          "{'group_id': '%s', 'id': 'r', 'role': 'learner', 'count': 1, 'label_constraints': [{'key': 'disk', 'op': '%s', 'values': ['ssd']}]}";
+      source.post("/config/rule", rule.formatted("fits", "notIn"));
+      source.post("/config/rule", rule.formatted("unmet", "in"));
+      source.rawPut("r\0\0\0a2", "in the log", 0);
+      source.rawPut("r\0\0\0b", "kept", 0);
+      source.run(Exit.OK, "log", "flush");
+      beforeDestruction = Long.toString(source.timestamp());
+      assertThat(source.destroyRange("r\0\0\0a", "r\0\0\0b")).isEmpty();
+      source.rawPut("r\0\0\0a3", "later", 0);
+      source.run(Exit.OK, "log", "flush");
+    }
+
+    try (var target = new RestoreCluster(dir.resolve("target"), RawFormat.V2)) {
+      assertThat(
+              target.run(
+                  Exit.OK, "restore", "point", "--full", full, "--log", log, "--to", "latest"))
+          .contains(
+              "verified 2 keys",
+              "Region labels: 2",
+              "not restored: placement rule group unmet",
+              "can not match any store");
+      assertThat(target.rawGet("r\0\0\0a3") + target.rawGet("r\0\0\0b")).isEqualTo("laterkept");
+      assertThat(target.run(Exit.OK, "ctl", "quota")).containsPattern("late +700");
+      assertThat(target.run(Exit.OK, "ctl", "rule", "show"))
+          .contains("fits")
+          .doesNotContain("unmet");
+      assertThat(
+              target.run(
+                  Exit.OK,
+                  "restore",
+                  "point",
+                  "--full",
+                  full,
+                  "--log",
+                  log,
+                  "--to",
+                  beforeDestruction,
+                  "--prefix",
+                  "p"))
+          .contains("verified 3 keys", "outside the --prefix: quota keyspace/1");
+    }
+  }
 }

@@ -9,7 +9,21 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a caller's identity from its TLS session.
 public final class CertificateNames {
+  /// The key under which a TLS session caches its peer's name.
+  private static final String SESSION_NAME = CertificateNames.class.getName();
+
   private CertificateNames() {}
+
+  /// The common name of the other side's verified certificate; empty if it has none.
+  public static String peerName(SSLSession session) {
+    if (session.getValue(SESSION_NAME) instanceof String cached) {
+      return cached;
+    }
+    var certificate = peerCertificate(session);
+    var name = certificate == null ? "" : commonName(certificate);
+    session.putValue(SESSION_NAME, name);
+    return name;
+  }
 
   /// The verified certificate of the other side, or null if it presented none.
   public static @Nullable X509Certificate peerCertificate(@Nullable SSLSession session) {

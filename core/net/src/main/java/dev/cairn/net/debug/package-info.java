@@ -1,4 +1,5 @@
-/// Diagnostic HTTP routes: thread dumps, heap histograms and profiles.
+/// Diagnostics of a running server: thread dumps, heap histograms, profiles, facts about its
+/// machine and a search of its log.
 @NullMarked
 package dev.cairn.net.debug;
 

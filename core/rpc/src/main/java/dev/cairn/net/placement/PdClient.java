@@ -14,6 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import kvproto.cairnpb.QuotaGrpc;
+import kvproto.cairnpb.QuotaHeartbeatRequest;
+import kvproto.cairnpb.QuotaHeartbeatResponse;
 import kvproto.keyspacepb.KeyspaceGrpc;
 import kvproto.keyspacepb.KeyspaceMeta;
 import kvproto.keyspacepb.LoadKeyspaceRequest;
@@ -511,6 +514,11 @@ public final class PdClient implements AutoCloseable {
   /// 46 bits and a logical counter in the lower 18.
   public CompletableFuture<Long> timestamp() {
     return timestamps.next();
+  }
+
+  /// Reports a store's use of quotas, and returns its shares.
+  public CompletableFuture<QuotaHeartbeatResponse> quotaHeartbeat(QuotaHeartbeatRequest request) {
+    return call(PdCall.etcd(QuotaGrpc.getQuotaHeartbeatMethod(), request));
   }
 
   /// The calls for the log backup task.

@@ -1,5 +1,6 @@
 package dev.cairn.backup.cluster;
 
+import dev.cairn.backup.format.DefinitionsFile;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.JsonFile;
@@ -36,7 +37,11 @@ final class BackupLocation {
     }
     boolean unfinished = names.contains(ProgressFile.NAME);
     for (var name : names) {
-      boolean own = unfinished && (name.equals(ProgressFile.NAME) || isDataFile(name));
+      boolean own =
+          unfinished
+              && (name.equals(ProgressFile.NAME)
+                  || name.equals(DefinitionsFile.NAME)
+                  || isDataFile(name));
       if (!own && !name.startsWith(LOG_BACKUP)) {
         throw new StorageException(
             storage.location() + " is not empty: it holds " + name + "; use an empty location");
@@ -61,6 +66,10 @@ final class BackupLocation {
   void claim(ProgressFile start) {
     JsonFile.write(storage, ProgressFile.NAME, start);
     savedSegments = start.segments().size();
+  }
+
+  void saveDefinitions(DefinitionsFile definitions) {
+    JsonFile.write(storage, DefinitionsFile.NAME, definitions);
   }
 
   void save(ProgressFile reached) {

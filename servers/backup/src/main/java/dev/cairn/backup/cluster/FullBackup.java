@@ -1,6 +1,7 @@
 package dev.cairn.backup.cluster;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.backup.format.DefinitionsFile;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Keyspace;
 import dev.cairn.backup.format.FullManifest.Segment;
@@ -18,12 +19,12 @@ import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.channel.Backoff;
 import dev.cairn.net.channel.Deadline;
+import dev.cairn.net.placement.DefinitionsClient;
 import dev.cairn.net.placement.PdCall;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRetries;
 import java.time.Duration;
 import java.util.List;
-import java.util.TreeMap;
 import kvproto.backup.BackupRequest;
 import kvproto.backup.CairnBackupOptions;
 import kvproto.keyspacepb.GetAllKeyspacesRequest;
@@ -120,6 +121,7 @@ public final class FullBackup {
   private FullManifest complete() {
     try {
       location.claim(state.snapshot());
+      saveDefinitions();
       progress.begin("backup", uncoveredRegions());
       coverKeySpace();
       var done = state.snapshot();
@@ -141,6 +143,15 @@ public final class FullBackup {
     }
   }
 
+  /// A resumed backup keeps those of its first run, which match its timestamp.
+  private void saveDefinitions() {
+    var start = state.snapshot();
+    if (start.segments().isEmpty()) {
+      PdClient.await(new DefinitionsClient(cluster.pd(), pdRetries(cluster)).get(ByteString.EMPTY))
+          .ifPresent(read -> location.saveDefinitions(DefinitionsFile.of(start.backupTs(), read)));
+    }
+  }
+
   private static PdRetries pdRetries(ClusterConnection cluster) {
     var timeout = cluster.timeout();
     return PdRetries.forJob(
@@ -155,12 +166,7 @@ public final class FullBackup {
             header -> GetAllKeyspacesRequest.newBuilder().setHeader(header).build(),
             GetAllKeyspacesResponse::getHeader);
     return PdClient.await(cluster.pd().call(call, pdRetries(cluster))).getKeyspacesList().stream()
-        .map(meta ->
-            new Keyspace(
-                meta.getId(),
-                meta.getName(),
-                meta.getState().name(),
-                new TreeMap<>(meta.getConfigMap())))
+        .map(Keyspace::of)
         .toList();
   }
 

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -68,6 +69,8 @@ public final class RestoreJob {
   /// @param bytes the size of the keys and values
   /// @param resumed whether an earlier run had started it
   /// @param skippedParts how many of the `parts` earlier runs had written
+  /// @param definitions how many were restored besides keyspaces; empty if the backup has no record
+  ///   of them
   public record Result(
       RestoreTask task,
       long keys,
@@ -76,7 +79,8 @@ public final class RestoreJob {
       boolean resumed,
       int parts,
       int skippedParts,
-      List<String> warnings) {}
+      List<String> warnings,
+      OptionalInt definitions) {}
 
   public RestoreJob(
       ClusterConnection cluster,
@@ -109,78 +113,156 @@ public final class RestoreJob {
 
   /// Starts or continues the restore of `source`.
   public Result run(RestoreSource source) {
-    long startSeconds = nowSeconds();
-    var manifest = source.manifest();
-    var keys = new RestoreKeys(manifest.rawFormat(), options.prefix());
-    var parts = source.parts();
-    long bytes = RestoreLoader.size(parts);
-    boolean isLarge = bytes > options.checkFirstBytes();
-    var stores = checkStores(manifest.rawFormat(), isLarge);
-    long newestTs = Math.max(source.timestamp(), manifest.finishedTs());
-    var earlier = journal.task();
-    var task = identify(source, newestTs, earlier);
-    var keyspaces = new RestoreKeyspaces(admin, manifest.keyspaces());
-    keyspaces.check();
-    if (earlier == null) {
-      // Fail before the long read where the ranges do not depend on it.
-      requireEmpty(keys.targetRanges(List.of()));
+    return new Run(source).complete();
+  }
+
+  /// One run of the command.
+  private final class Run {
+    private final long startSeconds = nowSeconds();
+    private final RestoreSource source;
+    private final List<RestoreSource.Part> parts;
+    private final long bytes;
+    private final RestoreKeys keys;
+    private final RestoreDescribeResponse stores;
+    private final boolean isResumed;
+    private final RestoreTask task;
+    private final RestoreKeyspaces keyspaces;
+    private final RestoreSurvey survey;
+    private final RestoreLoader loader;
+    private final List<String> warnings;
+
+    Run(RestoreSource source) {
+      var manifest = source.manifest();
+      this.source = source;
+      parts = source.parts();
+      bytes = RestoreLoader.size(parts);
+      keys = new RestoreKeys(manifest.rawFormat(), options.prefix());
+      stores = checkStores(manifest.rawFormat(), bytes > options.checkFirstBytes());
+      var earlier = journal.task();
+      isResumed = earlier != null;
+      task = identify(source, Math.max(source.timestamp(), manifest.finishedTs()), earlier);
+      keyspaces = new RestoreKeyspaces(admin, source.definitions().keyspaces());
+      survey =
+          new RestoreSurvey(keys, task.commitTs(), stores.getMaxKeySize(), nowSeconds(), bytes);
+      var input =
+          new RestoreLoader.Input(
+              source, keys, task.commitTs(), options.concurrency(), RestoreJob.this::nowSeconds);
+      loader = new RestoreLoader(input, target, survey, progress);
+      warnings = new ArrayList<>(source.warnings());
     }
 
-    var remaining = earlier == null ? parts : journal.unfinished(parts);
-
-    var survey =
-        new RestoreSurvey(keys, task.commitTs(), stores.getMaxKeySize(), nowSeconds(), bytes);
-    var input =
-        new RestoreLoader.Input(
-            source, keys, task.commitTs(), options.concurrency(), this::nowSeconds);
-    var loader = new RestoreLoader(input, target, survey, progress);
-    boolean checksFirst = !isLarge || !canUndo(stores) || !source.checkFilesExist();
-    loader.check(
-        checksFirst
-            ? parts
-            : parts.stream().filter(Predicate.not(Set.copyOf(remaining)::contains)).toList());
-    var ranges = keys.targetRanges(survey.heads());
-    if (earlier == null) {
-      requireEmpty(ranges);
-      advanceTimestamp(task.commitTs());
-      journal.begin(task);
+    Result complete() {
+      keyspaces.check();
+      if (!isResumed) {
+        // Fail before the long read where the ranges do not depend on it.
+        requireEmpty(keys.targetRanges(List.of()));
+      }
+      var verified = journal.verifiedChecksum();
+      var remaining = isResumed ? journal.unfinished(parts) : parts;
+      boolean checksFirst =
+          bytes <= options.checkFirstBytes() || !canUndo(stores) || !source.checkFilesExist();
+      loader.check(
+          checksFirst
+              ? parts
+              : parts.stream().filter(Predicate.not(Set.copyOf(remaining)::contains)).toList());
+      var ranges = keys.targetRanges(survey.heads());
+      if (!isResumed) {
+        requireEmpty(ranges);
+        advanceTimestamp(task.commitTs());
+        journal.begin(task);
+      }
+      try {
+        if (verified.isEmpty()) {
+          load(remaining, checksFirst);
+        }
+        long checksum = verified.orElseGet(() -> verify(ranges, isResumed).value());
+        journal.markVerified(task, checksum);
+        var definitions = finish();
+        return new Result(
+            task,
+            survey.keyCount(),
+            survey.bytes(),
+            checksum,
+            isResumed,
+            parts.size(),
+            parts.size() - remaining.size(),
+            warnings,
+            definitions);
+      } catch (UnusableDataException unusable) {
+        throw checksFirst
+            ? unfinishedError(unusable.getMessage(), unusable)
+            : undo(loader, isResumed ? parts : loader.started(), task, unusable);
+      } catch (CairnException failed) {
+        throw unfinishedError(failed.getMessage(), failed);
+      }
     }
 
-    var warnings = new ArrayList<>(source.warnings());
-    PairChecksum checksum;
-    try {
+    private void load(List<RestoreSource.Part> remaining, boolean isChecked) {
       if (remaining.size() == parts.size()) {
-        var bounds = checksFirst ? survey.splitKeys() : RestoreSplitter.boundsOf(parts);
+        var bounds = isChecked ? survey.splitKeys() : RestoreSplitter.boundsOf(parts);
         new RestoreSplitter(cluster.pd(), progress).split(bounds, warnings::add);
       }
-      if (checksFirst) {
+      if (isChecked) {
         // In a live cluster, another keyspace could otherwise take an id that the keys use.
         keyspaces.apply(options.prefix().isEmpty());
       }
-      long ingestBytes = bytes > INGESTED_BYTES_MIN ? stores.getIngestBytes() : 0;
-      loader.write(remaining, ingestBytes, part -> journal.finishPart(task, part));
-      if (!checksFirst) {
+      write(remaining);
+      if (!isChecked) {
         keyspaces.apply(true);
       }
       keyspaces.undefined(survey.heads()).forEach(id -> warnings.add(undefinedKeyspace(id)));
-      checksum = verify(task, survey, cut(ranges, survey.splitKeys()), startSeconds);
-      journal.finish(task);
-    } catch (UnusableDataException unusable) {
-      throw checksFirst
-          ? unfinishedError(unusable.getMessage(), unusable)
-          : undo(loader, earlier == null ? loader.started() : parts, task, unusable);
-    } catch (CairnException failed) {
-      throw unfinishedError(failed.getMessage(), failed);
     }
-    return new Result(
-        task,
-        survey.keyCount(),
-        survey.bytes(),
-        checksum.value(),
-        earlier != null,
-        parts.size(),
-        parts.size() - remaining.size(),
-        warnings);
+
+    private void write(List<RestoreSource.Part> some) {
+      long ingestBytes = bytes > INGESTED_BYTES_MIN ? stores.getIngestBytes() : 0;
+      loader.write(some, ingestBytes, part -> journal.finishPart(task, part));
+    }
+
+    /// @param overwrites whether to start over if the target differs. Writing the keys again would
+    ///   remove neither the other keys nor the newer versions that clients have written.
+    private PairChecksum verify(List<KeyRange> ranges, boolean overwrites) {
+      long now = nowSeconds();
+      long liveAt =
+          RestoreSurvey.checksumTime(now + (now - startSeconds) + EXPIRY_MARGIN.toSeconds());
+      var expected = survey.checksum(liveAt);
+      progress.begin("verify", expected.bytes());
+      var actual = checksum(cut(ranges, survey.splitKeys()), liveAt);
+      if (actual.matches(expected)) {
+        return actual;
+      }
+      journal.forgetParts(task);
+      if (!overwrites) {
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED,
+            "verification failed: the target has %s, but the backup has %s; stop the clients of the target, since the next run deletes what they have written"
+                .formatted(actual, expected));
+      }
+      progress.begin("clear", ranges.size());
+      warnings.add(
+          "clients had written to the target since the restore began; their changes were deleted");
+      for (var range : ranges) {
+        target.clear(range, () -> journal.requireCurrent(task));
+        progress.advance(1, 0);
+      }
+      write(parts);
+      return verify(ranges, false);
+    }
+
+    private OptionalInt finish() {
+      progress.begin("finish", 1);
+      var finisher = new RestoreFinisher(cluster, journal.retries(), warnings::add);
+      var definitions = source.definitions();
+      int restored = 0;
+      if (options.prefix().isEmpty()) {
+        restored = finisher.restore(definitions);
+        finisher.discardHistory(task.commitTs());
+      } else {
+        finisher.skip(definitions.items(), "they would apply outside the --prefix");
+      }
+      journal.finish(task);
+      progress.advance(1, 0);
+      return definitions.isRecorded() ? OptionalInt.of(restored) : OptionalInt.empty();
+    }
   }
 
   /// Whether a load could be undone without a trace. Under a prefix the cluster has clients, and a
@@ -219,7 +301,7 @@ public final class RestoreJob {
   }
 
   private static String undefinedKeyspace(int id) {
-    return "keys of keyspace id %d were restored, but the full backup does not define it; create keyspaces in their original order with 'cairn ctl keyspace create'"
+    return "keys of keyspace id %d were restored, but the backup does not define it; create keyspaces in their original order with 'cairn ctl keyspace create'"
         .formatted(id);
   }
 
@@ -279,31 +361,18 @@ public final class RestoreJob {
     }
   }
 
-  private PairChecksum verify(
-      RestoreTask task, RestoreSurvey survey, List<KeyRange> ranges, long startSeconds) {
-    long now = nowSeconds();
-    long liveAt =
-        RestoreSurvey.checksumTime(now + (now - startSeconds) + EXPIRY_MARGIN.toSeconds());
-    var expected = survey.checksum(liveAt);
-    var actual = new PairChecksum();
-    progress.begin("verify", expected.bytes());
+  private PairChecksum checksum(List<KeyRange> ranges, long liveAt) {
+    var total = new PairChecksum();
     RestoreTasks.forEach(
         ranges,
         options.concurrency(),
         range -> {
           var sum = target.checksum(range, liveAt, progress);
-          synchronized (actual) {
-            actual.add(sum);
+          synchronized (total) {
+            total.add(sum);
           }
         });
-    if (!actual.matches(expected)) {
-      journal.forgetParts(task);
-      throw new CairnException(
-          ErrorCode.REQUEST_FAILED,
-          "verification failed: the target has %s, but the backup has %s; check that no client writes to the target"
-              .formatted(actual, expected));
-    }
-    return actual;
+    return total;
   }
 
   /// Cuts ranges at ascending bounds.

@@ -18,6 +18,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalLong;
 import kvproto.etcdserverpb.Compare;
 import kvproto.etcdserverpb.DeleteRangeRequest;
 import kvproto.etcdserverpb.KVGrpc;
@@ -32,11 +33,13 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// /cairn/restore/task            a RestoreTask as JSON
 /// /cairn/restore/part/<hash>     a key range of the backup that is completely written
+/// /cairn/restore/verified        the checksum, in hexadecimal, once the keys have been verified
 /// ```
 record RestoreJournal(PdClient pd, PdRetries retries) {
   private static final ByteString ROOT = ByteString.copyFromUtf8("/cairn/restore/");
   private static final ByteString TASK = ROOT.concat(ByteString.copyFromUtf8("task"));
   private static final ByteString PARTS = ROOT.concat(ByteString.copyFromUtf8("part/"));
+  private static final ByteString VERIFIED = ROOT.concat(ByteString.copyFromUtf8("verified"));
   private static final int PAGE_KEYS = 4096;
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
@@ -87,9 +90,37 @@ record RestoreJournal(PdClient pd, PdRetries retries) {
   /// Records a written part. Throws if `task` is no longer the cluster's restore.
   void finishPart(RestoreTask task, RestoreSource.Part part) {
     if (!runIf(isCurrent(task), put(key(part), ByteString.EMPTY))) {
-      throw new CairnException(
-          ErrorCode.REQUEST_FAILED, "another command has aborted or finished this restore");
+      throw replaced();
     }
+  }
+
+  /// From now on, no run of `task` changes any key.
+  void markVerified(RestoreTask task, long checksum) {
+    if (!runIf(
+        isCurrent(task), put(VERIFIED, ByteString.copyFromUtf8(Long.toHexString(checksum))))) {
+      throw replaced();
+    }
+  }
+
+  /// What [#markVerified] has recorded.
+  OptionalLong verifiedChecksum() {
+    return call(KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(VERIFIED).build())
+        .getKvsList()
+        .stream()
+        .mapToLong(pair -> HexFormat.fromHexDigitsToLong(pair.getValue().toStringUtf8()))
+        .findAny();
+  }
+
+  /// Throws if `task` is no longer the cluster's restore.
+  void requireCurrent(RestoreTask task) {
+    if (!task.equals(task())) {
+      throw replaced();
+    }
+  }
+
+  private static CairnException replaced() {
+    return new CairnException(
+        ErrorCode.REQUEST_FAILED, "another command has aborted or finished this restore");
   }
 
   /// Makes the next run of `task` write everything again.

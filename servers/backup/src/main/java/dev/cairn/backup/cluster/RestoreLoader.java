@@ -77,6 +77,7 @@ final class RestoreLoader {
     if (failure != null) {
       throw failure;
     }
+    checked.addAll(parts);
   }
 
   private boolean tryWrite(

@@ -28,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import kvproto.cairnpb.RestoreChecksumRequest;
 import kvproto.cairnpb.RestoreChecksumResponse;
+import kvproto.cairnpb.RestoreClearRequest;
 import kvproto.cairnpb.RestoreDescribeRequest;
 import kvproto.cairnpb.RestoreDescribeResponse;
 import kvproto.cairnpb.RestoreGrpc;
@@ -54,6 +55,14 @@ final class RestoreTarget {
   private static final RawRpc<RestoreWriteRequest, RestoreWriteResponse> WRITE =
       new RawRpc<>(
           RestoreGrpc.getWriteMethod(),
+          false,
+          RestoreWriteResponse::hasRegionError,
+          RestoreWriteResponse::getRegionError,
+          RestoreWriteResponse::getError);
+
+  private static final RawRpc<RestoreClearRequest, RestoreWriteResponse> CLEAR =
+      new RawRpc<>(
+          RestoreGrpc.getClearMethod(),
           false,
           RestoreWriteResponse::hasRegionError,
           RestoreWriteResponse::getRegionError,
@@ -129,6 +138,39 @@ final class RestoreTarget {
       var batch = new Batch(pairs.subList(written, pairs.size()), template);
       var _ = await("writing keys", call -> sender.send(call, WRITE, batch));
       written += batch.pairs.size();
+    }
+  }
+
+  /// Deletes everything in `range`, Region by Region.
+  void clear(KeyRange range, Runnable beforeEach) {
+    var start = range.start();
+    do {
+      beforeEach.run();
+      var rest = new Clearing(new KeyRange(start, range.end()));
+      start =
+          rest.endIn(
+              await("clearing the target", call -> sender.send(call, CLEAR, rest)).location());
+    } while (!start.equals(range.end()));
+  }
+
+  /// The request for the part of `rest` that lies in its first Region.
+  private record Clearing(KeyRange rest) implements RawSender.RequestSource<RestoreClearRequest> {
+    @Override
+    public Key lookupKey() {
+      return rest.start();
+    }
+
+    @Override
+    public RestoreClearRequest build(RegionLocation location, Context.Builder context) {
+      return RestoreClearRequest.newBuilder()
+          .setContext(context)
+          .setStartKey(ByteString.copyFrom(rest.start().bytes()))
+          .setEndKey(ByteString.copyFrom(endIn(location).bytes()))
+          .build();
+    }
+
+    Key endIn(RegionLocation location) {
+      return location.range().contains(rest) ? rest.end() : location.range().end();
     }
   }
 

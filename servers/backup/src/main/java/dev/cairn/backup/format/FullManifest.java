@@ -4,6 +4,8 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.RawFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import kvproto.keyspacepb.KeyspaceMeta;
 
 /// The contents of a full backup.
 ///
@@ -27,5 +29,10 @@ public record FullManifest(
   public record Segment(KeyRange range, Position position, long rawPairs, List<FileRef> files) {}
 
   /// A keyspace definition of API V2.
-  public record Keyspace(int id, String name, String state, Map<String, String> config) {}
+  public record Keyspace(int id, String name, String state, Map<String, String> config) {
+    public static Keyspace of(KeyspaceMeta meta) {
+      return new Keyspace(
+          meta.getId(), meta.getName(), meta.getState().name(), new TreeMap<>(meta.getConfigMap()));
+    }
+  }
 }

@@ -1,6 +1,7 @@
 package dev.cairn.backup.full;
 
 import dev.cairn.backup.format.BackupRecord;
+import dev.cairn.backup.format.DefinitionsFile;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Segment;
@@ -50,6 +51,11 @@ public final class BackupVerifier {
   public List<String> verify(Consumer<FileRef> onFile) {
     var problems = new ArrayList<String>();
     checkCoverage(problems);
+    try {
+      var _ = JsonFile.read(storage, DefinitionsFile.NAME, DefinitionsFile.class);
+    } catch (StorageException e) {
+      problems.add(String.valueOf(e.getMessage()));
+    }
     for (var segment : manifest.segments()) {
       var check = new SegmentCheck(segment);
       int before = problems.size();

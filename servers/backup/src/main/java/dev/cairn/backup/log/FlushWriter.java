@@ -4,6 +4,7 @@ import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.format.RecordBatch;
 import dev.cairn.backup.format.RecordFile;
@@ -47,6 +48,11 @@ final class FlushWriter {
       throw new FatalTaskException(
           "%s holds the log of another task".formatted(storage.location()));
     }
+  }
+
+  <T extends Record> void writeEvent(LogEvents<T> events, long ts, T event) {
+    checkHeader();
+    events.write(storage, ts, event);
   }
 
   /// Returns the bytes written.

@@ -2,6 +2,7 @@ package dev.cairn.backup.log;
 
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
@@ -316,6 +317,15 @@ public final class LogBackupWorker implements AutoCloseable {
   /// not block.
   public void onFlush(Consumer<List<RegionCheckpoint>> listener) {
     flushListener = listener;
+  }
+
+  /// See [LogSession#recordDestroyed].
+  CompletableFuture<?> recordDestroyed(KeyRange range) {
+    var running = session;
+    return running == null
+        ? CompletableFuture.failedFuture(
+            new IllegalStateException("the log backup task is not running"))
+        : running.recordDestroyed(range);
   }
 
   DeletionWatches deletions() {

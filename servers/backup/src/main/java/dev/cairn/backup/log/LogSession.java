@@ -1,7 +1,10 @@
 package dev.cairn.backup.log;
 
+import dev.cairn.backup.format.DestroyedRange;
+import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.replicated.Region;
 import java.time.Duration;
@@ -25,6 +28,9 @@ final class LogSession implements Subscriptions.Scanner {
   /// The interval of stamps, which is the precision of a point in time for raw data.
   private static final Duration TICK = Duration.ofMillis(250);
 
+  /// The precision of a point in time for PD's definitions.
+  private static final Duration DEFINITIONS_INTERVAL = Duration.ofSeconds(1);
+
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
   /// The task is paused once storage has failed for this long without a successful flush.
@@ -41,6 +47,7 @@ final class LogSession implements Subscriptions.Scanner {
   private final CheckpointResolver resolver;
   private final FlushWriter writer;
   private final FlushWaiters waiters;
+  private final DefinitionRecorder definitions;
   private LogTask task;
   private State state = State.STARTING;
   private int unreadyRegions;
@@ -101,6 +108,7 @@ final class LogSession implements Subscriptions.Scanner {
     this.resolver =
         new CheckpointResolver(deps.store(), deps.locks(), deps.format(), threads.flush());
     this.writer = new FlushWriter(storage, task, deps.store().id());
+    this.definitions = new DefinitionRecorder(deps.pd(), threads, writer, task.checkpoint());
     this.waiters = new FlushWaiters(task.name());
     this.retryNanos = now();
     this.nextFlushNanos = now() + task.flushInterval().toNanos();
@@ -117,6 +125,7 @@ final class LogSession implements Subscriptions.Scanner {
                       onFailure(failure);
                     }
                     tick();
+                    pollDefinitions();
                   }
                 },
                 threads.loop()::execute);
@@ -166,6 +175,26 @@ final class LogSession implements Subscriptions.Scanner {
     threads.loop().schedule(TICK, this::tick);
   }
 
+  /// Ignores a failure, which the next flush meets too.
+  private void pollDefinitions() {
+    if (state != State.CLOSED) {
+      var _ =
+          definitions
+              .sync()
+              .whenComplete(
+                  (_, _) -> threads.loop().schedule(DEFINITIONS_INTERVAL, this::pollDefinitions));
+    }
+  }
+
+  /// Writes to the log that a range has just been destroyed. Any thread.
+  CompletableFuture<?> recordDestroyed(KeyRange range) {
+    return deps.pd()
+        .timestamp()
+        .thenAcceptAsync(
+            ts -> writer.writeEvent(LogEvents.DESTROYED, ts, new DestroyedRange(range, ts)),
+            threads.flush());
+  }
+
   /// Subscribes to new Regions and starts a flush if one is due.
   void advance() {
     if (state == State.STARTING || state == State.CLOSED) {
@@ -197,7 +226,10 @@ final class LogSession implements Subscriptions.Scanner {
     var _ =
         stamps
             .tick()
-            .thenCompose(now -> resolver.resolve(subscriptions.ready(), now))
+            .thenCompose(now ->
+                resolver
+                    .resolve(subscriptions.ready(), now)
+                    .thenCombine(definitions.sync(), (checkpoints, _) -> checkpoints))
             .thenComposeAsync(this::freezeAndUpload, onLoop)
             .thenComposeAsync(this::onDurable, onLoop)
             .whenCompleteAsync(this::onFlushEnded, onLoop);

@@ -1,7 +1,9 @@
 package dev.cairn.backup.log;
 
+import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import kvproto.cairnpb.GetDefinitionsResponse;
 
 /// The calls of a store's log backup to PD. No call blocks, and every future completes eventually.
 public interface LogTaskGateway {
@@ -10,4 +12,9 @@ public interface LogTaskGateway {
 
   /// A timestamp that is allocated after this call.
   CompletableFuture<Long> timestamp();
+
+  /// PD's definitions, or only their digest if it is `knownDigest`. Empty if PD offers none.
+  default CompletableFuture<Optional<GetDefinitionsResponse>> definitions(ByteString knownDigest) {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
 }

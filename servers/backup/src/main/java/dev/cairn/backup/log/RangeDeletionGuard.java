@@ -1,6 +1,7 @@
 package dev.cairn.backup.log;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReadOutcome;
@@ -10,6 +11,8 @@ import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,31 +35,84 @@ public final class RangeDeletionGuard implements ReplicatedKv {
 
   @Override
   public void write(RegionContext context, WriteCommand command, WriteListener listener) {
-    var attached = worker;
-    var start = attached == null || attached.mayHaveTask() ? startOfDeletedVersions(command) : null;
+    var start = mayHaveTask() ? startOfDeletedVersions(command) : null;
     if (start == null) {
       kv.write(context, command, listener);
-    } else if (attached == null) {
-      listener.accept(busy("the store is starting"));
-    } else {
-      var _ =
-          attached
-              .forceFlushWaiting()
-              .thenAccept(results -> {
-                if (results.isEmpty()) {
-                  kv.write(context, command, listener);
-                } else if (results.getFirst().success()) {
-                  deleteAndFlush(attached, start, context, command, listener);
-                } else {
-                  listener.accept(busy(results.getFirst().error()));
-                }
-              });
+      return;
     }
+    afterFlush(
+        () -> kv.write(context, command, listener),
+        attached -> deleteAndFlush(attached, start, context, command, listener),
+        error -> listener.accept(new WriteOutcome.Refused(error)));
   }
 
-  private static WriteOutcome busy(String cause) {
-    var reason = "a range deletion needs a flush of the log backup: " + cause;
-    return new WriteOutcome.Refused(new RegionError.ServerBusy(reason, BACKOFF_MILLIS));
+  /// The same for `destroy`, which bypasses Raft. An event in the log replaces the second flush.
+  public void destroyRange(
+      KeyRange range,
+      BiConsumer<KeyRange, Consumer<@Nullable RegionError>> destroy,
+      Consumer<@Nullable RegionError> done) {
+    if (!mayHaveTask()) {
+      destroy.accept(range, done);
+      return;
+    }
+    afterFlush(
+        () -> destroy.accept(range, done),
+        attached ->
+            destroy.accept(
+                range,
+                error -> {
+                  if (error == null) {
+                    recordDestroyed(attached, range, done);
+                  } else {
+                    done.accept(error);
+                  }
+                }),
+        done);
+  }
+
+  private static void recordDestroyed(
+      LogBackupWorker attached, KeyRange range, Consumer<@Nullable RegionError> done) {
+    var _ =
+        attached
+            .recordDestroyed(range)
+            .whenComplete((_, failure) ->
+                done.accept(
+                    failure == null
+                        ? null
+                        : new RegionError.Undetermined(
+                            "the range is destroyed, but that is not in the log backup yet; send it again: "
+                                + LogSession.describe(failure))));
+  }
+
+  private boolean mayHaveTask() {
+    var attached = worker;
+    return attached == null || attached.mayHaveTask();
+  }
+
+  private void afterFlush(
+      Runnable withoutTask, Consumer<LogBackupWorker> onFlushed, Consumer<RegionError> onFailure) {
+    var attached = worker;
+    if (attached == null) {
+      onFailure.accept(busy("the store is starting"));
+      return;
+    }
+    var _ =
+        attached
+            .forceFlushWaiting()
+            .thenAccept(results -> {
+              if (results.isEmpty()) {
+                withoutTask.run();
+              } else if (results.getFirst().success()) {
+                onFlushed.accept(attached);
+              } else {
+                onFailure.accept(busy(results.getFirst().error()));
+              }
+            });
+  }
+
+  private static RegionError busy(String cause) {
+    return new RegionError.ServerBusy(
+        "a range deletion needs a flush of the log backup: " + cause, BACKOFF_MILLIS);
   }
 
   private void deleteAndFlush(
@@ -102,6 +158,16 @@ public final class RangeDeletionGuard implements ReplicatedKv {
       }
     }
     return null;
+  }
+
+  @Override
+  public boolean ingestsFiles() {
+    return kv.ingestsFiles();
+  }
+
+  @Override
+  public void ingest(RegionContext context, List<Mutation.Put> pairs, WriteListener listener) {
+    kv.ingest(context, pairs, listener);
   }
 
   @Override

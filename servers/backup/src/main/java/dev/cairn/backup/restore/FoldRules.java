@@ -1,6 +1,7 @@
 package dev.cairn.backup.restore;
 
 import dev.cairn.backup.format.BackupRecord;
+import dev.cairn.backup.format.DestroyedRange;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.Position;
 import dev.cairn.base.bytes.Key;
@@ -24,6 +25,9 @@ final class FoldRules {
   private final RangeMax<Position> versionEvents = new RangeMax<>(Position.ZERO);
   private final Map<ColumnFamily, RangeMax<Position>> rawEvents = new EnumMap<>(ColumnFamily.class);
 
+  /// When each key was last destroyed, after the full backup's timestamp; 0 if it was not.
+  private final RangeMax<Long> destroyed = new RangeMax<>(0L);
+
   FoldRules(FullBackupReader full, long ts) {
     this.full = full;
     this.ts = ts;
@@ -35,6 +39,13 @@ final class FoldRules {
   void addImage(FlushManifest.Image image) {
     if (!Timestamps.isAfter(image.stamp(), ts)) {
       rawEvents.values().forEach(events -> events.raise(image.range(), image.position()));
+    }
+  }
+
+  /// Such a range has no position, so it kills by time. It must be from after the backup ts.
+  void addDestroyed(DestroyedRange event) {
+    if (!Timestamps.isAfter(event.ts(), ts)) {
+      destroyed.raise(event.range(), event.ts());
     }
   }
 
@@ -62,16 +73,28 @@ final class FoldRules {
           case BackupRecord.Version(var key, var commitTs, _, _) ->
               !Timestamps.isAfter(commitTs, ts)
                   && (Timestamps.isAfter(commitTs, full.manifest().backupTs())
-                      || followsSnapshot(key, position));
+                      || addsToBackup(key, position));
           case BackupRecord.Raw(_, var key, _) ->
-              !Timestamps.isAfter(stamp, ts) && followsSnapshot(key, position);
+              !Timestamps.isAfter(stamp, ts) && addsToBackup(key, position);
           case BackupRecord.VersionsDeleted _, BackupRecord.RawDeleted _ -> false;
         };
-    return inTime && survives(record, position);
+    return inTime && survives(record, position, stamp);
   }
 
-  /// Whether no range event of the log kills a version or raw pair.
+  /// Whether no range event of the log kills a version or raw pair of the full backup.
   boolean survives(BackupRecord record, Position position) {
+    return survives(record, position, full.manifest().backupTs());
+  }
+
+  private boolean survives(BackupRecord record, Position position, long stamp) {
+    // An import can be much later than its commit ts.
+    long written =
+        record instanceof BackupRecord.Version version && !version.imported()
+            ? version.commitTs()
+            : stamp;
+    if (Timestamps.isBefore(written, destroyed.get(WinnerTable.keyOf(record)))) {
+      return false;
+    }
     var event =
         record instanceof BackupRecord.Raw raw
             ? rawEvents(raw.family()).get(raw.key())
@@ -91,6 +114,12 @@ final class FoldRules {
       case BackupRecord.VersionsDeleted(var range) -> precedesSnapshot(range, position);
       case BackupRecord.RawDeleted(_, var range) -> precedesSnapshot(range, position);
     };
+  }
+
+  /// A destroyed range kills all that the full backup has in it, also what was written between the
+  /// destruction and the snapshot.
+  private boolean addsToBackup(Key key, Position position) {
+    return followsSnapshot(key, position) || destroyed.get(key) != 0;
   }
 
   private boolean followsSnapshot(Key key, Position position) {

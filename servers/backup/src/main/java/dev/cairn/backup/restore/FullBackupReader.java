@@ -51,6 +51,10 @@ final class FullBackupReader {
     }
   }
 
+  ExternalStorage storage() {
+    return storage;
+  }
+
   FullManifest manifest() {
     return manifest;
   }

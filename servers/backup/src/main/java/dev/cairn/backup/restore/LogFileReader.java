@@ -1,7 +1,9 @@
 package dev.cairn.backup.restore;
 
 import dev.cairn.backup.format.BackupRecord;
+import dev.cairn.backup.format.DestroyedRange;
 import dev.cairn.backup.format.FileRef;
+import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.format.Position;
 import dev.cairn.backup.format.RecordBatch;
 import dev.cairn.backup.format.RecordFile;
@@ -52,5 +54,12 @@ record LogFileReader(ExternalStorage log, BiConsumer<List<FileRef>, Consumer<Fil
         }
       }
     }
+  }
+
+  /// The ranges that were destroyed after `fromTs` and up to `toTs`.
+  List<DestroyedRange> destroyedRanges(long fromTs, long toTs) {
+    return LogEvents.DESTROYED.list(log).subSet(fromTs, false, toTs, true).stream()
+        .map(ts -> LogEvents.DESTROYED.read(log, ts))
+        .toList();
   }
 }

@@ -67,6 +67,13 @@ final class LogFold {
         files.values().stream().filter(FileRef::hasRangeDeletions).toList(),
         fold.rules::addRangeDeletion);
     var afterBackup = new RestoreWindow(manifest.finishedTs(), window.to(), window.lostManifest());
+    for (var event :
+        log.destroyedRanges(manifest.backupTs(), Timestamps.max(ts, manifest.finishedTs()))) {
+      if (Timestamps.isAfter(event.ts(), ts)) {
+        afterBackup.require(ts);
+      }
+      fold.rules.addDestroyed(event);
+    }
     log.read(
         files.values(),
         (record, position, stamp) -> {

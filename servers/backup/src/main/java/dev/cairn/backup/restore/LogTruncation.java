@@ -2,6 +2,7 @@ package dev.cairn.backup.restore;
 
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
@@ -71,6 +72,7 @@ public final class LogTruncation {
       JsonFile.write(log, JOURNAL_NAME, new Journal(files));
       old.forEach(flush -> log.delete(flush.objectName()));
       files.forEach(log::delete);
+      deleteEvents(log, untilTs);
       log.delete(JOURNAL_NAME);
     }
     long bytes = sizes.values().stream().mapToLong(Long::longValue).sum();
@@ -87,6 +89,17 @@ public final class LogTruncation {
         .filter(flush ->
             flush.images().isEmpty() || newest.getOrDefault(flush.store(), 0L) != flush.flushTs())
         .toList();
+  }
+
+  /// The last definitions stay, since they may still be current.
+  private static void deleteEvents(ExternalStorage log, long untilTs) {
+    LogEvents.DESTROYED
+        .list(log)
+        .headSet(untilTs, true)
+        .forEach(ts -> LogEvents.DESTROYED.delete(log, ts));
+    var outdated = LogEvents.DEFINITIONS.list(log).headSet(untilTs, true);
+    outdated.pollLast();
+    outdated.forEach(ts -> LogEvents.DEFINITIONS.delete(log, ts));
   }
 
   private static void writeHeader(ExternalStorage log, LogHeader old, long truncatedTs) {

@@ -27,6 +27,7 @@ public final class RestoreSource {
   private final @Nullable LogFold fold;
   private final List<Part> parts;
   private final Set<KeyRange> ranges;
+  private final RestoredDefinitions definitions;
 
   /// A range to restore. Its bounds were Region bounds or follow `RegionBounds`.
   ///
@@ -34,7 +35,12 @@ public final class RestoreSource {
   public record Part(KeyRange range, long dataBytes) {}
 
   private RestoreSource(
-      FullBackupReader full, long timestamp, @Nullable LogFold fold, List<Part> parts) {
+      FullBackupReader full,
+      long timestamp,
+      @Nullable LogFold fold,
+      List<Part> parts,
+      RestoredDefinitions definitions) {
+    this.definitions = definitions;
     this.full = full;
     this.timestamp = timestamp;
     this.fold = fold;
@@ -49,7 +55,12 @@ public final class RestoreSource {
         reader.manifest().segments().stream()
             .map(segment -> new Part(segment.range(), dataBytes(segment)))
             .toList();
-    return new RestoreSource(reader, reader.manifest().backupTs(), null, parts);
+    return new RestoreSource(
+        reader,
+        reader.manifest().backupTs(),
+        null,
+        parts,
+        RestoredDefinitions.ofFull(full, reader.manifest()));
   }
 
   /// The state at `ts`. Folds the log into `scratch`, which must be empty. Throws a
@@ -97,11 +108,16 @@ public final class RestoreSource {
       Engine scratch,
       long partBytes) {
     var fold = LogFold.of(reader, log, index, ts, scratch, partBytes);
-    return new RestoreSource(reader, ts, fold, fold.parts());
+    var definitions = RestoredDefinitions.at(ts, reader.storage(), reader.manifest(), log.log());
+    return new RestoreSource(reader, ts, fold, fold.parts(), definitions);
   }
 
   static long dataBytes(Segment segment) {
     return segment.files().stream().mapToLong(FileRef::dataBytes).sum();
+  }
+
+  public RestoredDefinitions definitions() {
+    return definitions;
   }
 
   public FullManifest manifest() {

@@ -10,7 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.backup.format.BackupRecord;
+import dev.cairn.backup.format.DestroyedRange;
 import dev.cairn.backup.format.FlushManifest;
+import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.KeyRange;
 import java.util.List;
@@ -103,5 +105,33 @@ final class FoldRulesTest {
         .isInstanceOf(StorageException.class)
         .hasMessageContainingAll("recoverable window", "(TSO 110) to");
     assertThat(backup.restore(105)).isEmpty();
+  }
+
+  @Test
+  void aDestroyedRangeRemovesWhatWasWrittenBeforeIt() {
+    backup.fullBackup(version("a", 50, "1"), raw("b", "1"), version("z", 50, "1"));
+    backup.flush(
+        1,
+        200,
+        entry(101, 130, version("c", 120, "1")),
+        entry(102, 170, version("d", 160, "1"), imported("e", 40, "1")));
+    LogEvents.DESTROYED.write(backup.log, 60, new DestroyedRange(KeyRange.ALL, 60));
+    LogEvents.DESTROYED.write(backup.log, 150, new DestroyedRange(range("a", "m"), 150));
+
+    assertThat(backup.restore(149)).contains("a@50=1", "b/default=1", "c@120=1");
+    assertThat(backup.restore(200)).containsExactly("d@160=1", "e@40=1", "z@50=1");
+  }
+
+  @Test
+  void aWriteBetweenADestructionAndTheSnapshotOfTheFullBackupSurvives() {
+    backup.fullBackup(raw("a", "1"), imported("b", 40, "1"));
+    LogEvents.DESTROYED.write(backup.log, 103, new DestroyedRange(KeyRange.ALL, 103));
+    backup.flush(
+        1,
+        200,
+        entry(98, 102, raw("c", "gone")),
+        entry(99, 105, raw("a", "1"), imported("b", 40, "1")));
+
+    assertThat(backup.restore(200)).containsExactly("a/default=1", "b@40=1");
   }
 }

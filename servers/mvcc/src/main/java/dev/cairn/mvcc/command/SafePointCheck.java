@@ -36,7 +36,7 @@ public final class SafePointCheck {
       return null;
     }
     return KeyErrors.abort(
-        "timestamp %s is below the GC safe point %s; use a newer one, or raise gc-life-time"
+        "timestamp %s is below the GC safe point %s, and so too old; use a newer one, or raise gc-life-time"
             .formatted(Long.toUnsignedString(timestamp), Long.toUnsignedString(safePoint)));
   }
 }

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// Up to [#WRITES_MIN] are always admitted, so bursts and slow disks are not affected. So are a few
 /// for each Region, so that writes stuck in one Region do not stop the others.
 ///
+/// Writes are not reordered. Instead, a lower [RequestPriority] has lower limits, and so is
+/// rejected first.
+///
 /// Thread-safe. Concurrent callers may exceed the limit by one write each.
 public final class WriteQueueLimit {
   /// Below the number of commands at which a BatchCommands stream is no longer read. The excess
@@ -37,17 +40,29 @@ public final class WriteQueueLimit {
   }
 
   /// Returns the error for a write that must be rejected now, or null.
-  public @Nullable RegionError check(long region) {
+  public @Nullable RegionError check(long region, RequestPriority priority) {
+    double share =
+        switch (priority) {
+          case BACKGROUND -> 0.125;
+          case LOW -> 0.5;
+          case NORMAL -> 1;
+          case HIGH -> 1.5;
+        };
     int writes = inFlight.get();
-    if (writes < WRITES_MIN || inFlightBySlot.get(slot(region)) < REGION_WRITES_MIN) {
+    if (writes < share * WRITES_MIN || inFlightBySlot.get(slot(region)) < REGION_WRITES_MIN) {
       return null;
     }
     long wait = rate.estimateMillis(writes);
     boolean isRateKnown = wait > 0;
-    return isRateKnown && wait <= WAIT_MILLIS_MAX
+    return isRateKnown && wait <= share * WAIT_MILLIS_MAX
         ? null
         : new RegionError.ServerBusy(
             REASON, Math.clamp(wait, WAIT_MILLIS_MAX, BACKOFF_MILLIS_MAX), wait);
+  }
+
+  /// The same for the normal priority.
+  public @Nullable RegionError check(long region) {
+    return check(region, RequestPriority.NORMAL);
   }
 
   /// Counts an admitted write until [#onFinished].

@@ -20,6 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// Serves `backup.Backup/backup`. The response stream has one message for each part of the range
 /// that this store leads; the caller retries the rest elsewhere. The files are in Cairn's format.
 public final class BackupService extends BackupGrpc.BackupImplBase {
+  private static final String BR_SOURCE = "internal_br";
+
+  /// BR retries without end unless the error is in a response and has the words "context canceled".
+  private static final String BR_REFUSAL =
+      "Cairn does not support SQL's BACKUP or BR, because nothing could restore the result; use 'cairn backup full' and 'cairn restore' (context canceled)";
+
   private final StartupGate gate;
   private final long clusterId;
   private final RawFormat format;
@@ -48,6 +54,14 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
         out.onCompleted();
         return;
       }
+    }
+    if (request.getContext().getRequestSource().startsWith(BR_SOURCE)) {
+
+      var response = BackupResponse.newBuilder();
+      response.getErrorBuilder().setMsg(BR_REFUSAL);
+      out.onNext(response.build());
+      out.onCompleted();
+      return;
     }
     BackupRequestParser.Parsed parsed;
     try {

@@ -146,7 +146,7 @@ public final class ForwardingProxy implements ServerInterceptor {
       if (!started) {
         started = true;
         // Without the forwarding header, so that the other store serves the call itself.
-        forwarded.start(responses, new Metadata());
+        forwarded.start(responses, CallerNames.forwardingHeaders());
         responses.responseFlow.begin();
       }
     }

@@ -2,6 +2,7 @@ package dev.cairn.server.grpc;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.error.Invariant;
 import dev.cairn.net.access.PlaintextWarning;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
@@ -20,6 +21,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelOption;
+import io.netty.util.internal.ThreadExecutorMap;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -125,6 +127,9 @@ public final class GrpcServer implements AutoCloseable {
             .addServices(checked);
     var access = config.authorizer == null ? null : config.authorizer.access();
     var admission = new ConnectionLimitInterceptor(port, connections, access);
+    if (config.tls.isOn()) {
+      builder.intercept(new CallerNames(access));
+    }
     interceptors(interceptor, admission, config.authorizer).forEach(builder::intercept);
     builder.intercept(streams).intercept(decoding);
     if (config.tls.isOn()) {
@@ -171,6 +176,12 @@ public final class GrpcServer implements AutoCloseable {
     return authorizer == null
         ? List.of(memory, admission)
         : List.of(authorizer, memory, admission, new RouteAuthorizer(authorizer.access()));
+  }
+
+  /// Runs `task` after a delay on the calling thread, which must be serving a call.
+  public static void scheduleOnEventLoop(Duration delay, Runnable task) {
+    var eventLoop = Invariant.present(ThreadExecutorMap.currentExecutor(), "event loop of a call");
+    var _ = eventLoop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /// The full names of the registered methods.

@@ -1,9 +1,13 @@
 package dev.cairn.server.grpc;
 
 import com.google.protobuf.Message;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.error.Refusals;
 import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import dev.cairn.server.handler.Rpc;
+import dev.cairn.server.quota.TenantLimiter;
 import io.grpc.Status;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,28 +16,59 @@ import org.jspecify.annotations.Nullable;
 /// [Responder]. Thread-safe.
 ///
 /// @param onUnexpected receives exceptions that the handler threw
+/// @param emptyResponse the prototype of the RPC's responses
 record RpcEndpoint<Q extends Message, R extends Message>(
     Rpc<?, Q, R> rpc,
     RequestHandler<Q, R> handler,
     GrpcMetrics.Timer timer,
     ClusterIdCheck cluster,
     TikvService.LoadTracking load,
-    Consumer<RuntimeException> onUnexpected) {
+    Consumer<RuntimeException> onUnexpected,
+    R emptyResponse) {
 
-  /// Runs the handler on this thread; it responds now or later. For a request to another cluster,
-  /// returns instead the status with which the call or stream must end.
+  /// Runs the handler on this thread, as soon as quotas allow; it responds now or later. For a
+  /// request to another cluster, returns instead the status with which the call or stream must end.
   @Nullable Status serve(Q request, Responder<R> responder) {
-    var context = handler.context(request);
-    Status refused = cluster.validate(context);
+    Status refused = cluster.validate(handler.context(request));
     if (refused != null) {
       return refused;
     }
+    var tenants = load.tenants();
+    if (tenants == null || !tenants.appliesTo(rpc)) {
+      handle(request, responder, _ -> {});
+      return null;
+    }
+    tenants.admit(
+        rpc,
+        request,
+        new TenantLimiter.Limited() {
+          @Override
+          public void run(Consumer<Message> onResponse) {
+            if (!responder.isCancelled()) {
+              handle(request, responder, onResponse);
+            }
+          }
+
+          @Override
+          public void reject(RegionError error) {
+            var _ =
+                respond(
+                    Refusals.withRegionError(emptyResponse, ErrorMapper.regionError(error)),
+                    responder);
+          }
+        });
+    return null;
+  }
+
+  private void handle(Q request, Responder<R> responder, Consumer<Message> onResponse) {
+    var context = handler.context(request);
     var stages = timer.start();
     var inFlight = load.inFlight().begin(context.getRegionId(), responder::abort);
     var callback =
         new ResponseCallback<R>() {
           @Override
           public void send(R response) {
+            onResponse.accept(response);
             if (inFlight.finish() && respond(response, responder)) {
               timer.onResponse(context, stages, rpc.keyErrors().apply(response));
             }
@@ -51,7 +86,6 @@ record RpcEndpoint<Q extends Message, R extends Message>(
       responder.onException(bug, inFlight.finish());
       onUnexpected.accept(bug);
     }
-    return null;
   }
 
   /// Returns whether the client was sent a response or a failure.

@@ -2,7 +2,9 @@ package dev.cairn.server.grpc;
 
 import com.google.protobuf.Message;
 import dev.cairn.base.env.Clock;
+import dev.cairn.server.grpc.access.ErrorResponses;
 import dev.cairn.server.handler.Rpc;
+import dev.cairn.server.quota.TenantLimiter;
 import dev.cairn.server.region.HealthFeedbackSource;
 import io.grpc.BindableService;
 import io.grpc.ServerMethodDefinition;
@@ -25,6 +27,7 @@ import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.BatchRaftMessage;
 import kvproto.tikvpb.TikvGrpc;
+import org.jspecify.annotations.Nullable;
 
 /// Implements `tikvpb.Tikv`: the rows of [dev.cairn.server.rpc.RpcTable], unary and in
 /// BatchCommands, and the Raft streams between stores. Other methods return UNIMPLEMENTED.
@@ -44,12 +47,24 @@ public final class TikvService implements TikvGrpc.AsyncService, BindableService
   /// @param feedback the slow score, reported to the same clients
   /// @param inFlight requests that wait for a response
   /// @param clock times the feedback
+  /// @param tenants null if the service enforces no quotas
   public record LoadTracking(
       IntSupplier percent,
       ResponseMemoryQuota responseQuota,
       HealthFeedbackSource feedback,
       InFlightRequests inFlight,
-      Clock clock) {}
+      Clock clock,
+      @Nullable TenantLimiter tenants) {
+    /// Without quotas.
+    public LoadTracking(
+        IntSupplier percent,
+        ResponseMemoryQuota responseQuota,
+        HealthFeedbackSource feedback,
+        InFlightRequests inFlight,
+        Clock clock) {
+      this(percent, responseQuota, feedback, inFlight, clock, null);
+    }
+  }
 
   /// @param onUnexpected receives exceptions that a request threw; the request fails with INTERNAL
   public TikvService(
@@ -73,7 +88,18 @@ public final class TikvService implements TikvGrpc.AsyncService, BindableService
     var timer = metrics.timer(bound.handler().name(), rpc.kind());
     endpoints.put(
         rpc.method().getName(),
-        new RpcEndpoint<>(rpc, bound.handler(), timer, cluster, load, onUnexpected));
+        new RpcEndpoint<>(
+            rpc, bound.handler(), timer, cluster, load, onUnexpected, emptyResponse(rpc)));
+  }
+
+  @SuppressWarnings("unchecked") // a row has the types of the method that it names
+  private static <R extends Message> R emptyResponse(Rpc<?, ?, R> rpc) {
+    var method =
+        TikvGrpc.getServiceDescriptor().getMethods().stream()
+            .filter(candidate -> rpc.method().getName().equals(candidate.getBareMethodName()))
+            .findAny()
+            .orElseThrow();
+    return (R) ErrorResponses.prototype(method.getResponseMarshaller());
   }
 
   @Override

@@ -5,12 +5,17 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.net.access.KeyspaceSet;
 import java.util.List;
+import java.util.function.IntPredicate;
 import kvproto.kvrpcpb.Mutation;
 
 /// Decides whether all keys that a request names lie in the given keyspaces of an API V2 store. The
 /// keyspace in a request's context is only the client's claim and is ignored. An empty list of keys
 /// or ranges is never in scope.
-public record KeyScope(KeyspaceSet keyspaces) {
+public record KeyScope(IntPredicate keyspaces) {
+  public KeyScope(KeyspaceSet keyspaces) {
+    this(keyspaces::contains);
+  }
+
   /// Whether a Region, given by its stored keys, lies within one of the keyspaces.
   public boolean coversRegion(KeyRange region) {
     // The encoding leaves the first eight bytes unchanged.
@@ -31,7 +36,7 @@ public record KeyScope(KeyspaceSet keyspaces) {
     for (int i = 1; i < KeyPrefix.KEYSPACE_BYTES; i++) {
       id = id << Byte.SIZE | Byte.toUnsignedInt(key.byteAt(i));
     }
-    return keyspaces.contains(id);
+    return keyspaces.test(id);
   }
 
   public boolean keys(List<ByteString> keys) {

@@ -11,6 +11,7 @@ import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.ReplicatedKv;
+import dev.cairn.server.admission.FairQueue;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.error.ErrorMapper;
@@ -28,16 +29,28 @@ import org.jspecify.annotations.Nullable;
 /// @param load estimates the wait for `pool`
 /// @param quota limits the memory of reads
 /// @param clock enforces request deadlines
+/// @param queue orders the reads that wait for `pool`
 public record ReadExecutor(
     ReplicatedKv kv,
     Loops.Pool diskPool,
     Loops.Pool pool,
     QueueLoad load,
     MemoryQuota quota,
-    Clock clock) {
+    Clock clock,
+    FairQueue queue) {
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long BACKOFF_MILLIS_MIN = 10;
   private static final long BACKOFF_MILLIS_MAX = 2_000;
+
+  public ReadExecutor(
+      ReplicatedKv kv,
+      Loops.Pool diskPool,
+      Loops.Pool pool,
+      QueueLoad load,
+      MemoryQuota quota,
+      Clock clock) {
+    this(kv, diskPool, pool, load, quota, clock, new FairQueue(pool, clock));
+  }
 
   /// The request-specific part of a multi-key read.
   public interface ReadTask<R> extends ReadTarget<R> {
@@ -140,7 +153,8 @@ public record ReadExecutor(
     long startNanos = clock.monotonicNanos();
     var target = task.regionContext(context);
     boolean queued =
-        pool.tryExecute(
+        queue.tryExecute(
+            context,
             load.queued(() -> {
               if (target.stages() != null) {
                 target.stages().begun();
@@ -168,8 +182,8 @@ public record ReadExecutor(
 
   /// Queues the next part of a long read behind the waiting reads. Returns an error if the pool
   /// does not take it.
-  public @Nullable RegionError resume(Runnable work) {
-    if (pool.tryExecute(load.queued(work))) {
+  public @Nullable RegionError resume(Context context, Runnable work) {
+    if (queue.tryExecute(context, load.queued(work))) {
       return null;
     }
     load.notQueued();

@@ -5,10 +5,12 @@ import com.google.protobuf.Message;
 import dev.cairn.net.access.Permission;
 import dev.cairn.server.error.Refusals;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.tikvpb.BatchCommandsRequest.Request;
 import kvproto.tikvpb.BatchCommandsResponse.Response;
@@ -125,6 +127,20 @@ public record Rpc<D, Q extends Message, R extends Message>(
   @SuppressWarnings("unchecked") // the caller found this row by the message's type
   public boolean isWithin(KeyScope scope, Message request) {
     return access.keys().test(scope, (Q) request);
+  }
+
+  /// The keyspace of the first key of `request`, on an API V2 store.
+  public OptionalInt firstKeyspace(Message request) {
+    var seen = IntStream.builder();
+    // The check ends at the first key that is out of scope.
+    var _ =
+        isWithin(
+            new KeyScope(id -> {
+              seen.add(id);
+              return false;
+            }),
+            request);
+    return seen.build().findFirst();
   }
 
   /// The response that refuses a request for good. `prototype` must be this method's response.

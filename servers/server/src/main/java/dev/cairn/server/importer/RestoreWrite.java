@@ -12,6 +12,7 @@ import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.ReplicatedKv;
+import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.server.admission.MemoryQuota;
@@ -20,8 +21,11 @@ import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.handler.ResponseCallback;
 import dev.cairn.server.handler.WireBytes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import kvproto.cairnpb.RestoreClearRequest;
 import kvproto.cairnpb.RestoreWriteRequest;
 import kvproto.cairnpb.RestoreWriteResponse;
 
@@ -68,11 +72,32 @@ public record RestoreWrite(
         RegionRequests.leaderContext(request.getContext()),
         mutations,
         request.getIngest(),
-        outcome ->
-            respond.accept(
-                outcome instanceof WriteOutcome.Refused(var error)
-                    ? refusal(error)
-                    : RestoreWriteResponse.getDefaultInstance()));
+        outcome -> respond.accept(toResponse(outcome)));
+  }
+
+  /// Deletes a range in all column families.
+  public void clear(RestoreClearRequest request, ResponseCallback<RestoreWriteResponse> callback) {
+    byte[] start = request.getStartKey().toByteArray();
+    byte[] end = request.getEndKey().toByteArray();
+    if (end.length > 0 && Arrays.compareUnsigned(start, end) >= 0) {
+      callback.send(
+          RestoreWriteResponse.newBuilder().setError("start_key must be before end_key").build());
+      return;
+    }
+    var deletions =
+        Stream.of(ColumnFamily.LOCK, ColumnFamily.WRITE, ColumnFamily.DEFAULT)
+            .<Mutation>map(family -> new Mutation.DeleteRange(family, start, end))
+            .toList();
+    kv.write(
+        RegionRequests.leaderContext(request.getContext()),
+        new WriteCommand.Mutate(deletions),
+        outcome -> callback.send(toResponse(outcome)));
+  }
+
+  private static RestoreWriteResponse toResponse(WriteOutcome outcome) {
+    return outcome instanceof WriteOutcome.Refused(var error)
+        ? refusal(error)
+        : RestoreWriteResponse.getDefaultInstance();
   }
 
   private static RestoreWriteResponse refusal(RegionError error) {

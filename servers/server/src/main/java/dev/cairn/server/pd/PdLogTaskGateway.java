@@ -5,17 +5,23 @@ import dev.cairn.backup.log.LogReport;
 import dev.cairn.backup.log.LogTask;
 import dev.cairn.backup.log.LogTaskGateway;
 import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.net.placement.DefinitionsClient;
 import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.placement.PdRetries;
 import dev.cairn.net.placement.StoreToken;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import kvproto.cairnpb.GetDefinitionsResponse;
 import kvproto.cairnpb.LogRangeCheckpoint;
 import kvproto.cairnpb.LogTaskHeartbeatRequest;
 import kvproto.cairnpb.LogTaskInfo;
 
 /// Connects a store's log backup to PD. Thread-safe.
 public final class PdLogTaskGateway implements LogTaskGateway {
+  private static final PdRetries RETRIES =
+      PdRetries.forJob(Duration.ofSeconds(15), Duration.ofSeconds(3));
+
   private final PdClient pd;
   private final StoreToken token;
 
@@ -35,6 +41,11 @@ public final class PdLogTaskGateway implements LogTaskGateway {
   @Override
   public CompletableFuture<Long> timestamp() {
     return pd.timestamp();
+  }
+
+  @Override
+  public CompletableFuture<Optional<GetDefinitionsResponse>> definitions(ByteString knownDigest) {
+    return new DefinitionsClient(pd, RETRIES).get(knownDigest);
   }
 
   /// The request for a report, without a header.

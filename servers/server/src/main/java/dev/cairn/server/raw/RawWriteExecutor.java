@@ -8,6 +8,7 @@ import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.admission.RequestPriority;
 import dev.cairn.server.admission.WriteQueueLimit;
 import dev.cairn.server.handler.RegionRequests;
 import java.util.function.Consumer;
@@ -40,7 +41,7 @@ record RawWriteExecutor(ReplicatedKv kv, MemoryQuota quota, WriteQueueLimit queu
 
   void submit(Context context, WriteCommand command, long bytes, WriteListener done) {
     long region = context.getRegionId();
-    var busy = queue.check(region);
+    var busy = queue.check(region, RequestPriority.of(context));
     if (busy == null && !quota.tryAcquireWrite(bytes)) {
       busy = quota.busyError();
     }

@@ -22,13 +22,10 @@ final class CoprocessorResponses {
   private CoprocessorResponses() {}
 
   /// @param bucketsVersion makes TiDB reload the Region's buckets if its own are older
-  static Response result(
-      Task.Result result, KeyspacePrefix keyspace, ExecDetailsV2 details, long bucketsVersion) {
+  static Response result(Task.Result result, KeyspacePrefix keyspace, long bucketsVersion) {
     var response =
-        Response.newBuilder()
-            .setData(result.data())
-            .setExecDetailsV2(details)
-            .setLatestBucketsVersion(bucketsVersion);
+        Response.newBuilder().setData(result.data()).setLatestBucketsVersion(bucketsVersion);
+
     var scanned = result.scanned();
     if (scanned != null) {
       var range = keyspace.add(scanned);

@@ -38,6 +38,10 @@ final class CoprocessorRun {
   private static final Logger log = LoggerFactory.getLogger(CoprocessorRun.class);
   private static final long SLICE_NANOS = 2_000_000;
 
+  /// BatchCommands cannot cancel a request, so a store never learns that a query was killed. A page
+  /// therefore ends after this much work, and a killed query does not ask for the next.
+  private static final long PAGE_NANOS = 250_000_000;
+
   /// For the batch and the pairs read ahead, which a request holds between slices.
   private static final long SUSPENDED_BYTES = 1 << 20;
 
@@ -89,15 +93,28 @@ final class CoprocessorRun {
 
   /// Runs one slice, then responds or queues the next.
   void run() {
+    long start = executor.clock().monotonicNanos();
     var response = runSliceOrFail();
+    processNanos += executor.clock().monotonicNanos() - start;
     if (response == null) {
-      var busy = executor.resume(this::run);
+      var busy = executor.resume(query.request().getContext(), this::run);
       if (busy == null) {
         return;
       }
       response = CoprocessorResponses.regionError(busy);
     }
-    finish(response);
+    finish(withDetails(response));
+  }
+
+  /// Quotas are charged by these details, so a failed request has them too.
+  private Response withDetails(Response response) {
+    if (opened == null) {
+      return response;
+    }
+    long waitNanos = executor.clock().monotonicNanos() - query.arrivedNanos() - processNanos;
+    return response.toBuilder()
+        .setExecDetailsV2(CoprocessorResponses.details(opened.source, waitNanos, processNanos))
+        .build();
   }
 
   private @Nullable Response runSliceOrFail() {
@@ -135,17 +152,17 @@ final class CoprocessorRun {
     for (long now = start; now - start < SLICE_NANOS; ) {
       checkStop(now);
       var result = running.task.step();
-      long stepStart = now;
+
       now = executor.clock().monotonicNanos();
-      processNanos += now - stepStart;
+
       if (result != null) {
         // Again, because GC destroys the files of a dropped table also under open snapshots.
         checkSafePoint();
-        long waitNanos = now - query.arrivedNanos() - processNanos;
-        var details = CoprocessorResponses.details(running.source, waitNanos, processNanos);
-        return CoprocessorResponses.result(
-            result, query.keyspace(), details, view.bucketsVersion());
+        return CoprocessorResponses.result(result, query.keyspace(), view.bucketsVersion());
       }
+    }
+    if (processNanos + executor.clock().monotonicNanos() - start >= PAGE_NANOS) {
+      running.task.endPage();
     }
     if (!wasSuspended) {
       wasSuspended = true;

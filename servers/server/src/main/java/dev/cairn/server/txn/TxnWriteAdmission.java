@@ -7,8 +7,10 @@ import dev.cairn.mvcc.TxnOutcome;
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.command.Command;
 import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.admission.RequestPriority;
 import dev.cairn.server.admission.WriteQueueLimit;
 import java.util.function.Consumer;
+import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
 /// Admits transactional writes within the store's memory quota and queue limit, and holds what
@@ -45,13 +47,14 @@ record TxnWriteAdmission(
   /// @param addsLocks false for a command that only finishes or keeps a transaction's locks. It
   ///   passes the queue limit, since a rejection would block their keys for longer.
   <R> void admitCommand(
-      long region,
+      Context context,
       Command<R> command,
       boolean addsLocks,
       long bytes,
       Work<R> work,
       Consumer<TxnOutcome<R>> done) {
-    var busy = addsLocks ? queue.check(region) : null;
+    long region = context.getRegionId();
+    var busy = addsLocks ? queue.check(region, RequestPriority.of(context)) : null;
     if (busy != null) {
       done.accept(new TxnOutcome.Refused<>(busy));
     } else if (command.waitTimeoutMillis() > 0) {

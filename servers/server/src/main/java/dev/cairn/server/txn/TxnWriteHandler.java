@@ -118,7 +118,7 @@ final class TxnWriteHandler<Q extends MessageLite, R> implements RequestHandler<
             checked,
             () ->
                 writer.admitCommand(
-                    requestContext.getRegionId(),
+                    requestContext,
                     txnCommand,
                     createsLocks(txnCommand) && !isPessimisticPrewrite(request),
                     request.getSerializedSize(),

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.replicated.RegionError;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class WriteQueueLimitTest {
@@ -78,5 +80,20 @@ final class WriteQueueLimitTest {
     assertThat(fill(REGION + 4)).isEqualTo(REGION_WRITES_MIN);
     limit.onFinished(REGION + 4);
     assertThat(fill(REGION + 4)).isOne();
+  }
+
+  @Test
+  void lowerPrioritiesAreRejectedFirst() {
+    var rejected = new ArrayList<RequestPriority>();
+    for (int i = 0; i < 2 * WRITES_MIN; i++) {
+      limit.onStarted(REGION);
+      for (var priority : List.of(RequestPriority.values()).reversed()) {
+        if (!rejected.contains(priority) && limit.check(REGION, priority) != null) {
+          rejected.add(priority);
+        }
+      }
+    }
+
+    assertThat(rejected).containsExactly(RequestPriority.values());
   }
 }

@@ -1,5 +1,7 @@
 package dev.cairn.pd.api.grpc;
 
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.grpc.GrpcService;
 import dev.cairn.base.env.Clock;
@@ -71,6 +73,7 @@ public final class ClientPort implements AutoCloseable {
           server,
           GrpcService.builder()
               .addService(service.withNotLeaderInterceptor())
+              .addService(statusRoutes.dependencies().diagnostics())
               .addService(health.getHealthService()),
           grpcService ->
               grpcService.decorate((local, context, request) -> {
@@ -81,6 +84,12 @@ public final class ClientPort implements AutoCloseable {
                 return (isForLeader ? forwarder : local).serve(context, request);
               }));
       statusRoutes.addTo(server);
+      // TiDB joins the histories of all members, and only the leader has one.
+      server
+          .route()
+          .get("/pd/api/v1/hotspot/regions/history")
+          .matchesHeaders("pd-allow-follower-handle")
+          .build((_, _) -> HttpResponse.of(MediaType.JSON_UTF_8, "{\"history_hot_region\": []}"));
       server.serviceUnder("/", forwarder);
     }
   }
@@ -149,6 +158,7 @@ public final class ClientPort implements AutoCloseable {
           GrpcService.builder()
               .intercept(new NamespaceInterceptor())
               .addService(pd)
+              .addService(follower.statusRoutes.dependencies().diagnostics())
               .addServices(extraServices.toArray(BindableService[]::new))
               .addService(health.getHealthService()),
           service -> new RateLimitDecorator(latencyMetrics.decorate(service), limits, clock));

@@ -10,6 +10,7 @@ import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.driver.RegionJobRunner;
 import dev.cairn.pd.schedule.driver.SplitJob;
 import dev.cairn.pd.schedule.label.LabelRule;
+import dev.cairn.pd.schedule.label.RegionLabeler;
 import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -78,7 +79,7 @@ record KeyspaceSplitter(
   }
 
   private static String ruleId(int keyspace) {
-    return "keyspaces/" + keyspace;
+    return RegionLabeler.KEYSPACE_RULE_PREFIX + keyspace;
   }
 
   /// A keyspace's key range for raw ('r') or transactional ('x') data.

@@ -9,6 +9,7 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.env.Loops;
+import dev.cairn.net.debug.DiagnosticsService;
 import dev.cairn.net.status.StatusReply;
 import dev.cairn.net.status.StatusRoute;
 import dev.cairn.net.status.Visitor;
@@ -35,7 +36,9 @@ public record LocalStatusRoutes(
   /// @param slowQueryPool runs the public routes
   /// @param loops spawns threads for the guarded routes, which may take minutes
   /// @param tls decides which clients may use the guarded routes
-  public record Dependencies(Loops.Pool slowQueryPool, Loops loops, Tls tls) {}
+  /// @param diagnostics the gRPC service that every member serves beside the routes
+  public record Dependencies(
+      Loops.Pool slowQueryPool, Loops loops, Tls tls, DiagnosticsService diagnostics) {}
 
   private static final List<HttpMethod> READ_METHODS = List.of(HttpMethod.GET, HttpMethod.HEAD);
   private static final List<String> PING_PATHS = List.of("/pd/ping", "/pd/api/v1/ping");

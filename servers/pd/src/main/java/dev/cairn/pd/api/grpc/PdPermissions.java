@@ -98,6 +98,9 @@ final class PdPermissions {
               "ReportBatchSplit",
               "ReportBuckets",
               "ReportMinResolvedTS")
+          .with(Permission.INSPECT, "cairnpb.Definitions/", "GetDefinitions")
+          .with(Permission.INSPECT, "diagnosticspb.Diagnostics/", "server_info")
+          .with(Permission.MEMBER, "cairnpb.Quota/", "QuotaHeartbeat")
           .with(Permission.MEMBER, "cairnpb.LogBackupTask/", "LogTaskHeartbeat");
 
   /// The routes of the peer port.

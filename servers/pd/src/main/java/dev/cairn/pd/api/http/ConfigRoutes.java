@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.cairn.base.config.ConfigDialect;
 import dev.cairn.base.config.ConfigSource;
+import dev.cairn.base.config.LogLevels;
+import dev.cairn.net.debug.ProcessLog;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.config.PdKeyRules;
 import dev.cairn.pd.config.ReplicationConfig;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// `/config/label-property`, and `/config` for all of them. Thread-safe.
 final class ConfigRoutes {
   private static final String REJECT_LEADER = "reject-leader";
+  private static final String LOG_LEVEL = "log.level";
   private static final TextNode UPDATED = TextNode.valueOf("The config is updated.");
 
   private static final ConfigDialect<Sections> DIALECT =
@@ -46,10 +49,21 @@ final class ConfigRoutes {
     router.get("/config/replicate", _ -> HttpApi.ok(replication()));
     router.get("/config/cluster-version", _ -> HttpApi.ok(TextNode.valueOf(clusterVersion)));
     router.get("/config/label-property", _ -> HttpApi.ok(labelProperties()));
-    router.post("/config", (ctx, body) -> update(body, HttpApi.ttl(ctx)));
+    router.post(
+        "/config",
+        (ctx, body) -> body.has(LOG_LEVEL) ? setLogLevel(body) : update(body, HttpApi.ttl(ctx)));
     router.post("/config/schedule", (_, body) -> update(body, null));
     router.post("/config/replicate", (_, body) -> update(body, null));
     router.post("/config/label-property", (_, body) -> updateLabelProperty(body));
+  }
+
+  /// As upstream, this changes the leader's level. It lasts until the process exits.
+  private static JsonResponse setLogLevel(JsonNode body) {
+    if (body.size() > 1) {
+      throw new IllegalArgumentException(LOG_LEVEL + " must be set in a request of its own");
+    }
+    ProcessLog.current().setLevel(LogLevels.normalize(body.path(LOG_LEVEL).asText()));
+    return HttpApi.ok(UPDATED);
   }
 
   private ObjectNode all() {

@@ -29,7 +29,7 @@ final class HotspotRoutes {
     router.get("/hotspot/stores", _ -> stores());
   }
 
-  private enum FlowKind {
+  enum FlowKind {
     WRITE,
     READ;
 

@@ -23,6 +23,7 @@ import dev.cairn.pd.metadata.membership.MembershipService;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
+import dev.cairn.pd.service.resourcegroup.ResourceControl;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import java.time.Duration;
@@ -52,6 +53,7 @@ public final class HttpApi {
           "/config/placement-rule");
 
   private final ObjectMapper json = new ObjectMapper();
+  private final HotRegionHistory hotHistory = new HotRegionHistory();
   private final MembershipService membershipService;
   private final FormatCoordinator formats;
   private final PlacementDriver driver;
@@ -85,7 +87,8 @@ public final class HttpApi {
       MethodLimitRegistry limits,
       KeyspaceManager keyspaces,
       GcStateManager gc,
-      TsoAllocator oracle) {
+      TsoAllocator oracle,
+      ResourceControl control) {
     var router = new JsonRouter(this, server, API);
     new MemberRoutes(membershipService, apiJson, formats).register(router);
     new FormatRoutes(formats).register(router);
@@ -96,15 +99,22 @@ public final class HttpApi {
     new StoreRoutes(this, driver, apiJson).register(server);
     new RegionRoutes(driver, apiJson).register(router);
     new HotspotRoutes(driver).register(router);
+    router.getWithBody("/hotspot/regions/history", request -> ok(hotHistory.search(request)));
     new SchedulingRoutes(driver, commandSender).register(router);
     new ConfigRoutes(driver, apiJson.clusterVersion()).register(router);
     new PlacementRuleRoutes(driver).register(router);
     new RegionLabelRoutes(driver).register(router);
     new GcRoutes(gc, driver).register(router);
+    new QuotaRoutes(control, keyspaces, driver).register(router);
     new RateLimitRoutes(limits).register(router);
     new UnsafeRecoveryRoutes(driver, apiJson).register(router);
     new KeyspaceRoutes(keyspaces).register(new JsonRouter(this, server, API_V2));
     server.service(Route.builder().pathPrefix("/").build(), this::unknownPath);
+  }
+
+  /// Adds the Regions that are hot now to their history. Call it periodically.
+  public void recordHotRegions() {
+    hotHistory.add(driver.inspect(scheduling -> scheduling.hotRegions()));
   }
 
   /// Calls to unknown gRPC services arrive here too.

@@ -13,6 +13,7 @@ import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.driver.SchedulingCoordinator;
 import dev.cairn.pd.schedule.rule.PlacementRule;
+import dev.cairn.pd.schedule.rule.RuleBundle;
 import dev.cairn.pd.schedule.rule.RuleGroup;
 import dev.cairn.pd.schedule.rule.RuleJson;
 import dev.cairn.pd.schedule.rule.RuleManager.Draft;
@@ -20,7 +21,6 @@ import dev.cairn.pd.schedule.rule.RuleSet;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -29,6 +29,7 @@ import java.util.function.Function;
 /// rejected request changes nothing. Thread-safe.
 final class PlacementRuleRoutes {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+  private static final String TIDB_GROUP_PREFIX = "TiDB_";
 
   private final PlacementDriver driver;
 
@@ -91,7 +92,7 @@ final class PlacementRuleRoutes {
         router,
         "/config/placement-rule/{group}",
         "Delete group and rules successfully.",
-        (draft, ctx) -> removeBundle(draft, pathParam(ctx, "group")));
+        (draft, ctx) -> RuleBundle.remove(draft, pathParam(ctx, "group")));
   }
 
   private void get(
@@ -179,24 +180,14 @@ final class PlacementRuleRoutes {
     }
   }
 
-  /// Replaces the group and all its rules.
-  private static void putBundle(Draft draft, String group, JsonNode json) {
-    removeBundle(draft, group);
-    draft.put(
-        new RuleGroup(
-            group, json.path("group_index").asInt(), json.path("group_override").asBoolean()));
-    for (var rule : json.path("rules")) {
-      var copy = (ObjectNode) rule.deepCopy();
-      draft.put(RuleJson.toRule(copy.put("group_id", group)));
+  /// An operator may set a rule before its stores exist. TiDB relies on a refusal to report a
+  /// placement policy that cannot be met.
+  private void putBundle(Draft draft, String group, JsonNode json) {
+    var bundle = RuleBundle.parse(group, json);
+    if (group.startsWith(TIDB_GROUP_PREFIX)) {
+      bundle.requireMatch(driver.stores());
     }
-  }
-
-  private static void removeBundle(Draft draft, String group) {
-    draft.removeGroup(group);
-    draft.rules().stream()
-        .map(PlacementRule::id)
-        .filter(id -> id.group().equals(group))
-        .forEach(draft::remove);
+    bundle.putInto(draft);
   }
 
   private RuleSet currentRules() {
@@ -238,19 +229,13 @@ final class PlacementRuleRoutes {
 
   private JsonResponse groups() {
     var out = NODES.arrayNode();
-    groupNames(currentRules()).forEach(name -> out.add(group(name)));
+    RuleBundle.groupNames(currentRules()).forEach(name -> out.add(group(name)));
     return HttpApi.ok(out);
-  }
-
-  private static Collection<String> groupNames(RuleSet set) {
-    var names = new TreeSet<>(set.groups().keySet());
-    set.rules().forEach(rule -> names.add(rule.id().group()));
-    return names;
   }
 
   private JsonResponse group(ServiceRequestContext context) {
     var name = pathParam(context, "id");
-    return groupNames(currentRules()).contains(name)
+    return RuleBundle.groupNames(currentRules()).contains(name)
         ? HttpApi.ok(group(name))
         : HttpApi.error(HttpStatus.NOT_FOUND, "rule group " + name + " not found");
   }
@@ -262,18 +247,12 @@ final class PlacementRuleRoutes {
 
   private ArrayNode bundles() {
     var out = NODES.arrayNode();
-    groupNames(currentRules()).forEach(name -> out.add(bundle(name)));
+    RuleBundle.groupNames(currentRules()).forEach(name -> out.add(bundle(name)));
     return out;
   }
 
   private ObjectNode bundle(String name) {
-    var group = group(name);
-    var out = NODES.objectNode().put("group_id", name);
-    out.set("group_index", group.get("index"));
-    out.set("group_override", group.get("override"));
-    var rules = out.putArray("rules");
-    rulesOfGroup(name).forEach(rule -> rules.add(RuleJson.toJson(rule)));
-    return out;
+    return RuleBundle.of(currentRules(), name).toJson();
   }
 
   private static String pathParam(ServiceRequestContext context, String name) {

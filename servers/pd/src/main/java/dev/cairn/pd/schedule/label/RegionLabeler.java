@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// Replica repair and leader eviction still apply. Regions are split at rule boundaries, so that a
 /// label covers whole Regions. Not thread-safe.
 public final class RegionLabeler {
+  /// Begins the id of the rule that PD adds when it splits a keyspace off.
+  public static final String KEYSPACE_RULE_PREFIX = "keyspaces/";
+
   /// Prepared here, because a first read would take a lock that parallel simulations share.
   private static final ObjectReader JSON = new ObjectMapper().readerFor(JsonNode.class);
 

@@ -1,5 +1,5 @@
-/// Resource groups, which TiDB consults for every request. Cairn enforces no quota, so it accepts
-/// only groups that set none; see [dev.cairn.pd.service.resourcegroup.ResourceGroups].
+/// Rate limits: resource groups, which clients enforce, and quotas, which stores enforce. PD
+/// divides the rate of each among those that enforce it.
 @NullMarked
 package dev.cairn.pd.service.resourcegroup;
 

@@ -7,6 +7,7 @@ import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.metadata.kv.MetaStore;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,19 @@ public final class SafePoints {
       advance(earlier(txnSafePoint, resolved), limitByBarriers(resolved));
     }
     return txnSafePoint;
+  }
+
+  /// Advances both points for a scope that has no locks before `target`, as after a restore. The
+  /// owner stays, and may go on asking for earlier points. Returns the barrier that was in the way.
+  public Optional<GcBarrier> discardHistory(long target) {
+    var blocker = Optional.ofNullable(blocker(target));
+    long reached = blocker.map(GcBarrier::timestamp).orElse(target);
+    if (owner == GcOwner.CLIENT && isAfter(reached, takeoverPoint)) {
+      meta.apply(new MetaBatch().put(keys.takeoverPoint(), reached));
+      takeoverPoint = reached;
+    }
+    advance(reached, reached);
+    return blocker;
   }
 
   /// UpdateGCSafePoint: advances both points as far towards `target` as barriers allow. Returns the

@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 
 /// Builds the responses to requests that are not served. A denial goes into the response's error
 /// field where there is one, because clients retry a failed call and treat it as undetermined.
-final class ErrorResponses {
+public final class ErrorResponses {
   private ErrorResponses() {}
 
   /// The empty message of a marshaller's type.
-  static Message prototype(MethodDescriptor.Marshaller<?> marshaller) {
+  public static Message prototype(MethodDescriptor.Marshaller<?> marshaller) {
     if (marshaller instanceof MethodDescriptor.PrototypeMarshaller<?> known
         && known.getMessagePrototype() instanceof Message prototype) {
       return prototype;

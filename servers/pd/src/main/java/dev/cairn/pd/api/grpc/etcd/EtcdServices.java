@@ -4,6 +4,7 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.metadata.membership.MembershipService;
 import dev.cairn.pd.service.etcd.EtcdStore;
+import dev.cairn.pd.service.resourcegroup.ResourceControl;
 import io.grpc.BindableService;
 import java.util.List;
 import java.util.function.Supplier;
@@ -18,13 +19,15 @@ public record EtcdServices(List<BindableService> all) {
       Supplier<@Nullable EtcdStore> currentStore,
       Membership membership,
       MembershipService membershipService,
-      Loops.Pool commitPool) {
+      Loops.Pool commitPool,
+      ResourceControl control) {
     var guard = new LeaderGuard(currentStore);
     return new EtcdServices(
         List.of(
             new EtcdKvService(guard),
             new MetaStorageService(guard),
-            new ResourceManagerService(guard),
+            new ResourceManagerService(guard, control.tokens()),
+            new QuotaService(guard, control.quotas()),
             new EtcdWatchService(guard),
             new EtcdLeaseService(guard),
             new EtcdClusterService(membership, membershipService, commitPool),

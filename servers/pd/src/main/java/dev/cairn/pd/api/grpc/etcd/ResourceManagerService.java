@@ -3,7 +3,9 @@ package dev.cairn.pd.api.grpc.etcd;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.base.bytes.Printable;
+import dev.cairn.pd.service.etcd.BlockingEtcd;
 import dev.cairn.pd.service.resourcegroup.ResourceGroups;
+import dev.cairn.pd.service.resourcegroup.TokenServer;
 import io.grpc.stub.StreamObserver;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -28,30 +30,25 @@ import kvproto.resource_manager.ResourceManagerGrpc;
 import kvproto.resource_manager.TokenBucketsRequest;
 import kvproto.resource_manager.TokenBucketsResponse;
 
-/// The `resource_manager.ResourceManager` service. Groups are stored in etcd under upstream's keys,
-/// because clients watch those keys for changes. Refusals are returned in the response.
+/// The `resource_manager.ResourceManager` service. Refusals are returned in the response.
 /// Thread-safe.
 final class ResourceManagerService extends ResourceManagerGrpc.ResourceManagerImplBase {
-  /// The keyspace id of a client that uses no keyspace.
-  private static final int NO_KEYSPACE = -1;
-
   private static final String SUCCESS = "Success!";
 
   private final LeaderGuard guard;
 
-  ResourceManagerService(LeaderGuard guard) {
+  private final TokenServer tokens;
+
+  ResourceManagerService(LeaderGuard guard, TokenServer tokens) {
+    this.tokens = tokens;
     this.guard = guard;
   }
 
   @Override
   public void listResourceGroups(
       ListResourceGroupsRequest request, StreamObserver<ListResourceGroupsResponse> out) {
-    var directory = directory(request.getKeyspaceId());
-    var range =
-        RangeRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8(directory + "/"))
-            .setRangeEnd(ByteString.copyFromUtf8(directory + "0"));
-    read(range, out, found -> toList(request.getKeyspaceId(), found));
+    var range = BlockingEtcd.under(ResourceGroups.key(request.getKeyspaceId(), ""));
+    read(range.toBuilder(), out, found -> toList(request, found));
   }
 
   @Override
@@ -88,13 +85,21 @@ final class ResourceManagerService extends ResourceManagerGrpc.ResourceManagerIm
     var done = response.setBody(SUCCESS).build();
     guard.callUnary(
         out,
-        (store, callback) -> store.deleteRange(delete, new MappedCallback<>(callback, _ -> done)));
+        (store, callback) ->
+            store.deleteRange(
+                delete,
+                new MappedCallback<>(
+                    callback,
+                    _ -> {
+                      tokens.remove(key.toStringUtf8());
+                      return done;
+                    })));
   }
 
   @Override
   public StreamObserver<TokenBucketsRequest> acquireTokenBuckets(
       StreamObserver<TokenBucketsResponse> out) {
-    return new TokenBucketStream(out);
+    return new TokenBucketStream(guard, tokens, out);
   }
 
   private <T> void read(
@@ -131,10 +136,11 @@ final class ResourceManagerService extends ResourceManagerGrpc.ResourceManagerIm
                 new MappedCallback<>(callback, result -> result.getSucceeded() ? done : missing)));
   }
 
-  private static ListResourceGroupsResponse toList(KeyspaceIDValue keyspace, RangeResponse found) {
+  private ListResourceGroupsResponse toList(
+      ListResourceGroupsRequest request, RangeResponse found) {
     var response = ListResourceGroupsResponse.newBuilder();
     var groups = new TreeMap<String, ResourceGroup>();
-    groups.put(ResourceGroups.DEFAULT_NAME, defaultGroup(keyspace));
+    groups.put(ResourceGroups.DEFAULT_NAME, defaultGroup(request.getKeyspaceId()));
     for (var pair : found.getKvsList()) {
       try {
         var group = ResourceGroup.parseFrom(pair.getValue());
@@ -143,20 +149,23 @@ final class ResourceManagerService extends ResourceManagerGrpc.ResourceManagerIm
         return response.setError(undecodable(pair)).build();
       }
     }
+    groups.replaceAll((_, group) -> withUsage(group, request.getWithRuStats()));
     return response.addAllGroups(groups.values()).build();
   }
 
-  private static GetResourceGroupResponse toGroup(
-      GetResourceGroupRequest request, RangeResponse found) {
+  private GetResourceGroupResponse toGroup(GetResourceGroupRequest request, RangeResponse found) {
     var response = GetResourceGroupResponse.newBuilder();
     var name = request.getResourceGroupName();
     if (found.getKvsCount() == 0) {
       return isDefault(name)
-          ? response.setGroup(defaultGroup(request.getKeyspaceId())).build()
+          ? response
+              .setGroup(withUsage(defaultGroup(request.getKeyspaceId()), request.getWithRuStats()))
+              .build()
           : response.setError(notFound(name)).build();
     }
     try {
-      return response.setGroup(ResourceGroup.parseFrom(found.getKvs(0).getValue())).build();
+      var group = ResourceGroup.parseFrom(found.getKvs(0).getValue());
+      return response.setGroup(withUsage(group, request.getWithRuStats())).build();
     } catch (InvalidProtocolBufferException _) {
       return response.setError(undecodable(found.getKvs(0))).build();
     }
@@ -164,7 +173,7 @@ final class ResourceManagerService extends ResourceManagerGrpc.ResourceManagerIm
 
   private static ResourceGroup defaultGroup(KeyspaceIDValue keyspace) {
     return ResourceGroups.defaultGroup().toBuilder()
-        .setKeyspaceId(KeyspaceIDValue.newBuilder().setValue(keyspaceId(keyspace)))
+        .setKeyspaceId(KeyspaceIDValue.newBuilder().setValue(ResourceGroups.keyspaceId(keyspace)))
         .build();
   }
 
@@ -172,23 +181,13 @@ final class ResourceManagerService extends ResourceManagerGrpc.ResourceManagerIm
     return name.equals(ResourceGroups.DEFAULT_NAME);
   }
 
-  private static int keyspaceId(KeyspaceIDValue keyspace) {
-    return switch (keyspace.getKeyspaceCase()) {
-      case VALUE -> keyspace.getValue();
-      case KEYSPACE_IDENTITY -> keyspace.getKeyspaceIdentity().getKeyspaceId();
-      case KEYSPACE_NOT_SET -> NO_KEYSPACE;
-    };
-  }
-
-  private static String directory(KeyspaceIDValue keyspace) {
-    int id = keyspaceId(keyspace);
-    return id == NO_KEYSPACE
-        ? "resource_group/settings"
-        : "resource_group/keyspace/settings/" + Integer.toUnsignedString(id);
+  private ResourceGroup withUsage(ResourceGroup group, boolean isWanted) {
+    var key = ResourceGroups.key(group.getKeyspaceId(), group.getName());
+    return isWanted ? group.toBuilder().setRUStats(tokens.usage().of(key)).build() : group;
   }
 
   private static ByteString key(KeyspaceIDValue keyspace, String name) {
-    return ByteString.copyFromUtf8(directory(keyspace) + "/" + name);
+    return ByteString.copyFromUtf8(ResourceGroups.key(keyspace, name));
   }
 
   /// Clients match "resource group does not exist".

@@ -1,61 +1,70 @@
 package dev.cairn.pd.api.grpc.etcd;
 
-import dev.cairn.pd.service.resourcegroup.ResourceGroups;
+import dev.cairn.pd.service.etcd.EtcdCallback;
+import dev.cairn.pd.service.etcd.EtcdError;
+import dev.cairn.pd.service.resourcegroup.TokenServer;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.atomic.AtomicBoolean;
 import kvproto.resource_manager.TokenBucketsRequest;
 import kvproto.resource_manager.TokenBucketsResponse;
 
-/// One `AcquireTokenBuckets` stream. No group has a limit, so every request is granted in full.
-///
-/// Thread: the call's event loop.
-final class TokenBucketStream implements StreamObserver<TokenBucketsRequest> {
-  private final ServerCallStreamObserver<TokenBucketsResponse> out;
-  private boolean waitingForClient;
+/// One `AcquireTokenBuckets` stream. It fails once this member is no longer the leader.
+final class TokenBucketStream
+    implements StreamObserver<TokenBucketsRequest>, EtcdCallback<TokenBucketsResponse> {
+  private final LeaderGuard guard;
+  private final TokenServer tokens;
+  private final FlowControlledStream<TokenBucketsResponse> stream;
+  private final AtomicBoolean waitingForClient = new AtomicBoolean();
 
-  TokenBucketStream(StreamObserver<TokenBucketsResponse> out) {
-    this.out = (ServerCallStreamObserver<TokenBucketsResponse>) out;
-    this.out.disableAutoRequest();
-    this.out.setOnCancelHandler(() -> {});
-    this.out.setOnReadyHandler(this::readNextIfReady);
-    this.out.request(1);
+  TokenBucketStream(
+      LeaderGuard guard, TokenServer tokens, StreamObserver<TokenBucketsResponse> out) {
+    this.guard = guard;
+    this.tokens = tokens;
+    this.stream = new FlowControlledStream<>(out);
+    var call = (ServerCallStreamObserver<TokenBucketsResponse>) out;
+    call.setOnCancelHandler(stream::onCancel);
+    call.setOnReadyHandler(this::readNextIfReady);
   }
 
   @Override
   public void onNext(TokenBucketsRequest requests) {
-    var responses = TokenBucketsResponse.newBuilder();
-    for (var request : requests.getRequestsList()) {
-      var response =
-          responses.addResponsesBuilder().setResourceGroupName(request.getResourceGroupName());
-      if (request.hasKeyspaceId()) {
-        response.setKeyspaceId(request.getKeyspaceId());
-      }
-      for (var item : request.getRuItems().getRequestRUList()) {
-        response
-            .addGrantedRUTokensBuilder()
-            .getGrantedTokensBuilder()
-            .setSettings(ResourceGroups.UNLIMITED)
-            .setTokens(item.getValue());
-      }
+    var store = guard.store();
+    if (store == null) {
+      stream.fail(EtcdError.NO_LEADER);
+    } else if (stream.beginRequest()) {
+      store.range(
+          TokenServer.keysOf(requests),
+          new MappedCallback<>(this, found -> tokens.acquire(requests, found.getKvsList())));
     }
-    out.onNext(responses.build());
-    waitingForClient = true;
+  }
+
+  @Override
+  public void onResponse(TokenBucketsResponse response) {
+    stream.send(response);
+    waitingForClient.set(true);
     readNextIfReady();
   }
 
   /// Responses must not pile up for a client that does not read them.
   private void readNextIfReady() {
-    if (waitingForClient && out.isReady()) {
-      waitingForClient = false;
-      out.request(1);
+    if (stream.isReady() && waitingForClient.getAndSet(false)) {
+      stream.finishRequest();
     }
   }
 
   @Override
-  public void onError(Throwable thrown) {}
+  public void sendError(EtcdError error) {
+    stream.fail(error);
+  }
+
+  @Override
+  public void onError(Throwable thrown) {
+    stream.onCancel();
+  }
 
   @Override
   public void onCompleted() {
-    out.onCompleted();
+    stream.onHalfClose();
   }
 }

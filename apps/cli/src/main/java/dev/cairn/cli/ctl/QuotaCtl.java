@@ -1,0 +1,115 @@
+package dev.cairn.cli.ctl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.tools.io.PdHttpClient;
+import dev.cairn.tools.io.TextTable;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `cairn ctl quota`.
+@SuppressWarnings("FieldCanBeFinal") // picocli sets them
+@Command(
+    name = "quota",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Shows the rate limits that the stores enforce, and their use.",
+      "",
+      "A quota applies to a client certificate or a keyspace, across all stores. One request unit (RU) pays for 8 reads, 64 KiB read, 3 ms of a query, one write or 1 KiB written.",
+      ""
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  cairn ctl quota set --keyspace shop 5000",
+      "  cairn ctl quota set --name reports 200",
+      "  cairn ctl quota",
+      "  cairn ctl quota delete --name reports"
+    },
+    subcommands = {QuotaCtl.SetQuota.class, QuotaCtl.Delete.class})
+final class QuotaCtl implements Callable<Integer> {
+  private final Console console;
+
+  @Mixin private final CtlFlags flags = new CtlFlags();
+
+  QuotaCtl(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    var response = flags.http().get("/quotas");
+    var table = new TextTable("NAME", "KEYSPACE", "RU/S", "USED RU/S", "THROTTLED");
+    for (var quota : response) {
+      table.row(
+          quota.path("name").asText("-"),
+          quota.path("keyspace").asText("-"),
+          quota.path("ru_per_sec").asLong(),
+          Math.round(quota.path("used_ru_per_sec").asDouble()),
+          quota.path("throttled").asBoolean() ? "yes" : "no");
+    }
+    return flags.show(console, response, table);
+  }
+
+  /// Whose quota a command changes.
+  static final class TenantFlags {
+    @Option(
+        names = "--name",
+        paramLabel = "NAME",
+        description =
+            "The common name of a client certificate. Has an effect only with mutual TLS.")
+    private @Nullable String name;
+
+    @Option(names = "--keyspace", paramLabel = "NAME", description = "A keyspace of API V2.")
+    private @Nullable String keyspace;
+
+    ObjectNode toJson() {
+      return JsonNodeFactory.instance.objectNode().put("name", name).put("keyspace", keyspace);
+    }
+  }
+
+  /// `cairn ctl quota set`.
+  @Command(
+      name = "set",
+      mixinStandardHelpOptions = true,
+      description = "Sets the quota of a certificate name or a keyspace.")
+  static final class SetQuota extends PdChangeCommand {
+    @Mixin private final TenantFlags tenant = new TenantFlags();
+
+    @Parameters(paramLabel = "RU_PER_SEC", description = "Request units per second.")
+    private long rate;
+
+    SetQuota(Console console) {
+      super(console);
+    }
+
+    @Override
+    JsonNode send(PdHttpClient pd) {
+      return pd.send("POST", "/quotas", tenant.toJson().put("ru_per_sec", rate));
+    }
+  }
+
+  /// `cairn ctl quota delete`.
+  @Command(
+      name = "delete",
+      mixinStandardHelpOptions = true,
+      description = "Removes the quota of a certificate name or a keyspace.")
+  static final class Delete extends PdChangeCommand {
+    @Mixin private final TenantFlags tenant = new TenantFlags();
+
+    Delete(Console console) {
+      super(console);
+    }
+
+    @Override
+    JsonNode send(PdHttpClient pd) {
+      return pd.send("POST", "/quotas/delete", tenant.toJson());
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package dev.cairn.net.placement;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import kvproto.cairnpb.Definition;
+import kvproto.cairnpb.DefinitionsGrpc;
+import kvproto.cairnpb.DiscardHistoryRequest;
+import kvproto.cairnpb.DiscardHistoryResponse;
+import kvproto.cairnpb.GetDefinitionsRequest;
+import kvproto.cairnpb.GetDefinitionsResponse;
+import kvproto.cairnpb.PutDefinitionsRequest;
+import kvproto.cairnpb.PutDefinitionsResponse;
+
+/// The calls of `cairnpb.Definitions`. Each result is empty if PD is of a release without them.
+public record DefinitionsClient(PdClient pd, PdRetries retries) {
+  public CompletableFuture<Optional<GetDefinitionsResponse>> get(ByteString knownDigest) {
+    return call(
+        new PdCall<>(
+            DefinitionsGrpc.getGetDefinitionsMethod(),
+            header ->
+                GetDefinitionsRequest.newBuilder()
+                    .setHeader(header)
+                    .setKnownDigest(knownDigest)
+                    .build(),
+            GetDefinitionsResponse::getHeader));
+  }
+
+  public CompletableFuture<Optional<PutDefinitionsResponse>> put(List<Definition> definitions) {
+    return call(
+        new PdCall<>(
+            DefinitionsGrpc.getPutDefinitionsMethod(),
+            header ->
+                PutDefinitionsRequest.newBuilder()
+                    .setHeader(header)
+                    .addAllDefinitions(definitions)
+                    .build(),
+            PutDefinitionsResponse::getHeader));
+  }
+
+  public CompletableFuture<Optional<DiscardHistoryResponse>> discardHistory(long beforeTs) {
+    return call(
+        new PdCall<>(
+            DefinitionsGrpc.getDiscardHistoryMethod(),
+            header ->
+                DiscardHistoryRequest.newBuilder().setHeader(header).setBeforeTs(beforeTs).build(),
+            DiscardHistoryResponse::getHeader));
+  }
+
+  private <Q, R> CompletableFuture<Optional<R>> call(PdCall<Q, R> call) {
+    return pd.call(call, retries)
+        .thenApply(Optional::of)
+        .exceptionallyCompose(failure ->
+            LogTaskClient.isUnsupported(failure)
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : CompletableFuture.failedFuture(failure));
+  }
+}

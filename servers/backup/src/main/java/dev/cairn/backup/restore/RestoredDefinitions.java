@@ -1,0 +1,74 @@
+package dev.cairn.backup.restore;
+
+import com.google.common.collect.Sets;
+import dev.cairn.backup.format.DefinitionsFile;
+import dev.cairn.backup.format.DefinitionsFile.Item;
+import dev.cairn.backup.format.FullManifest;
+import dev.cairn.backup.format.FullManifest.Keyspace;
+import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.LogEvents;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.base.tso.Timestamps;
+import dev.cairn.engine.replicated.RawFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The definitions that belong to a restored state.
+///
+/// @param isRecorded false for a backup of a release that recorded only keyspaces
+/// @param uncertain the names of those that changed at about the restored time
+public record RestoredDefinitions(
+    boolean isRecorded, List<Keyspace> keyspaces, List<Item> items, List<String> uncertain) {
+  static RestoredDefinitions ofFull(ExternalStorage full, FullManifest manifest) {
+    return combine(manifest, readFull(full), null);
+  }
+
+  /// The last definitions up to `ts`. If the next change may have come before `ts`, what it added
+  /// is included: a spare definition does less harm than a missing one.
+  static RestoredDefinitions at(
+      long ts, ExternalStorage full, FullManifest manifest, ExternalStorage log) {
+    var times = LogEvents.DEFINITIONS.list(log);
+    var beforeTs = times.floor(ts);
+    var afterTs = times.higher(ts);
+    var before = readFull(full);
+    var after = afterTs == null ? null : LogEvents.DEFINITIONS.read(log, afterTs);
+    if (beforeTs != null && (before == null || Timestamps.isAfter(beforeTs, before.ts()))) {
+      before = LogEvents.DEFINITIONS.read(log, beforeTs);
+    }
+    return combine(
+        manifest, before, after != null && Timestamps.isBefore(after.sinceTs(), ts) ? after : null);
+  }
+
+  private static @Nullable DefinitionsFile readFull(ExternalStorage full) {
+    return JsonFile.read(full, DefinitionsFile.NAME, DefinitionsFile.class);
+  }
+
+  private static RestoredDefinitions combine(
+      FullManifest manifest, @Nullable DefinitionsFile before, @Nullable DefinitionsFile after) {
+    var keyspaces = new TreeMap<Integer, Keyspace>();
+    manifest.keyspaces().forEach(keyspace -> keyspaces.put(keyspace.id(), keyspace));
+    var items = new LinkedHashMap<String, Item>();
+    if (before != null) {
+      before.keyspaces().forEach(keyspace -> keyspaces.put(keyspace.id(), keyspace));
+      before.items().forEach(item -> items.put(item.describe(), item));
+    }
+    var uncertain = new TreeSet<String>();
+    if (after != null) {
+      Sets.symmetricDifference(Set.copyOf(items.values()), Set.copyOf(after.items()))
+          .forEach(item -> uncertain.add(item.describe()));
+      after.keyspaces().forEach(keyspace -> keyspaces.putIfAbsent(keyspace.id(), keyspace));
+      after.items().forEach(item -> items.putIfAbsent(item.describe(), item));
+    }
+    return new RestoredDefinitions(
+        before != null || after != null,
+        manifest.rawFormat() == RawFormat.V2
+            ? List.copyOf(keyspaces.values())
+            : manifest.keyspaces(),
+        List.copyOf(items.values()),
+        List.copyOf(uncertain));
+  }
+}
