@@ -6,6 +6,7 @@ import dev.cairn.benchmarks.operations.BackupBenchmark;
 import dev.cairn.benchmarks.operations.ElectionBenchmark;
 import dev.cairn.benchmarks.operations.HealthyDisksBenchmark;
 import dev.cairn.benchmarks.operations.PdBenchmark;
+import dev.cairn.benchmarks.operations.QuotaBenchmark;
 import dev.cairn.benchmarks.operations.SlowReadsBenchmark;
 import dev.cairn.benchmarks.ready.ReadyBenchmark;
 import dev.cairn.benchmarks.regions.ManyRegionsBenchmark;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Option;
       SustainedBenchmark.class,
       LargeBenchmark.class,
       OverloadBenchmark.class,
+      QuotaBenchmark.class,
       SqlBenchmark.class,
       ClientBenchmark.class,
       ManyRegionsBenchmark.class,

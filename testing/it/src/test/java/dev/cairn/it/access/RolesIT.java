@@ -11,12 +11,14 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.cairn.client.CairnClient;
 import dev.cairn.it.cluster.CairnClients;
+import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.pd.PdServer;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,6 +28,7 @@ import kvproto.kvrpcpb.Mutation;
 import kvproto.kvrpcpb.MvccGetByKeyRequest;
 import kvproto.kvrpcpb.MvccInfo;
 import kvproto.kvrpcpb.PrewriteRequest;
+import kvproto.kvrpcpb.RawBatchDeleteRequest;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawPutResponse;
@@ -38,6 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests what each role may do on a running cluster, directly, in batches and through forwarding.
@@ -130,6 +134,47 @@ final class RolesIT extends RefusalCases {
       }
     }
     assertThat(permitted).containsExactlyInAnyOrderElementsOf(ReviewedReads.BATCH_COMMANDS);
+  }
+
+  /// The requests claim keyspace 1 in their context.
+  @ParameterizedTest
+  @CsvSource({
+    "--name, false, certificate two",
+    "--name, true, certificate two",
+    "--keyspace, false, keyspace 2"
+  })
+  void aQuotaLimitsOnlyItsTenant(String flag, boolean forwarded, String tenant) {
+    assertThat(cluster.cairn("two", "ctl", "quota", "set", flag, "two", "9")).contains(DENIED);
+    assertThat(cluster.cairn("admin", "ctl", "quota", "set", flag, "two", "0"))
+        .contains("from 1 to");
+    assertThat(cluster.cairn("admin", "ctl", "quota", "set", flag, "two", "1")).startsWith("0 ");
+    try {
+      RealCluster.awaiting("a rejection")
+          .until(
+              () -> busyReason("two", 2, forwarded),
+              reason -> reason.contains("quota of " + tenant));
+      assertThat(busyReason("one", 1, forwarded)).isEmpty();
+      RealCluster.awaiting("a report")
+          .until(() -> cluster.cairn("admin", "ctl", "quota"), table -> table.contains("yes"));
+    } finally {
+      cluster.cairn("admin", "ctl", "quota", "delete", flag, "two");
+    }
+    RealCluster.awaiting("the end of the quota")
+        .until(() -> busyReason("two", 2, forwarded), String::isEmpty);
+  }
+
+  /// Sends a write that costs hundreds of request units and changes nothing.
+  private static String busyReason(String name, int keyspace, boolean forwarded) {
+    var key = RolesCluster.key('r', keyspace, "absent".repeat(1000));
+    var request =
+        RawBatchDeleteRequest.newBuilder()
+            .setContext(cluster.context(key))
+            .addAllKeys(Collections.nCopies(100, key));
+    return TikvGrpc.newBlockingStub(cluster.storeChannel(name, forwarded))
+        .rawBatchDelete(request.build())
+        .getRegionError()
+        .getServerIsBusy()
+        .getReason();
   }
 
   @Test

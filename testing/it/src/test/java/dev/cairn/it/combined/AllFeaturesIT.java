@@ -26,8 +26,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs three PD members and three stores on their own hosts, with mutual TLS, roles, API V2, log
-/// backup and GC, under every [Fault]. Then it destroys the cluster, restores it to the end and to
-/// a time during a fault, and checks what the clients of all roles saw and what was restored.
+/// backup, quotas and GC, under every [Fault]. Then it destroys the cluster, restores it to the end
+/// and to a time during a fault, and checks what the clients of all roles saw and what was
+/// restored.
 ///
 /// The seed chooses the [Settings] and the faults. `-Dit.combined.minutes=N` repeats the faults for
 /// at least that long.
@@ -97,6 +98,8 @@ final class AllFeaturesIT {
       backups.backUpFully();
       // After the full backup, so that only the log has these keys.
       BulkImport.run(cluster, network.home());
+      cluster.cairnUntilDone("ctl", "quota", "set", "--keyspace", "tenant", "3000");
+      cluster.cairnUntilDone("ctl", "quota", "set", "--name", "reader", "100");
       // Not earlier: on a busy machine, GC could pass a backup's timestamp before the command has
       // set its barrier. This life time is the shortest that the client allows for.
       cluster.cairnUntilDone("ctl", "config", "set", "gc-life-time", "10s");
@@ -111,6 +114,7 @@ final class AllFeaturesIT {
       nemesis.await("GC passes the first restore point", cluster::gcSafePoint, ts -> ts > past);
       nemesis.await("GC deletes records", cluster::hasCollectedGarbage, deleted -> deleted);
 
+      nemesis.await("quotas are charged", cluster::hasChargedQuotas, charged -> charged);
       load.stop();
       // These reads also remove the abandoned locks, which would delay the flush.
       for (var keyspace : Keyspace.values()) {
@@ -163,6 +167,9 @@ final class AllFeaturesIT {
     cluster.replace();
     var atEnd = restore(cluster, backups, restorePoints.getLast(), "");
     BulkImport.assertPresent(cluster);
+    assertThat(cluster.cairn("ctl", "quota"))
+        .containsPattern("tenant +3000")
+        .containsPattern("reader +- +100");
     var inPast = restore(cluster, backups, restorePoints.getFirst(), PAST);
     assertThat(cluster.servers().members()).allMatch(member -> member.process().isAlive());
     assertConsistent();

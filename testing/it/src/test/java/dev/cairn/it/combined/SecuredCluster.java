@@ -154,6 +154,12 @@ final class SecuredCluster implements AutoCloseable {
     return hasCounted("cairn_garbage_records_deleted_total ");
   }
 
+  boolean hasChargedQuotas() {
+    return Stream.of("keyspace 2", "certificate reader")
+        .allMatch(
+            tenant -> hasCounted("cairn_quota_request_units_total{tenant=\"" + tenant + "\"} "));
+  }
+
   boolean hasIngested() {
     return hasCounted("cairn_ingested_bytes_total ");
   }

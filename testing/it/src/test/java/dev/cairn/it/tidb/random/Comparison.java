@@ -15,6 +15,8 @@ record Comparison(
     Outcome tidb,
     Outcome tidbInStoreMode,
     boolean groupKeysLost) {
+  private static final boolean IS_QUICK = Boolean.getBoolean("it.tidb.quick");
+
   enum Verdict {
     /// All three agree.
     SAME,
@@ -35,13 +37,17 @@ record Comparison(
 
   static Comparison of(Query query, SqlSession cairn, SqlSession reference) {
     var unistore = query.run(reference);
+    var outcome = query.run(cairn);
+    if (IS_QUICK && outcome.matches(unistore)) {
+      return new Comparison(query, outcome, unistore, unistore, unistore, false);
+    }
     var tidb = query.run(reference, query.sqlWithoutPushdown());
     boolean groupKeysLost =
         query.shape().endsWith("GROUP BY $e")
             && !tidb.failed()
             && !unistore.matches(tidb)
             && reference.run("SHOW WARNINGS").toString().contains("Data truncated for column '%s'");
-    var outcome = query.run(cairn);
+
     var tidbInStoreMode =
         outcome.matches(unistore) || outcome.matches(tidb)
             ? tidb

@@ -18,6 +18,8 @@ public final class QueryGenerator {
           "",
           "STRICT_ALL_TABLES",
           "ALLOW_INVALID_DATES,NO_UNSIGNED_SUBTRACTION");
+  private static final List<String> COLLATIONS =
+      List.of("utf8mb4_general_ci", "utf8mb4_bin", "utf8mb4_0900_ai_ci", "utf8mb4_unicode_ci");
   private static final String HASH = "SELECT /*+ AGG_TO_COP() HASH_AGG() */ ";
   private static final String STREAM = "SELECT /*+ AGG_TO_COP() STREAM_AGG() */ ";
 
@@ -70,7 +72,21 @@ public final class QueryGenerator {
     boolean indexed =
         Vocabulary.COLUMNS.stream().anyMatch(c -> c.name().equals(first) && c.isIndexed());
     var index = indexed && random.nextInt(8) == 0 ? first : "";
-    return new Query(settings(), pick(random, SHAPES), term, table, index, rows());
+    var settings = settings();
+    var shape = pick(random, SHAPES);
+    return new Query(withOneResult(settings, shape, term), shape, term, table, index, rows());
+  }
+
+  /// Leaves out the settings under which no store can give one right result. TiDB orders a top-N
+  /// again, in date modes that it does not send, so the rows would depend on the Region layout. And
+  /// without chunks, it rounds a quotient that is a group key.
+  private static String withOneResult(String settings, String shape, Term term) {
+    if (shape.contains("ORDER BY $e")) {
+      return settings.replaceAll("(NO_ZERO_IN_DATE|NO_ZERO_DATE|ALLOW_INVALID_DATES),", "");
+    }
+    return shape.endsWith("GROUP BY $e") && term.sql().contains(" / ")
+        ? settings.replace("chunk_rpc = 0", "chunk_rpc = 1")
+        : settings;
   }
 
   private String scanShape(Column column, TermGenerator terms) {
@@ -106,12 +122,13 @@ public final class QueryGenerator {
   }
 
   private String settings() {
-    return "time_zone = '%s', sql_mode = '%s', div_precision_increment = %d, tidb_enable_chunk_rpc = %d, tidb_min_paging_size = %d"
+    return "time_zone = '%s', sql_mode = '%s', div_precision_increment = %d, tidb_enable_chunk_rpc = %d, tidb_min_paging_size = %d, collation_connection = '%s'"
         .formatted(
             pick(random, ZONES),
             pick(random, MODES),
             pick(random, List.of(4, 4, 4, 0, 9)),
             random.nextInt(6) == 0 ? 0 : 1,
-            random.nextInt(6) == 0 ? 4 : 128);
+            random.nextInt(6) == 0 ? 4 : 128,
+            pick(random, COLLATIONS));
   }
 }

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 /// | `it.tidb.queries` | 20,000 | the number of queries |
 /// | `it.tidb.families` | all | a regular expression for the families in `functions.txt`, and `scan` |
 /// | `it.tidb.explain` | `MISMATCH` | a regular expression for the verdicts to reduce and show |
+/// | `it.tidb.quick` | false | finds the same mismatches sooner, but counts `BOTH_STORES_DIFFER` as `SAME` |
 public final class RandomQueries {
   public static final int COUNT = Integer.getInteger("it.tidb.queries", 20_000);
 

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 
-/// A connection to a TiDB on loopback, as root. Not thread-safe.
+/// A connection to a TiDB on loopback. Not thread-safe.
 public final class SqlSession implements AutoCloseable {
   private static final String OPTIONS =
-      "?user=root&jdbcCompliantTruncation=false&tinyInt1isBit=false&socketTimeout=900000";
+      "&jdbcCompliantTruncation=false&tinyInt1isBit=false&socketTimeout=900000";
 
   static {
     // The driver would log every SQL error, and many are expected.
@@ -21,10 +21,17 @@ public final class SqlSession implements AutoCloseable {
 
   private final Connection connection;
 
-  /// Connects, or throws [IllegalStateException].
+  /// Connects as root.
   public SqlSession(int port) {
+    this(port, "root");
+  }
+
+  /// Connects, or throws [IllegalStateException].
+  public SqlSession(int port, String user) {
     try {
-      connection = DriverManager.getConnection("jdbc:mariadb://127.0.0.1:" + port + "/" + OPTIONS);
+      connection =
+          DriverManager.getConnection(
+              "jdbc:mariadb://127.0.0.1:" + port + "/?user=" + user + OPTIONS);
     } catch (SQLException e) {
       throw new IllegalStateException("cannot connect to TiDB on port " + port, e);
     }

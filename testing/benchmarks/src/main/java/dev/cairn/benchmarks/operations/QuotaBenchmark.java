@@ -1,0 +1,94 @@
+package dev.cairn.benchmarks.operations;
+
+import dev.cairn.benchmarks.harness.Benchmark;
+import dev.cairn.benchmarks.harness.CairnCluster;
+import dev.cairn.benchmarks.harness.Workspace;
+import dev.cairn.client.CairnClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Two keyspaces put small values at fixed rates with the Java client, which retries a rejected put
+/// until its timeout. One has a quota, and offers first most of it and then ten times as much.
+@Command(name = "quota", description = "A tenant at ten times its quota, beside another.")
+public final class QuotaBenchmark extends Benchmark {
+  private static final int FACTOR = 10;
+  private static final int NEIGHBOUR_PUTS_PER_SECOND = 100;
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  /// One unit, and a request of about 50 bytes.
+  private static final double UNITS_PER_PUT = 1.05;
+
+  @Option(names = "--quota", converter = Positive.class, description = "Request units per second.")
+  private int quota = 100;
+
+  @Option(names = "--seconds", converter = Positive.class, description = "Length of each phase.")
+  private int seconds = 20;
+
+  @Override
+  protected void run() throws IOException, InterruptedException {
+    try (var workspace = new Workspace()) {
+      var cluster =
+          CairnCluster.start(
+              workspace, "", "--set storage.api-version=2 --set storage.enable-ttl=true");
+      cluster.run("ctl keyspace create limited");
+      cluster.run("ctl keyspace create neighbour");
+      try (var limited = connect(cluster, "limited");
+          var neighbour = connect(cluster, "neighbour")) {
+        phase("warm-up without a quota", limited, neighbour, FACTOR);
+        cluster.run("ctl quota set --keyspace limited " + quota);
+        phase("warm-up", limited, neighbour, FACTOR);
+        for (int round = 0; round < 2; round++) {
+          phase("within the quota", limited, neighbour, 0.9);
+          phase("beyond the quota", limited, neighbour, FACTOR);
+        }
+      }
+    }
+  }
+
+  private static CairnClient connect(CairnCluster cluster, String keyspace) {
+    return CairnClient.builder(cluster.pd()).keyspace(keyspace).timeout(TIMEOUT).connect();
+  }
+
+  private void phase(String name, CairnClient limited, CairnClient neighbour, double factor) {
+    var other = CompletableFuture.supplyAsync(() -> offer(neighbour, NEIGHBOUR_PUTS_PER_SECOND));
+    double served =
+        offer(limited, factor * quota / UNITS_PER_PUT).getTotalCount() * UNITS_PER_PUT / seconds;
+    var latencies = other.join();
+    System.out.printf(
+        "%s: offered %.0f RU/s, served %.0f; neighbour: p50 %.1f ms, p99 %.1f ms, %d failed%n",
+        name,
+        factor * quota,
+        served,
+        latencies.getValueAtPercentile(50) / 1e6,
+        latencies.getValueAtPercentile(99) / 1e6,
+        (long) NEIGHBOUR_PUTS_PER_SECOND * seconds - latencies.getTotalCount());
+  }
+
+  /// Returns the latencies of the successful puts, each from the time at which it was due.
+  private Histogram offer(CairnClient client, double perSecond) {
+    var latencies = new Recorder(3);
+    var puts = new ArrayList<CompletableFuture<?>>();
+    long start = System.nanoTime();
+    for (int i = 0; i < perSecond * seconds; i++) {
+      long due = start + (long) (i * 1e9 / perSecond);
+      while (System.nanoTime() - due < 0) {
+        LockSupport.parkNanos(due - System.nanoTime());
+      }
+      puts.add(
+          client
+              .raw()
+              .async()
+              .put("key" + i, "value")
+              .thenRun(() -> latencies.recordValue(System.nanoTime() - due)));
+    }
+    puts.forEach(put -> put.handle((_, _) -> true).join());
+    return latencies.getIntervalHistogram();
+  }
+}
