@@ -21,6 +21,7 @@ enum CollationId {
   UTF8MB4_ZH_PINYIN_TIDB_AS_CS(2048, CharacterSet.UTF8MB4, null),
   GBK_BIN(87, CharacterSet.GBK, Collation.GBK_BIN),
   GBK_CHINESE_CI(28, CharacterSet.GBK, Collation.GBK_CHINESE_CI),
+  GB18030_MIXED(SqlType.MIXED_GB18030_ID, CharacterSet.GB18030, Collation.PADDED_BIN),
   GB18030_BIN(249, CharacterSet.GB18030, Collation.GB18030_BIN),
   GB18030_CHINESE_CI(248, CharacterSet.GB18030, Collation.GB18030_CHINESE_CI);
 

@@ -130,4 +130,12 @@ public record Call(
   public Expression withNulls(RowFunction function) {
     return new RowExpression(this, RowExpression.NullHandling.PASS, function);
   }
+
+  /// Like [#withNulls], for a function that is NULL if its first argument is. Row by row, the
+  /// others are then not evaluated.
+  public Expression withLaterNulls(RowFunction function) {
+    return rowByRow
+        ? new RowExpression(this, RowExpression.NullHandling.STOP_AT_FIRST, function)
+        : withNulls(function);
+  }
 }

@@ -27,6 +27,8 @@ final class RowExpression implements Expression {
     STOP,
     /// The result is NULL, but all arguments are evaluated.
     PROPAGATE,
+    /// [#STOP] for the first argument, and [#PASS] for the others.
+    STOP_AT_FIRST,
     /// The function decides.
     PASS
   }
@@ -85,10 +87,13 @@ final class RowExpression implements Expression {
   private Rows evaluateArguments(Batch batch, Rows rows) {
     var computed = rows;
     for (int i = 0; i < row.count(); i++) {
-      var needed = nullHandling == NullHandling.STOP ? computed : rows;
+      var needed = nullHandling == NullHandling.PROPAGATE ? rows : computed;
       var argument = call.argument(i).evaluate(batch, needed);
       row.arguments[i] = argument;
-      if (nullHandling != NullHandling.PASS && hasNull(argument, computed)) {
+      boolean passesNull =
+          nullHandling == NullHandling.PASS
+              || (nullHandling == NullHandling.STOP_AT_FIRST && i > 0);
+      if (!passesNull && hasNull(argument, computed)) {
         remaining.setFiltered(computed, number -> !argument.isNull(number));
         computed = remaining;
       }

@@ -28,9 +28,11 @@ public final class ExpressionCompiler {
 
   /// After an error in an argument of a conditional function, TiDB evaluates it again row by row.
   private static final Set<ScalarFuncSig> RETRIED_ROW_BY_ROW =
-      Arrays.stream(ScalarFuncSig.values())
-          .filter(sig -> sig.name().matches("(If|CaseWhen|Coalesce).*|Logical(And|Or)"))
-          .collect(Collectors.toUnmodifiableSet());
+      signatures("(If|CaseWhen|Coalesce).*|Logical(And|Or)");
+
+  /// The others report an error in their first argument at once.
+  private static final Set<ScalarFuncSig> FIRST_RETRIED_ROW_BY_ROW =
+      signatures("(CaseWhen|Coalesce).*");
 
   /// After an error in their argument, TiDB evaluates it with its row code for the whole batch.
   private static final Set<ScalarFuncSig> TIME_FIELDS =
@@ -175,11 +177,12 @@ public final class ExpressionCompiler {
   }
 
   private Expression call(Expr expr, int depth, boolean rowByRow) {
-    boolean argumentsRowByRow = rowByRow || RETRIED_ROW_BY_ROW.contains(expr.getSig());
+
     var arguments = new ArrayList<Expression>(expr.getChildrenCount());
     for (var child : expr.getChildrenList()) {
       if (child.getTp() != ExprType.ValueList) {
-        var argument = compile(child, depth + 1, argumentsRowByRow);
+        var retried = arguments.isEmpty() ? FIRST_RETRIED_ROW_BY_ROW : RETRIED_ROW_BY_ROW;
+        var argument = compile(child, depth + 1, rowByRow || retried.contains(expr.getSig()));
         arguments.add(
             TIME_FIELDS.contains(expr.getSig()) && !neverVectorized
                 ? new RetriedArgument(argument, () -> compileRowByRow(child))
@@ -199,9 +202,15 @@ public final class ExpressionCompiler {
     if (expr.getFieldType().getArray()) {
       throw RequestException.unsupported("an array as the result of " + expr.getSig());
     }
-    var type = SqlType.of(expr.getFieldType());
+    var type = SqlType.ofResult(expr.getSig(), expr.getFieldType());
     return Functions.TABLE.compile(
         new Call(
             expr.getSig(), type, arguments, expr.getVal(), context, rowByRow, neverVectorized));
+  }
+
+  private static Set<ScalarFuncSig> signatures(String pattern) {
+    return Arrays.stream(ScalarFuncSig.values())
+        .filter(sig -> sig.name().matches(pattern))
+        .collect(Collectors.toUnmodifiableSet());
   }
 }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import kvproto.tipb.ColumnInfo;
 import kvproto.tipb.FieldType;
+import kvproto.tipb.ScalarFuncSig;
 
 /// The type of a column or an expression.
 ///
@@ -27,7 +28,10 @@ public record SqlType(
   /// The ids of the collations of ascii, latin1, gbk and gb18030.
   private static final Set<Integer> NON_UTF8_COLLATIONS = Set.of(65, 47, 28, 87, 248, 249);
 
-  /// For each collation of utf8mb4, the same one of utf8, or else utf8's default.
+  /// For each collation of utf8mb4, the same one of utf8, or else utf8's default. Cairn's own id
+  /// for text in gb18030 that compares as `utf8mb4_bin`.
+  public static final int MIXED_GB18030_ID = 4096;
+
   private static final Map<Integer, Integer> TO_UTF8 =
       Map.of(46, 83, 45, 33, 224, 192, 255, 83, 309, 83, 2048, 83);
 
@@ -51,6 +55,16 @@ public record SqlType(
         type.getDecimal(),
         code.evalType() == EvalType.STRING ? collationOf(type) : type.getCollate(),
         type.getElemsList());
+  }
+
+  /// The type of a function's result. Where the two collations of gb18030 meet, TiDB derives
+  /// `utf8mb4_bin` and keeps the character set.
+  public static SqlType ofResult(ScalarFuncSig function, FieldType type) {
+    boolean isMixed =
+        type.getCollate() == -46
+            && type.getCharset().equals("gb18030")
+            && !function.name().startsWith("Cast");
+    return isMixed ? of(type).withCollation(-MIXED_GB18030_ID) : of(type);
   }
 
   public static SqlType of(ColumnInfo column) {

@@ -10,6 +10,7 @@ import dev.cairn.coprocessor.type.TypeCode;
 import java.util.Arrays;
 import java.util.List;
 import kvproto.tipb.FieldType;
+import kvproto.tipb.ScalarFuncSig;
 import org.junit.jupiter.api.Test;
 
 class CollationTest {
@@ -103,6 +104,18 @@ class CollationTest {
     assertThat(sent("gbk", -87).collation()).isEqualTo(-87);
     assertThat(sent("utf8mb4", -45).collation()).isEqualTo(-45);
     assertThat(sent("latin1", 45).collation()).isEqualTo(47);
+  }
+
+  @Test
+  void aMixOfTheCollationsOfGb18030ComparesAsUtf8Bytes() {
+    var sent =
+        FieldType.newBuilder()
+            .setTp(TypeCode.VAR_STRING.code())
+            .setCharset("gb18030")
+            .setCollate(-46);
+    var type = SqlType.ofResult(ScalarFuncSig.CaseWhenString, sent.build());
+    assertThat(Collation.of(type)).isEqualTo(Collation.PADDED_BIN);
+    assertThat(CharacterSet.of(type)).isEqualTo(CharacterSet.GB18030);
   }
 
   @Test

@@ -61,7 +61,7 @@ final class JsonConstructors {
   private static Expression write(Call call, Mode mode) {
     var paths = new PathArguments(call);
     return expectPathsAndValues(call)
-        .withNulls(row -> {
+        .withLaterNulls(row -> {
           expectEdit(call, row);
           var all = paths.all(row, 2);
           if (all != null) {
@@ -73,7 +73,7 @@ final class JsonConstructors {
   private static Expression append(Call call) {
     var paths = new PathArguments(call);
     return expectPathsAndValues(call)
-        .withNulls(row -> {
+        .withLaterNulls(row -> {
           expectEdit(call, row);
           var document = value(row, 0);
           for (int i = 1; i < row.count(); i += 2) {

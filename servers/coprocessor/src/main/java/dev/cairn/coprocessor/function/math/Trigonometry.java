@@ -50,6 +50,9 @@ final class Trigonometry {
 
   private static final double TAN_THREE_EIGHTHS_PI = 2.414213562373095;
 
+  /// With the bits that Go gives it, which show in TiDB's row format.
+  private static final double NOT_A_NUMBER = Double.longBitsToDouble(0x7FF8000000000001L);
+
   private Trigonometry() {}
 
   static double sin(double x) {
@@ -63,7 +66,7 @@ final class Trigonometry {
   /// The sine of `x` plus a number of right angles.
   private static double shiftedSine(double x, int rightAngles) {
     if (!Double.isFinite(x)) {
-      return Double.NaN;
+      return NOT_A_NUMBER;
     }
     var angle = Angle.of(x);
     int quadrant = angle.quadrant() + rightAngles;
@@ -78,7 +81,7 @@ final class Trigonometry {
 
   static double tan(double x) {
     if (!Double.isFinite(x)) {
-      return Double.NaN;
+      return NOT_A_NUMBER;
     }
     var angle = Angle.of(Math.abs(x));
     double value = angle.rest();

@@ -22,6 +22,7 @@ final class InList implements Expression {
   private final Column result = new Column(EvalType.INT);
   private final @Nullable ConstantSet constants;
   private final boolean hasNullConstant;
+  private final Rows open = new Rows();
 
   /// A candidate that is compared row by row.
   private record Candidate(Expression expression, OperandOrder order) {}
@@ -76,7 +77,14 @@ final class InList implements Expression {
       }
     }
     for (var candidate : computed) {
-      match(values, candidate.expression.evaluate(batch, rows), candidate.order, rows);
+      open.setFiltered(
+          rows, row -> !values.isNull(row) && (result.isNull(row) || result.getLong(row) != 1));
+      // Row by row, TiDB evaluates no candidate that cannot change the result.
+      match(
+          values,
+          candidate.expression.evaluate(batch, call.rowByRow() ? open : rows),
+          candidate.order,
+          open);
     }
     return result;
   }
@@ -84,9 +92,6 @@ final class InList implements Expression {
   private void match(Column values, Column candidates, OperandOrder order, Rows rows) {
     for (int i = 0; i < rows.size(); i++) {
       int row = rows.get(i);
-      if (values.isNull(row) || (!result.isNull(row) && result.getLong(row) == 1)) {
-        continue;
-      }
       if (candidates.isNull(row)) {
         result.setNull(row);
       } else if (order.compare(values, candidates, row) == 0) {

@@ -8,6 +8,7 @@ import dev.cairn.coprocessor.context.SqlException;
 import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.FunctionTable;
 import dev.cairn.coprocessor.expression.Row;
+import dev.cairn.coprocessor.expression.RowFunction;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import kvproto.tipb.ScalarFuncSig;
@@ -25,11 +26,16 @@ final class ConcatFunctions {
     table.add(
         "concat",
         ScalarFuncSig.Concat,
-        call -> strings(call, 1).withNulls(row -> concat(row, call.context())));
+        call -> {
+          RowFunction concat = row -> concat(row, call.context());
+          return call.rowByRow()
+              ? strings(call, 1).strict(concat)
+              : strings(call, 1).withNulls(concat);
+        });
     table.add(
         "concat_ws",
         ScalarFuncSig.ConcatWS,
-        call -> strings(call, 2).withNulls(row -> concatWithSeparator(row, call.context())));
+        call -> strings(call, 2).withLaterNulls(row -> concatWithSeparator(row, call.context())));
     table.add(
         "space",
         ScalarFuncSig.Space,

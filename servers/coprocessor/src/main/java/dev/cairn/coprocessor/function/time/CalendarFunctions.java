@@ -72,7 +72,7 @@ final class CalendarFunctions {
 
   private static Expression weekWithMode(Call call) {
     return call.expect(EvalType.INT, EvalType.DATETIME, EvalType.INT)
-        .withNulls(row -> {
+        .withLaterNulls(row -> {
           if (!row.isNull(0)) {
             setWeek(call, row, row.isNull(1) ? 0 : row.integer(1));
           }

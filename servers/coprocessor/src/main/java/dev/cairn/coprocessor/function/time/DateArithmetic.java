@@ -100,7 +100,15 @@ final class DateArithmetic {
       return call.argument(0);
     }
     return call.step(0, SqlType.of(TypeCode.DATETIME))
-        .strict(TimeArguments.reporting(call, row -> row.setDateTime(parseDate(row))));
+        .strict(TimeArguments.reporting(call, row -> row.setDateTime(checked(parseDate(row)))));
+  }
+
+  /// TiDB's row code refuses a zero month or day before it reads the interval.
+  private DateTime checked(DateTime date) {
+    if (call.rowByRow() && date.hasZeroMonthOrDay()) {
+      throw TimeErrors.incorrectDateTime(date.toString());
+    }
+    return date;
   }
 
   /// The second argument, with a string or a decimal reduced to the text that the unit takes.

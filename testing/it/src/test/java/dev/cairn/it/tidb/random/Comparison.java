@@ -2,6 +2,7 @@ package dev.cairn.it.tidb.random;
 
 import dev.cairn.it.tidb.sql.Outcome;
 import dev.cairn.it.tidb.sql.SqlSession;
+import java.util.stream.Stream;
 
 /// One query's outcomes on Cairn, on unistore, and with TiDB evaluating it without pushdown.
 ///
@@ -17,6 +18,9 @@ record Comparison(
     boolean groupKeysLost) {
   private static final boolean IS_QUICK = Boolean.getBoolean("it.tidb.quick");
 
+  /// TiDB's row code reports this overflow too, but its vectorized code returns the argument.
+  private static final String OVERFLOWING_COTANGENT = "cot(0." + "0".repeat(308);
+
   enum Verdict {
     /// All three agree.
     SAME,
@@ -31,6 +35,9 @@ record Comparison(
     /// TiDB reports a bug of its own with either plan, or fails to size a `BIT` result, so there is
     /// nothing to compare with.
     REFERENCE_BUG,
+    /// A statement failed, and the difference is only in which row's error ended it; see
+    /// [RowByRow].
+    ERROR_OF_ANOTHER_ROW,
     /// Cairn agrees with neither.
     MISMATCH
   }
@@ -55,6 +62,10 @@ record Comparison(
     return new Comparison(query, outcome, unistore, tidb, tidbInStoreMode, groupKeysLost);
   }
 
+  boolean hasFailure() {
+    return cairn.failed() || unistore.failed() || tidb.failed();
+  }
+
   Verdict verdict() {
     if (cairn.matches(unistore)) {
       return cairn.matches(tidb) ? Verdict.SAME : Verdict.BOTH_STORES_DIFFER;
@@ -68,6 +79,7 @@ record Comparison(
     return (isBugReport(unistore) && isBugReport(tidb))
             || onlyTidbFailsToSizeBits()
             || groupKeysLost
+            || cairn.message().contains(OVERFLOWING_COTANGENT)
         ? Verdict.REFERENCE_BUG
         : Verdict.MISMATCH;
   }
@@ -78,8 +90,12 @@ record Comparison(
     return tidb.message().equals("Invalid byteSize") && !cairn.failed() && !unistore.failed();
   }
 
+  /// A request to report a bug, an unhandled error of Go's library, or a message without its
+  /// values.
   private static boolean isBugReport(Outcome outcome) {
-    return outcome.failed() && outcome.message().contains("please contact the TiDB team");
+    return outcome.failed()
+        && Stream.of("please contact the TiDB team", "strconv.Atoi", "column '%s' at row %d")
+            .anyMatch(outcome.message()::contains);
   }
 
   String describe() {

@@ -60,6 +60,10 @@ public record Query(
     return new Query(settings.replace("ALLOW_INVALID_DATES,", ""), shape, term, table, index, rows);
   }
 
+  Query where(String condition, String otherIndex) {
+    return new Query(settings, shape, term, table, otherIndex, condition);
+  }
+
   Query onRows(int first, int last) {
     // By `id`, TiDB would read a single row with a point get.
     return new Query(settings, shape, term, table, index, "n BETWEEN " + first + " AND " + last);

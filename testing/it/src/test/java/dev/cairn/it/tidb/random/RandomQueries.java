@@ -69,8 +69,13 @@ public final class RandomQueries {
     for (int i = 0; i < COUNT; i++) {
       var query = generator.next();
       var comparison = Comparison.of(query, cairn, reference);
-      report.count(comparison);
-      if (comparison.verdict().name().matches(shown)) {
+      var verdict =
+          comparison.verdict() == Verdict.MISMATCH
+                  && new RowByRow(cairn, reference).explains(comparison)
+              ? Verdict.ERROR_OF_ANOTHER_ROW
+              : comparison.verdict();
+      report.count(comparison, verdict);
+      if (verdict.name().matches(shown)) {
         var reduced = reducer.smallestTerm(comparison);
         report.addDifference(reduced, () -> reducer.describeOnFewRows(reduced));
       }

@@ -18,8 +18,8 @@ public final class Report {
   private int explained;
   private int pushedDown;
 
-  synchronized void count(Comparison comparison) {
-    verdicts.merge(comparison.verdict(), 1, Integer::sum);
+  synchronized void count(Comparison comparison, Verdict verdict) {
+    verdicts.merge(verdict, 1, Integer::sum);
     errors += comparison.unistore().failed() ? 1 : 0;
   }
 

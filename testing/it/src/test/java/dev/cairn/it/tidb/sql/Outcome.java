@@ -32,7 +32,9 @@ public record Outcome(List<String> rows, int errorCode, String message) {
   private boolean standsFor(Outcome other) {
     return message.equals(other.message)
         || (message.endsWith(REGEXP_ERROR)
-            && (other.message.endsWith(REGEXP_ERROR) || message.contains(other.message)));
+            && (other.message.endsWith(REGEXP_ERROR)
+                || message.contains(other.message)
+                || message.contains(":" + other.errorCode + "]")));
   }
 
   /// The error, or the first rows that the other outcome lacks.
