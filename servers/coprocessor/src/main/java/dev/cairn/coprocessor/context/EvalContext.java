@@ -7,6 +7,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The settings of one statement, and the warnings that it has raised. Not thread-safe.
 public final class EvalContext {
@@ -129,10 +130,38 @@ public final class EvalContext {
     try {
       return first.get();
     } catch (SqlException _) {
-      warnings.subList(size, warnings.size()).clear();
-      warningCount = count;
+      dropWarnings(size, count);
       return fallback.get();
     }
+  }
+
+  /// The result of `trial`, or null if it raises an error or a warning. Neither is kept.
+  public <T> @Nullable T unlessRaised(Supplier<T> trial) {
+    int size = warnings.size();
+    long count = warningCount;
+    try {
+      var result = trial.get();
+      return warningCount == count ? result : null;
+    } catch (SqlException _) {
+      return null;
+    } finally {
+      dropWarnings(size, count);
+    }
+  }
+
+  public <T> T withoutWarnings(Supplier<T> work) {
+    int size = warnings.size();
+    long count = warningCount;
+    try {
+      return work.get();
+    } finally {
+      dropWarnings(size, count);
+    }
+  }
+
+  private void dropWarnings(int keptSize, long keptCount) {
+    warnings.subList(keptSize, warnings.size()).clear();
+    warningCount = keptCount;
   }
 
   /// The first warnings.

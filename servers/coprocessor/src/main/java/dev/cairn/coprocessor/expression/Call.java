@@ -9,6 +9,7 @@ import dev.cairn.coprocessor.type.TypeCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import kvproto.tipb.ScalarFuncSig;
 
 /// One use of a scalar function in a plan.
@@ -58,6 +59,24 @@ public record Call(
         context,
         rowByRow,
         neverVectorized);
+  }
+
+  /// Row by row, TiDB checks some arguments before it evaluates the next. `isValid` gets a row of
+  /// only that argument, which may be NULL. If it returns false, the argument becomes NULL.
+  public Call checkingEarly(int argument, Predicate<Row> isValid) {
+    if (!rowByRow) {
+      return this;
+    }
+    var checked = new ArrayList<>(arguments);
+    checked.set(
+        argument,
+        step(argument, argumentType(argument))
+            .withNulls(row -> {
+              if (isValid.test(row)) {
+                row.setArgument(0);
+              }
+            }));
+    return withArguments(checked);
   }
 
   public SqlType argumentType(int index) {

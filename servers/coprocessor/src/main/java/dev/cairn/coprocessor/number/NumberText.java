@@ -85,11 +85,19 @@ public final class NumberText {
   }
 
   public static Decimal toDecimal(byte[] bytes, EvalContext context) {
+    return toDecimal(bytes, context, false);
+  }
+
+  /// @param rowByRow whether to word an error as TiDB's row code does
+  public static Decimal toDecimal(byte[] bytes, EvalContext context, boolean rowByRow) {
     var text = trim(bytes);
     var parsed = DecimalParser.parse(text.getBytes(StandardCharsets.UTF_8));
     switch (parsed.loss()) {
       case NONE -> {}
-      case TRUNCATED -> context.onTruncation(SqlException.dataTruncated());
+      case TRUNCATED ->
+          context.onTruncation(
+              rowByRow ? SqlException.truncated("DECIMAL", text) : SqlException.dataTruncated(),
+              SqlException.dataTruncated());
       case NOT_A_NUMBER ->
           context.onTruncation(
               SqlException.truncated("DECIMAL", text.substring(skipSign(text, 0))));

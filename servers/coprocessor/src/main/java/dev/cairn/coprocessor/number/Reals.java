@@ -27,7 +27,7 @@ public final class Reals {
     if (Math.abs(rounded) > TWO_TO_63) {
       context.onTruncation(overflow(rounded, "bigint"));
     }
-    return (long) rounded;
+    return Double.isNaN(rounded) ? Long.MIN_VALUE : (long) rounded;
   }
 
   /// The same for an unsigned result. A negative value wraps around, except in an INSERT.

@@ -183,7 +183,7 @@ public final class ExecutorCompiler {
       if (!item.hasExpr()) {
         throw RequestException.malformed("a sort key has no expression");
       }
-      keys.add(new SortKey(expressions.compile(item.getExpr()), item.getDesc()));
+      keys.add(new SortKey(expressions.compileSortKey(item.getExpr()), item.getDesc()));
     }
     return keys;
   }

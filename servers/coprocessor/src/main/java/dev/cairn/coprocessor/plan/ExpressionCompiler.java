@@ -36,11 +36,13 @@ public final class ExpressionCompiler {
 
   /// After an error in their argument, TiDB evaluates it with its row code for the whole batch.
   private static final Set<ScalarFuncSig> TIME_FIELDS =
-      Set.of(
-          ScalarFuncSig.Hour,
-          ScalarFuncSig.Minute,
-          ScalarFuncSig.Second,
-          ScalarFuncSig.MicroSecond);
+      signatures("Hour|Minute|Second|MicroSecond|UnixTimestamp(Int|Dec)");
+
+  /// Each level can double the work. Deeper conditional functions start with the row code.
+  private static final int RETRY_DEPTH_MAX = 3;
+
+  /// Their value for a partly zero date differs between the two kinds of code.
+  private static final Set<ScalarFuncSig> WEEKS = signatures("Week(With.*|OfYear)");
 
   private final List<SqlType> input;
   private final EvalContext context;
@@ -48,6 +50,9 @@ public final class ExpressionCompiler {
 
   /// [Call#neverVectorized] for the expression that is being compiled.
   private boolean neverVectorized;
+
+  /// The number of enclosing [RetriedConditional]s.
+  private int retryDepth;
 
   /// @param input the types of the columns that the expressions may refer to
   public ExpressionCompiler(List<SqlType> input, EvalContext context) {
@@ -59,17 +64,24 @@ public final class ExpressionCompiler {
     return compileRoot(expr, false);
   }
 
+  /// TiDB sorts by a column of the key's type, in which a computed FLOAT has single precision.
+  Expression compileSortKey(Expr expr) {
+    var key = compile(expr);
+    if (expr.getTp() != ExprType.ScalarFunc || key.type().code() != TypeCode.FLOAT) {
+      return key;
+    }
+    columnCount++;
+    return new Call(expr.getSig(), key.type(), List.of(key), expr.getVal(), context)
+        .strict(row -> row.setReal((float) row.real(0)));
+  }
+
   /// The arguments of an aggregate, or the group keys.
   List<Expression> compileAggregateArguments(List<Expr> exprs) {
     return exprs.stream().map(this::aggregateArgument).toList();
   }
 
   List<Expression> compileAll(List<Expr> exprs) {
-    var expressions = new ArrayList<Expression>(exprs.size());
-    for (var expr : exprs) {
-      expressions.add(compile(expr));
-    }
-    return expressions;
+    return exprs.stream().map(this::compile).toList();
   }
 
   /// The INT conditions of a selection. If TiDB evaluates one of them row by row, it does so for
@@ -176,15 +188,31 @@ public final class ExpressionCompiler {
     return new ColumnReference((int) offset, input.get((int) offset));
   }
 
+  private static boolean hasWeek(Expr expr) {
+    for (var child : expr.getChildrenList()) {
+      if (hasWeek(child)) {
+        return true;
+      }
+    }
+    return WEEKS.contains(expr.getSig());
+  }
+
   private Expression call(Expr expr, int depth, boolean rowByRow) {
+    boolean isConditional = RETRIED_ROW_BY_ROW.contains(expr.getSig());
+    boolean isRetried =
+        isConditional && !rowByRow && !neverVectorized && retryDepth < RETRY_DEPTH_MAX;
+    int firstBranch = FIRST_RETRIED_ROW_BY_ROW.contains(expr.getSig()) ? 0 : 1;
+    int outerDepth = retryDepth;
 
     var arguments = new ArrayList<Expression>(expr.getChildrenCount());
     for (var child : expr.getChildrenList()) {
       if (child.getTp() != ExprType.ValueList) {
-        var retried = arguments.isEmpty() ? FIRST_RETRIED_ROW_BY_ROW : RETRIED_ROW_BY_ROW;
-        var argument = compile(child, depth + 1, rowByRow || retried.contains(expr.getSig()));
+        boolean isBranch = isConditional && arguments.size() >= firstBranch;
+        retryDepth = isRetried ? outerDepth + 1 : outerDepth;
+        var argument = compile(child, depth + 1, rowByRow || (isBranch && !isRetried));
+        retryDepth = outerDepth;
         arguments.add(
-            TIME_FIELDS.contains(expr.getSig()) && !neverVectorized
+            TIME_FIELDS.contains(expr.getSig()) && !(neverVectorized && rowByRow)
                 ? new RetriedArgument(argument, () -> compileRowByRow(child))
                 : argument);
       } else if (arguments.isEmpty()) {
@@ -203,9 +231,18 @@ public final class ExpressionCompiler {
       throw RequestException.unsupported("an array as the result of " + expr.getSig());
     }
     var type = SqlType.ofResult(expr.getSig(), expr.getFieldType());
-    return Functions.TABLE.compile(
-        new Call(
-            expr.getSig(), type, arguments, expr.getVal(), context, rowByRow, neverVectorized));
+    var function =
+        Functions.TABLE.compile(
+            new Call(
+                expr.getSig(), type, arguments, expr.getVal(), context, rowByRow, neverVectorized));
+    return isRetried
+        ? new RetriedConditional(
+            new RetriedArgument(function, () -> compileRowByRow(expr)),
+            arguments,
+            firstBranch,
+            hasWeek(expr),
+            context)
+        : function;
   }
 
   private static Set<ScalarFuncSig> signatures(String pattern) {

@@ -126,7 +126,9 @@ final class Cast {
     return row ->
         setDecimal(
             row,
-            isClamped(row.bytes(0)) ? Decimal.ZERO : NumberText.toDecimal(row.bytes(0), context));
+            isClamped(row.bytes(0))
+                ? Decimal.ZERO
+                : NumberText.toDecimal(row.bytes(0), context, call.rowByRow()));
   }
 
   RowFunction stringToString() {

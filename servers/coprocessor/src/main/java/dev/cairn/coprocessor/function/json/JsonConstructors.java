@@ -45,17 +45,25 @@ final class JsonConstructors {
 
   private static Expression object(Call call) {
     checkPairs(call, 0);
-    return call.expect(JSON, 0, ANY, i -> i % 2 == 0 ? STRING : JSON)
-        .withNulls(row -> {
-          var members = JsonValue.noMembers();
-          for (int i = 0; i < row.count(); i += 2) {
-            if (row.isNull(i)) {
-              throw JsonErrors.nullKey();
-            }
-            members.put(row.bytes(i), value(row, i + 1));
-          }
-          set(row, JsonValues.checkDepth(JsonValues.ofObject(members)));
-        });
+    var checked = call.expect(JSON, 0, ANY, i -> i % 2 == 0 ? STRING : JSON);
+    for (int i = 0; i < call.arguments().size(); i += 2) {
+      checked = checked.checkingEarly(i, row -> checkKey(row, 0));
+    }
+    return checked.withNulls(row -> {
+      var members = JsonValue.noMembers();
+      for (int i = 0; i < row.count(); i += 2) {
+        checkKey(row, i);
+        members.put(row.bytes(i), value(row, i + 1));
+      }
+      set(row, JsonValues.checkDepth(JsonValues.ofObject(members)));
+    });
+  }
+
+  private static boolean checkKey(Row row, int argument) {
+    if (row.isNull(argument)) {
+      throw JsonErrors.nullKey();
+    }
+    return true;
   }
 
   private static Expression write(Call call, Mode mode) {

@@ -11,7 +11,7 @@ import dev.cairn.coprocessor.number.Reals;
 import java.util.function.DoubleBinaryOperator;
 import kvproto.tipb.ScalarFuncSig;
 
-/// Arithmetic on doubles. An infinite result is an error.
+/// Arithmetic on doubles. An infinite result is an error, and so is a sum that is NaN.
 final class RealArithmetic {
   private RealArithmetic() {}
 
@@ -44,7 +44,8 @@ final class RealArithmetic {
 
   private static void apply(Row row, String symbol, DoubleBinaryOperator operator) {
     double result = operator.applyAsDouble(row.real(0), row.real(1));
-    if (Double.isInfinite(result)) {
+    boolean isSum = symbol.equals("+") || symbol.equals("-");
+    if (Double.isInfinite(result) || (isSum && Double.isNaN(result))) {
       var left = Reals.toGeneralString(row.real(0));
       var right = Reals.toGeneralString(row.real(1));
       throw SqlException.outOfRange("DOUBLE", "(%s %s %s)".formatted(left, symbol, right));

@@ -58,12 +58,12 @@ final class RealFunctions {
     return partial(_ -> true, function);
   }
 
-  /// A function that is NULL outside its domain.
+  /// A function that is NULL outside its domain. NaN, which vector distances can give, passes.
   private static ScalarFunction partial(DoublePredicate domain, DoubleUnaryOperator function) {
     return call ->
         call.expect(REAL, REAL)
             .strict(row -> {
-              if (domain.test(row.real(0))) {
+              if (Double.isNaN(row.real(0)) || domain.test(row.real(0))) {
                 row.setReal(function.applyAsDouble(row.real(0)));
               }
             });

@@ -29,10 +29,9 @@ final class Rounding {
     table.add(
         "sign",
         ScalarFuncSig.Sign,
-        call ->
-            call.expect(INT, REAL).strict(row -> row.setInteger((long) Math.signum(row.real(0)))));
+        call -> call.expect(INT, REAL).strict(row -> row.setInteger(sign(row.real(0)))));
     table.add("round", ScalarFuncSig.RoundInt, Rounding::unchanged);
-    table.add("round", ScalarFuncSig.RoundReal, ofReal(Math::rint));
+    table.add("round", ScalarFuncSig.RoundReal, ofReal(x -> Double.isNaN(x) ? 0 : Math.rint(x)));
     table.add("round", ScalarFuncSig.RoundDec, toDecimal(RoundingMode.HALF_UP));
     table.add("ceil", ScalarFuncSig.CeilIntToInt, Rounding::unchanged);
     table.add("ceil", ScalarFuncSig.CeilIntToDec, Rounding::integerToDecimal);
@@ -44,6 +43,10 @@ final class Rounding {
     table.add("floor", ScalarFuncSig.FloorReal, ofReal(Math::floor));
     table.add("floor", ScalarFuncSig.FloorDecToDec, toDecimal(RoundingMode.FLOOR));
     table.add("floor", ScalarFuncSig.FloorDecToInt, toInteger(RoundingMode.FLOOR));
+  }
+
+  private static long sign(double value) {
+    return Double.isNaN(value) ? -1 : (long) Math.signum(value);
   }
 
   private static void abs(Row row) {

@@ -125,11 +125,16 @@ public final class RegexpFunctions {
   /// The further arguments are the position, the occurrence, and 1 to get the end of the match.
   private static void position(Row row, Pattern pattern, Call call) {
     if (row.bytes(TEXT).length == 0 && !call.rowByRow()) {
-      // Only TiDB's vectorized code for this function refuses position 1 in an empty text.
+      // Only TiDB's vectorized code for this function refuses every position in an empty text.
       throw outOfBounds();
     }
     long position = optional(row, 2, 1);
-    var search = search(row, pattern, call.context(), position);
+    var search =
+        search(
+            row,
+            pattern,
+            call.context(),
+            row.bytes(TEXT).length == 0 ? Math.min(position, 1) : position);
     long returnOption = optional(row, 4, 0);
     if (returnOption != 0 && returnOption != 1) {
       throw RegexpErrors.of("Incorrect arguments to regexp_instr: return_option must be 1 or 0");

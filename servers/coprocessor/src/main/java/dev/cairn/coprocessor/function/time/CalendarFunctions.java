@@ -72,6 +72,7 @@ final class CalendarFunctions {
 
   private static Expression weekWithMode(Call call) {
     return call.expect(EvalType.INT, EvalType.DATETIME, EvalType.INT)
+        .checkingEarly(0, row -> !row.isNull(0) && checkDay(call, row.dateTime(0)))
         .withLaterNulls(row -> {
           if (!row.isNull(0)) {
             setWeek(call, row, row.isNull(1) ? 0 : row.integer(1));

@@ -32,6 +32,8 @@ final class DurationFunctions {
         ScalarFuncSig.MakeTime,
         call ->
             call.expect(EvalType.DURATION, EvalType.INT, EvalType.INT, EvalType.REAL)
+                .checkingEarly(
+                    1, row -> !row.isNull(0) && row.integer(0) >= 0 && row.integer(0) < 60)
                 .eager(row -> makeTime(call, row)));
   }
 

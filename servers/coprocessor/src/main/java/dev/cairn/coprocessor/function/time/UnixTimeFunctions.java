@@ -1,5 +1,6 @@
 package dev.cairn.coprocessor.function.time;
 
+import dev.cairn.coprocessor.context.SqlException;
 import dev.cairn.coprocessor.decimal.Decimal;
 import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.Expression;
@@ -12,6 +13,9 @@ import dev.cairn.coprocessor.type.EvalType;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Instant;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import kvproto.tipb.ScalarFuncSig;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +25,12 @@ final class UnixTimeFunctions {
   private static final long SECONDS_END = 32_536_771_200L;
 
   private static final BigDecimal DECIMAL_SECONDS_END = BigDecimal.valueOf(SECONDS_END);
+
+  /// The errors for an invalid UUID and for bytes that are not in a character set.
+  private static final Set<Integer> UNCONVERTIBLE_TEXT = Set.of(1411, 3854);
+
+  private static final Pattern NEGATION_OVERFLOW =
+      Pattern.compile("BIGINT value is out of range in '(abs|-).*");
 
   private UnixTimeFunctions() {}
 
@@ -48,12 +58,7 @@ final class UnixTimeFunctions {
 
   /// A time that daylight saving time skips counts as the end of the gap.
   private static Expression toInteger(Call call) {
-    LenientArgument.Substitute zeroIfInvalid =
-        (error, column, row) -> {
-          if (error.code() == TimeErrors.WRONG_VALUE) {
-            column.setDateTime(row, DateTime.ZERO);
-          }
-        };
+    var zeroIfInvalid = zeroIf(error -> error.code() == TimeErrors.WRONG_VALUE || givesZero(error));
     return LenientArgument.wrap(call.expect(EvalType.INT, EvalType.DATETIME), zeroIfInvalid)
         .strict(row -> {
           var instant = TimeZones.instantOrTransition(row.dateTime(0), call.context().zone());
@@ -65,7 +70,7 @@ final class UnixTimeFunctions {
   private static Expression toDecimal(Call call) {
     int scale = fsp(call);
     return LenientArgument.wrap(
-            call.expect(EvalType.DECIMAL, EvalType.DATETIME), LenientArgument.Substitute.NONE)
+            call.expect(EvalType.DECIMAL, EvalType.DATETIME), zeroIf(UnixTimeFunctions::givesZero))
         .strict(row -> {
           var instant = row.dateTime(0).toInstant(call.context().zone());
           if (instant == null || !isInRange(instant)) {
@@ -76,6 +81,20 @@ final class UnixTimeFunctions {
           var seconds = BigDecimal.valueOf(micros, DateTime.FSP_MAX);
           row.setDecimal(Decimal.of(seconds.setScale(scale, RoundingMode.DOWN)));
         });
+  }
+
+  private static LenientArgument.Substitute zeroIf(Predicate<SqlException> condition) {
+    return (error, column, row) -> {
+      if (condition.test(error)) {
+        column.setDateTime(row, DateTime.ZERO);
+      }
+    };
+  }
+
+  /// TiDB ignores the error of the argument. With these errors, it does not mark the value as NULL.
+  private static boolean givesZero(SqlException error) {
+    return UNCONVERTIBLE_TEXT.contains(error.code())
+        || NEGATION_OVERFLOW.matcher(String.valueOf(error.getMessage())).matches();
   }
 
   private static boolean isInRange(Instant instant) {

@@ -2,6 +2,7 @@ package dev.cairn.it.tidb.random;
 
 import dev.cairn.it.tidb.sql.Outcome;
 import dev.cairn.it.tidb.sql.SqlSession;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// One query's outcomes on Cairn, on unistore, and with TiDB evaluating it without pushdown.
@@ -19,7 +20,8 @@ record Comparison(
   private static final boolean IS_QUICK = Boolean.getBoolean("it.tidb.quick");
 
   /// TiDB's row code reports this overflow too, but its vectorized code returns the argument.
-  private static final String OVERFLOWING_COTANGENT = "cot(0." + "0".repeat(308);
+  private static final Pattern OVERFLOWING_COTANGENT =
+      Pattern.compile("cot\\([+-]?(0\\.0{308}|Inf|NaN)");
 
   enum Verdict {
     /// All three agree.
@@ -79,7 +81,7 @@ record Comparison(
     return (isBugReport(unistore) && isBugReport(tidb))
             || onlyTidbFailsToSizeBits()
             || groupKeysLost
-            || cairn.message().contains(OVERFLOWING_COTANGENT)
+            || OVERFLOWING_COTANGENT.matcher(cairn.message()).find()
         ? Verdict.REFERENCE_BUG
         : Verdict.MISMATCH;
   }

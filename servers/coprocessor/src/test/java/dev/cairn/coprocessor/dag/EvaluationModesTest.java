@@ -1,0 +1,98 @@
+package dev.cairn.coprocessor.dag;
+
+import static dev.cairn.coprocessor.dag.Plans.BIGINT;
+import static dev.cairn.coprocessor.dag.Plans.DOUBLE;
+import static dev.cairn.coprocessor.dag.Plans.TEXT;
+import static dev.cairn.coprocessor.dag.Plans.call;
+import static dev.cairn.coprocessor.dag.Plans.column;
+import static dev.cairn.coprocessor.dag.Plans.integer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.coprocessor.type.SqlType;
+import dev.cairn.coprocessor.type.TypeCode;
+import java.util.List;
+import kvproto.tipb.ByItem;
+import kvproto.tipb.Expr;
+import kvproto.tipb.ScalarFuncSig;
+import org.junit.jupiter.api.Test;
+
+/// Results that depend on how TiDB evaluates an expression. Random queries found these cases.
+class EvaluationModesTest {
+  private static final SqlType DATETIME = SqlType.of(TypeCode.DATETIME);
+
+  @Test
+  void aComputedFloatSortsWithSinglePrecision() {
+    var key =
+        ByItem.newBuilder()
+            .setExpr(typed(SqlType.of(TypeCode.FLOAT), ScalarFuncSig.CastIntAsReal, column(1)));
+    var query =
+        new Table(BIGINT)
+            .add("1000000001", "1000000000")
+            .query(Plans.topN(1, key.build(), Plans.ascending(0)));
+    assertThat(query.rows()).containsExactly("0,1000000001");
+  }
+
+  @Test
+  void aWarningInABranchMakesTheWeekOfAPartlyZeroDateNull() {
+    var week =
+        call(ScalarFuncSig.WeekOfYear, typed(DATETIME, ScalarFuncSig.CastStringAsTime, column(1)));
+    var branch = call(ScalarFuncSig.IfInt, integer(1), week, integer(7));
+    assertThat(values(new Table(TEXT).add("2024-00-10"), BIGINT, branch)).containsExactly("0");
+    assertThat(values(new Table(TEXT).add("2024-00-10", "x"), BIGINT, branch))
+        .containsExactly("NULL", "NULL");
+  }
+
+  @Test
+  void theUnixTimeOfAnOverflowingAbsoluteValueIsZero() {
+    var time = typed(DATETIME, ScalarFuncSig.CastIntAsTime, call(ScalarFuncSig.AbsInt, column(1)));
+    assertThat(
+            values(
+                new Table(BIGINT).add("" + Long.MIN_VALUE),
+                BIGINT,
+                call(ScalarFuncSig.UnixTimestampInt, time)))
+        .containsExactly("0");
+  }
+
+  @Test
+  void notANumberRoundsToZeroAndCannotBeAdded() {
+    var table = new Table(DOUBLE).add("1e308");
+    var nan = typed(DOUBLE, ScalarFuncSig.Sin, typed(DOUBLE, ScalarFuncSig.Degrees, column(1)));
+    assertThat(values(table, DOUBLE, typed(DOUBLE, ScalarFuncSig.RoundReal, nan)))
+        .containsExactly("0.0");
+    assertThat(values(table, BIGINT, call(ScalarFuncSig.Sign, nan))).containsExactly("-1");
+    var sum = table.query(Plans.projection(typed(DOUBLE, ScalarFuncSig.PlusReal, nan, nan)));
+    assertThat(sum.returning(DOUBLE).response().getError().getCode()).isEqualTo(1690);
+  }
+
+  @Test
+  void rowCodeDoesNotEvaluateTheListForANullValue() {
+    var in = call(ScalarFuncSig.InInt, column(1), call(ScalarFuncSig.AbsInt, column(2)), column(2));
+    var table = new Table(BIGINT, BIGINT).add("NULL," + Long.MIN_VALUE);
+    assertThat(values(table, BIGINT, call(ScalarFuncSig.CoalesceInt, in, integer(7))))
+        .containsExactly("7");
+  }
+
+  @Test
+  void rowCodeChecksAKeyBeforeItEvaluatesTheValue() {
+    var json = SqlType.of(TypeCode.JSON);
+    var value = typed(json, ScalarFuncSig.CastIntAsJson, call(ScalarFuncSig.AbsInt, column(2)));
+    var query =
+        new Table(TEXT, BIGINT)
+            .add("NULL," + Long.MIN_VALUE)
+            .query(
+                Plans.projection(
+                    typed(
+                        json,
+                        ScalarFuncSig.CoalesceJson,
+                        typed(json, ScalarFuncSig.JsonObjectSig, column(1), value))));
+    assertThat(query.returning(json).response().getError().getCode()).isEqualTo(3158);
+  }
+
+  private static List<String> values(Table table, SqlType type, Expr expr) {
+    return table.query(Plans.projection(expr)).returning(type).rows();
+  }
+
+  private static Expr typed(SqlType type, ScalarFuncSig signature, Expr... arguments) {
+    return call(signature, arguments).toBuilder().setFieldType(Plans.type(type)).build();
+  }
+}
