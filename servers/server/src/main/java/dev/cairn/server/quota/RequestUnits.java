@@ -42,6 +42,14 @@ final class RequestUnits {
     };
   }
 
+  /// Whether the response sends the client to another store or Region, which costs nothing.
+  static boolean isRedirect(Message response) {
+    var field = response.getDescriptorForType().findFieldByName("region_error");
+    return field != null
+        && response.getField(field) instanceof kvproto.errorpb.Error error
+        && (error.hasNotLeader() || error.hasEpochNotMatch() || error.hasRegionNotFound());
+  }
+
   /// Whether the request only ends or keeps a transaction's locks, which may block other tenants.
   static boolean settlesLocks(Message request) {
     return switch (request) {

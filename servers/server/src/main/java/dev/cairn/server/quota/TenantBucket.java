@@ -1,8 +1,9 @@
 package dev.cairn.server.quota;
 
+import com.google.protobuf.Message;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.DoubleConsumer;
+import java.util.function.Consumer;
 import kvproto.cairnpb.Tenant;
 import kvproto.cairnpb.TenantUsage;
 
@@ -75,19 +76,29 @@ final class TenantBucket {
     return allows;
   }
 
-  /// Charges a request, and returns what to tell the cost of its response. The method's usual cost
-  /// is taken in advance, or many large scans could start before the first is paid.
-  synchronized DoubleConsumer charge(String method, double units, long nowNanos) {
+  /// Charges a request, and returns what must be given its response. The method's usual cost is
+  /// taken in advance, or many large scans could start before the first is paid.
+  synchronized Consumer<Message> charge(String method, double units, long nowNanos) {
     refill(nowNanos);
     double advance = usualResponseUnits.getOrDefault(method, 0.0);
     balance -= units + advance;
-    total += units;
-    return actual -> settle(method, advance, actual);
+
+    return response -> {
+      if (RequestUnits.isRedirect(response)) {
+        refund(units + advance);
+      } else {
+        settle(method, units, advance, RequestUnits.ofResponse(response));
+      }
+    };
   }
 
-  private synchronized void settle(String method, double advance, double actual) {
+  private synchronized void refund(double units) {
+    balance += units;
+  }
+
+  private synchronized void settle(String method, double units, double advance, double actual) {
     balance += advance - actual;
-    total += actual;
+    total += units + actual;
     usualResponseUnits.merge(
         method, actual, (usual, latest) -> usual + SMOOTHING * (latest - usual));
   }

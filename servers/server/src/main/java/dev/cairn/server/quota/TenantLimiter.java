@@ -105,8 +105,7 @@ public final class TenantLimiter {
     double units = RequestUnits.ofRequest(rpc.kind(), request);
     var unsettled =
         charged.stream().map(bucket -> bucket.charge(rpc.method().getName(), units, now)).toList();
-    Consumer<Message> onResponse =
-        response -> unsettled.forEach(settle -> settle.accept(RequestUnits.ofResponse(response)));
+    Consumer<Message> onResponse = response -> unsettled.forEach(settle -> settle.accept(response));
     if (tightest == null) {
       limited.run(onResponse);
       return;

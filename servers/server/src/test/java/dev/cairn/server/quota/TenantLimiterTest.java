@@ -110,6 +110,18 @@ final class TenantLimiterTest {
     assertThat(served + delayed.size()).isEqualTo(3);
   }
 
+  /// Otherwise followers claim shares of the quota, which the leader then lacks.
+  @Test
+  void aRequestThatIsSentElsewhereIsFree() {
+    var redirect = RawPutResponse.newBuilder();
+    redirect.getRegionErrorBuilder().getNotLeaderBuilder().setRegionId(1);
+    for (int i = 0; i < 1_000; i++) {
+      send(PUT, redirect.build());
+    }
+    assertThat(served).isEqualTo(1_000);
+    assertThat(limiter.takeUsage().getFirst().getThrottled()).isFalse();
+  }
+
   /// A response without the error would look like a success.
   @Test
   void everyLimitedRpcCanCarryARegionError() {
