@@ -13,6 +13,7 @@ import dev.cairn.coprocessor.type.TypeCode;
 import java.util.List;
 import kvproto.tipb.ByItem;
 import kvproto.tipb.Expr;
+import kvproto.tipb.ExprType;
 import kvproto.tipb.ScalarFuncSig;
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +87,23 @@ class EvaluationModesTest {
                         ScalarFuncSig.CoalesceJson,
                         typed(json, ScalarFuncSig.JsonObjectSig, column(1), value))));
     assertThat(query.returning(json).response().getError().getCode()).isEqualTo(3158);
+  }
+
+  @Test
+  void rowCodeChecksAPathBeforeItEvaluatesTheValue() {
+    var json = SqlType.of(TypeCode.JSON);
+    var edit =
+        typed(
+            json,
+            ScalarFuncSig.JsonReplaceSig,
+            typed(json, ScalarFuncSig.CastIntAsJson, column(1)),
+            Plans.constant(ExprType.String, TEXT, new byte[] {'a'}),
+            typed(json, ScalarFuncSig.CastIntAsJson, call(ScalarFuncSig.AbsInt, column(1))));
+    var query =
+        new Table(BIGINT)
+            .add("" + Long.MIN_VALUE)
+            .query(Plans.projection(typed(json, ScalarFuncSig.CoalesceJson, edit)));
+    assertThat(query.returning(json).response().getError().getCode()).isEqualTo(3143);
   }
 
   private static List<String> values(Table table, SqlType type, Expr expr) {

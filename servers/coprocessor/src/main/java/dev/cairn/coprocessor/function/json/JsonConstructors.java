@@ -6,6 +6,7 @@ import static dev.cairn.coprocessor.type.EvalType.STRING;
 import dev.cairn.coprocessor.context.RequestException;
 import dev.cairn.coprocessor.context.SqlException;
 import dev.cairn.coprocessor.expression.Call;
+import dev.cairn.coprocessor.expression.Constant;
 import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.expression.FunctionTable;
 import dev.cairn.coprocessor.expression.Row;
@@ -14,10 +15,12 @@ import dev.cairn.coprocessor.json.JsonEditor.Mode;
 import dev.cairn.coprocessor.json.JsonErrors;
 import dev.cairn.coprocessor.json.JsonMemory;
 import dev.cairn.coprocessor.json.JsonMerger;
+import dev.cairn.coprocessor.json.JsonPath;
 import dev.cairn.coprocessor.json.JsonValue;
 import dev.cairn.coprocessor.json.JsonValues;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import kvproto.tipb.ScalarFuncSig;
 
 /// The functions that build JSON documents, from values or by changing other documents.
@@ -68,13 +71,35 @@ final class JsonConstructors {
 
   private static Expression write(Call call, Mode mode) {
     var paths = new PathArguments(call);
-    return expectPathsAndValues(call)
+    return withPathsFirst(expectPathsAndValues(call))
         .withLaterNulls(row -> {
           expectEdit(call, row);
           var all = paths.all(row, 2);
           if (all != null) {
             set(row, JsonEditor.write(value(row, 0), mode, all, values(row, 2, 2)));
           }
+        });
+  }
+
+  /// Row by row, TiDB parses the paths before it evaluates a value. Only constant ones are checked
+  /// here, since they are evaluated again later.
+  private static Call withPathsFirst(Call call) {
+    var paths =
+        IntStream.iterate(1, i -> i < call.arguments().size(), i -> i + 2)
+            .mapToObj(call::argument)
+            .takeWhile(Constant.class::isInstance)
+            .map(path -> ((Constant) path).value())
+            .toList();
+    return call.checkingEarly(
+        0,
+        row -> {
+          for (var path : paths) {
+            if (row.isNull(0) || path.isNull(0)) {
+              return false;
+            }
+            var _ = JsonPath.parse(path.getBytes(0));
+          }
+          return true;
         });
   }
 
