@@ -17,6 +17,7 @@
     <module>core/multiraft</module>
     <module>servers/mvcc</module>
     <module>servers/coprocessor</module>
+    <module>servers/cdc</module>
     <module>clients/client</module>
     <module>servers/store</module>
     <module>servers/pd</module>
@@ -146,6 +147,7 @@
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-multiraft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-mvcc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-coprocessor</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.cairn</groupId><artifactId>cairn-cdc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId><version>${project.version}</version></dependency>

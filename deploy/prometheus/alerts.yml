@@ -131,3 +131,24 @@ groups:
         annotations:
           summary: "The log backup's checkpoint is {{ $value | humanizeDuration }} old; later changes cannot be restored and GC is held"
           action: "`cairn log status` shows whether the task is paused and which store lags. A long transaction or a Region without a leader also holds the checkpoint."
+      - alert: ChangeFeedLagging
+        expr: cairn_cdc_lag_seconds > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A change feed on {{ $labels.instance }} is {{ $value | humanizeDuration }} behind"
+          action: "If cairn_cdc_scans is above 0, a consumer is catching up. Otherwise look for a long transaction in its range."
+      - alert: ChangeFeedCongested
+        expr: increase(cairn_cdc_congestions_total[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps ending change feed subscriptions, which then scan their Regions again"
+          action: "Make the consumers faster, or raise change-feed.memory-quota for large transactions."
+      - alert: StandbyLagging
+        expr: time() - cairn_standby_checkpoint_seconds > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The standby {{ $labels.standby }} is {{ $value | humanizeDuration }} behind, and holds GC"
+          action: "Check that `cairn replicate` is running; its output says what it waits for."

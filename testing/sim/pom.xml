@@ -7,6 +7,7 @@
   <properties><test.jit.args/></properties>
   <dependencies>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-cdc</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId></dependency>

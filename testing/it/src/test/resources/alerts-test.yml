@@ -44,3 +44,16 @@ tests:
       - expr: count(ALERTS{alertname="GcSafePointStalled", alertstate="firing"})
         eval_time: 12h
         exp_samples: [{labels: "{}", value: 1}]
+  # A feed and a standby keep up for 20 minutes, and then stop.
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_cdc_lag_seconds{instance="store"}', values: 0x20 60+60x30}
+      - {series: 'cairn_cdc_congestions_total{instance="store"}', values: 0x20 1+1x30}
+      - {series: 'cairn_standby_checkpoint_seconds{standby="7"}', values: 0+60x20 1200x30}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname=~"ChangeFeed.*|Standby.*"})
+        eval_time: 19m
+        exp_samples: []
+      - expr: count(ALERTS{alertname=~"ChangeFeed.*|Standby.*", alertstate="firing"})
+        eval_time: 45m
+        exp_samples: [{labels: "{}", value: 3}]

@@ -8,6 +8,8 @@ import dev.cairn.cli.bench.BenchCommand;
 import dev.cairn.cli.ctl.CtlCommand;
 import dev.cairn.cli.ctl.CtlFlags;
 import dev.cairn.cli.drill.DrillCommand;
+import dev.cairn.cli.feed.ReplicateCommand;
+import dev.cairn.cli.feed.WatchCommand;
 import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.playground.PlaygroundCommand;
 import dev.cairn.cli.raw.ClusterFlags;
@@ -74,6 +76,8 @@ public final class Main implements Runnable {
           new Subcommand("txn", TxnCommand.class),
           new Subcommand("export", ExportCommand.class),
           new Subcommand("import", ImportCommand.class),
+          new Subcommand("watch", WatchCommand.class),
+          new Subcommand("replicate", ReplicateCommand.class),
           new Subcommand("ctl", CtlCommand.class),
           new Subcommand("backup", BackupCommand.class),
           new Subcommand("log", LogBackupCommand.class),

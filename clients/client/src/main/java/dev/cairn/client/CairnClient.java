@@ -3,6 +3,7 @@ package dev.cairn.client;
 import dev.cairn.client.error.ConflictException;
 import dev.cairn.client.error.DeadlockException;
 import dev.cairn.client.error.UnavailableException;
+import dev.cairn.client.feed.GrpcFeedTransport;
 import dev.cairn.client.internal.AsyncCalls;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.RemoteTxnCluster;
@@ -17,6 +18,7 @@ import dev.cairn.client.txn.TxnClient;
 import dev.cairn.client.txn.TxnConfig;
 import io.opentelemetry.api.trace.Tracer;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,7 @@ public final class CairnClient implements AutoCloseable {
   private final RetryPolicy retryPolicy;
   private final RawKv raw;
   private final Transactions transactions;
+  private final AtomicInteger watches = new AtomicInteger();
 
   CairnClient(
       ClusterConnection connection,
@@ -84,6 +87,22 @@ public final class CairnClient implements AutoCloseable {
   /// Transactions and snapshots.
   public Transactions txn() {
     return transactions;
+  }
+
+  /// Watches the transactional keys in `range` from now on.
+  public Watch watch(Range range) {
+    return watch(range, WatchOptions.fromNow());
+  }
+
+  /// Watches the commits after `from`, which is a checkpoint or another timestamp from PD.
+  public Watch watch(Range range, long from) {
+    return watch(range, WatchOptions.from(from));
+  }
+
+  /// Watches with further options, such as a snapshot.
+  public Watch watch(Range range, WatchOptions options) {
+    return new Watch(
+        transactions, new GrpcFeedTransport(connection, watches.getAndIncrement()), range, options);
   }
 
   /// Short for [Transactions#transact].

@@ -2,6 +2,7 @@ package dev.cairn.examples;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.cairn.embedded.CairnCluster;
 import dev.cairn.embedded.EmbeddedCluster;
@@ -26,6 +27,16 @@ final class ExamplesTest {
   @Test
   void bankTransfersKeepTheTotal(EmbeddedCluster cluster) {
     assertThat(run(BankTransfer::main, cluster)).containsExactly("total: 500");
+  }
+
+  @Test
+  void theCacheFollowsAChange(EmbeddedCluster cluster) {
+    assertThat(
+            run(
+                arguments ->
+                    assertThatCode(() -> WatchedCache.main(arguments)).doesNotThrowAnyException(),
+                cluster))
+        .containsExactly("tea: 3", "tea: 4");
   }
 
   @Test

@@ -77,7 +77,9 @@ public final class Dashboard implements PdExtension {
   @Override
   public Term startTerm(LeaderState leader) {
     var recorder = history.startRecording(leader.driver(), member.membership().self().name());
-    return new Term(new HistoryReports(recorder), leaderRoutes(leader));
+    var nodes = new ReadinessClient(member.tls(), leader.clock());
+    var live = LiveViews.of(leader, member.membership(), scheme(), nodes);
+    return new Term(new HistoryReports(recorder, live.feeds()), leaderRoutes(leader, live));
   }
 
   @Override
@@ -85,11 +87,11 @@ public final class Dashboard implements PdExtension {
     history.stopRecording();
   }
 
-  private Consumer<ServerBuilder> leaderRoutes(LeaderState leader) {
-    var nodes = new ReadinessClient(member.tls(), leader.clock());
+  private Consumer<ServerBuilder> leaderRoutes(LeaderState leader, LiveViews live) {
+
     var views =
         new TreeMap<>(HistoryViews.of(history.history(), leader.driver(), member.env().clock()));
-    views.putAll(LiveViews.of(leader, member.membership(), scheme(), nodes).byName());
+    views.putAll(live.byName());
     return server -> {
       views.forEach((name, view) ->
           get(server, API + name, (context, _) -> run(context, () -> answer(context, view))));

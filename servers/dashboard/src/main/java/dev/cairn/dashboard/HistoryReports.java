@@ -13,8 +13,8 @@ import kvproto.pdpb.RegionHeartbeatRequest;
 import kvproto.pdpb.StoreStats;
 import org.jspecify.annotations.Nullable;
 
-/// Extracts what the history needs from heartbeats.
-record HistoryReports(HistoryRecorder history) implements HeartbeatListener {
+/// Extracts what the history and the view of feeds need from heartbeats.
+record HistoryReports(HistoryRecorder history, FeedsView feeds) implements HeartbeatListener {
   private static final int BUSIEST_MAX = 32;
   private static final Duration DEFAULT_PERIOD = Duration.ofMinutes(1);
   private static final Duration PERIOD_MAX = Duration.ofDays(1);
@@ -22,6 +22,7 @@ record HistoryReports(HistoryRecorder history) implements HeartbeatListener {
   /// Records the heartbeat's requests and busiest Regions. Older stores report neither.
   @Override
   public void onStoreHeartbeat(StoreStats stats) {
+    feeds.onStoreHeartbeat(stats);
     var totals = RequestTotals.of(stats);
     if (totals == null) {
       return;

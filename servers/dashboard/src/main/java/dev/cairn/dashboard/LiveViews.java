@@ -10,7 +10,8 @@ record LiveViews(
     TopologyView topology,
     RegionsView regions,
     RegionDetailView region,
-    BackupView backup) {
+    BackupView backup,
+    FeedsView feeds) {
 
   /// `scheme` is that of the members' URLs.
   static LiveViews of(
@@ -26,7 +27,8 @@ record LiveViews(
         topology,
         new RegionsView(driver, census, new PageCursors(driver)),
         new RegionDetailView(driver, census, leader.peerLogs()),
-        backup);
+        backup,
+        new FeedsView(leader, stores));
   }
 
   Map<String, DashboardView> byName() {
@@ -40,6 +42,8 @@ record LiveViews(
         "region",
         region,
         "backup",
-        backup);
+        backup,
+        "feeds",
+        feeds);
   }
 }

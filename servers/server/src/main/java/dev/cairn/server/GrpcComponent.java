@@ -320,6 +320,10 @@ final class GrpcComponent implements AutoCloseable {
     return store == null ? 0 : store.id();
   }
 
+  GrpcServer server() {
+    return server;
+  }
+
   List<String> methods() {
     return server.methods();
   }

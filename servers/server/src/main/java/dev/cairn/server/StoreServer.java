@@ -258,6 +258,7 @@ public final class StoreServer implements AutoCloseable {
     var addresses = new StoreAddressCache(pd);
     var relay = new ForwardingProxy(cluster.channels(), addresses::contains, quota);
     var logBackupService = new LogBackupService();
+    var feeds = new ChangeFeedComponent(context, handles.access);
     var deletionGuard = new RangeDeletionGuard(context.gate());
     var grpc =
         new GrpcComponent(
@@ -275,13 +276,12 @@ public final class StoreServer implements AutoCloseable {
                 this::safeTimestamp,
                 deletionGuard,
                 storage.engine(),
-                extraServices(pd, deletionGuard, quota, diskPool).with(logBackupService)));
+                extraServices(pd, deletionGuard, quota, diskPool)
+                    .with(logBackupService)
+                    .with(feeds.service())));
     teardown.push("gRPC", grpc::close);
 
-    var self = StoreRegistration.describe(context, grpc.address(), handles.statusAddress);
-    var placement =
-        new StorePdClient(
-            pd, self, context.env(), handles.pdContact, handles.format, grpc::requestCounts);
+    var placement = pdGateway(handles, grpc, feeds);
     long storeId = handles.pdWait.until(() -> registerStore(handles, storage, placement));
     var raftstore =
         new RaftstoreComponent(
@@ -291,13 +291,11 @@ public final class StoreServer implements AutoCloseable {
             new RaftstoreComponent.Dependencies(cluster, storage, txn, placement, inFlight));
     teardown.push("raftstore", raftstore::close);
     var store = raftstore.store();
-    var background =
-        new BackgroundWorkers(
-            context,
-            new BackgroundWorkers.Dependencies(
-                store, storage.engine(), pd, txn, formatLevel, grpc.tenants()));
-    teardown.push("background workers", background::close);
-    workers = background;
+    startWorkers(
+        new BackgroundWorkers.Dependencies(
+            store, storage.engine(), pd, txn, formatLevel, grpc.tenants()));
+    feeds.start(store, handles.clusterId, txn, grpc);
+    teardown.push("change feeds", feeds::close);
     var logBackup =
         new LogBackupComponent(context, store, txn, pd, logBackupService, deletionGuard);
     teardown.push("log backup", logBackup::close);
@@ -311,6 +309,25 @@ public final class StoreServer implements AutoCloseable {
     markRunning(
         new Running(store, storage.probe(), grpc, logBackup, handles.statusAddress),
         handles.clusterId);
+  }
+
+  private StorePdClient pdGateway(
+      ClusterHandles handles, GrpcComponent grpc, ChangeFeedComponent feeds) {
+    var self = StoreRegistration.describe(context, grpc.address(), handles.statusAddress);
+    return new StorePdClient(
+        handles.cluster.pd(),
+        self,
+        context.env(),
+        handles.pdContact,
+        handles.format,
+        grpc::requestCounts,
+        feeds::totals);
+  }
+
+  private void startWorkers(BackgroundWorkers.Dependencies dependencies) {
+    var background = new BackgroundWorkers(context, dependencies);
+    teardown.push("background workers", background::close);
+    workers = background;
   }
 
   private ExtraServices extraServices(

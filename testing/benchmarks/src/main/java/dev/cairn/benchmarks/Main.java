@@ -4,6 +4,7 @@ import dev.cairn.benchmarks.client.ClientBenchmark;
 import dev.cairn.benchmarks.engine.DeletesBenchmark;
 import dev.cairn.benchmarks.operations.BackupBenchmark;
 import dev.cairn.benchmarks.operations.ElectionBenchmark;
+import dev.cairn.benchmarks.operations.FeedBenchmark;
 import dev.cairn.benchmarks.operations.HealthyDisksBenchmark;
 import dev.cairn.benchmarks.operations.PdBenchmark;
 import dev.cairn.benchmarks.operations.QuotaBenchmark;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Option;
       LargeBenchmark.class,
       OverloadBenchmark.class,
       QuotaBenchmark.class,
+      FeedBenchmark.class,
       SqlBenchmark.class,
       ClientBenchmark.class,
       ManyRegionsBenchmark.class,

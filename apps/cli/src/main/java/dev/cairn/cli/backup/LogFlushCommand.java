@@ -7,6 +7,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.DurationConverter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;

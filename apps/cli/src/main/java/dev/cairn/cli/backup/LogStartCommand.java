@@ -5,6 +5,7 @@ import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.DurationConverter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;

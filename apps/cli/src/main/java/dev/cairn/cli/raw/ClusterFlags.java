@@ -52,6 +52,15 @@ public final class ClusterFlags {
   /// For picocli.
   public ClusterFlags() {}
 
+  /// For a command that has its own flags, because it talks to two clusters.
+  public ClusterFlags(List<String> pd, int timeoutSeconds, TlsConfig tls) {
+    this.pd = pd;
+    this.timeoutSeconds = timeoutSeconds;
+    this.caPath = tls.caPath();
+    this.certPath = tls.certPath();
+    this.keyPath = tls.keyPath();
+  }
+
   /// PD's addresses.
   public List<String> pd() {
     return pd;
@@ -78,7 +87,7 @@ public final class ClusterFlags {
   }
 
   /// A builder of a client with the settings of these flags.
-  CairnClientBuilder clientBuilder() {
+  public CairnClientBuilder clientBuilder() {
     var config = tlsConfig(pd);
     var builder =
         CairnClient.builder(String.join(",", pd))

@@ -72,7 +72,7 @@ final class ExportFormat {
     return out.toString();
   }
 
-  private static void putBytes(ObjectNode out, String field, byte[] bytes) {
+  static void putBytes(ObjectNode out, String field, byte[] bytes) {
     if (isText(bytes)) {
       out.put(field, new String(bytes, UTF_8));
     } else {

@@ -69,8 +69,17 @@ public final class ServiceSafePoint implements AutoCloseable {
     }
   }
 
-  /// A TTL of zero removes the safe point.
   private void update(Duration ttl) {
+    update(cluster, keyspace, id, timestamp, ttl);
+  }
+
+  /// Sets a service's safe point once. A TTL of zero removes it.
+  public static void update(
+      ClusterConnection cluster,
+      @Nullable String keyspace,
+      ByteString id,
+      long timestamp,
+      Duration ttl) {
     var meta = keyspace == null ? null : PdClient.await(cluster.pd().keyspace(keyspace));
     if (meta != null
         && (meta.getConfigOrDefault("gc_management_type", "").equals("keyspace_level")
@@ -82,6 +91,7 @@ public final class ServiceSafePoint implements AutoCloseable {
               .setSafePoint(timestamp)
               .setTtl(ttl.toSeconds());
       call(
+          cluster,
           new PdCall<>(
               PDGrpc.getUpdateServiceSafePointV2Method(),
               header -> request.setHeader(header).build(),
@@ -93,6 +103,7 @@ public final class ServiceSafePoint implements AutoCloseable {
               .setSafePoint(timestamp)
               .setTTL(ttl.toSeconds());
       call(
+          cluster,
           new PdCall<>(
               PDGrpc.getUpdateServiceGCSafePointMethod(),
               header -> request.setHeader(header).build(),
@@ -100,7 +111,7 @@ public final class ServiceSafePoint implements AutoCloseable {
     }
   }
 
-  private void call(PdCall<?, ?> call) {
+  private static void call(ClusterConnection cluster, PdCall<?, ?> call) {
     var _ = PdClient.await(cluster.pd().call(call));
   }
 

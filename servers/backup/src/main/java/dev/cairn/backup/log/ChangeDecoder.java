@@ -1,7 +1,6 @@
 package dev.cairn.backup.log;
 
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.backup.scan.PairClassifier;
 import dev.cairn.backup.scan.Versions;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
@@ -9,6 +8,7 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.mvcc.record.WriteRecord;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package dev.cairn.backup.log;
 
-import dev.cairn.backup.scan.PairClassifier;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
@@ -12,6 +11,7 @@ import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.store.Store;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,12 +2,10 @@ package dev.cairn.backup.log;
 
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FlushManifest;
-import dev.cairn.backup.scan.PairClassifier;
 import dev.cairn.backup.scan.RawScanner;
 import dev.cairn.backup.scan.SnapshotWriter;
 import dev.cairn.backup.scan.Versions;
 import dev.cairn.backup.storage.ExternalStorage;
-import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -17,9 +15,10 @@ import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.command.SafePointCheck;
+import dev.cairn.mvcc.read.ChangeScan;
+import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.mvcc.record.WriteRecord;
 import java.util.List;
 import java.util.Optional;
 
@@ -107,33 +106,21 @@ final class InitialScan {
 
   private void scanVersions(
       Reads reads, KeyRange range, SnapshotWriter writer, Runnable checkActive) {
-    var classifier = new PairClassifier(format);
-    Key finished = null;
-    try (var cursor = reads.cursor(ColumnFamily.WRITE, range)) {
-      for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
+    ChangeScan.Visitor copy =
+        (key, record, isNew) -> {
+          long commitTs = StoredKeys.timestamp(key);
+          // An import can arrive after the checkpoint has passed its commit ts.
+          boolean isImport =
+              record.startTs() == commitTs && Timestamps.isAfter(commitTs, task.startTs());
+          if (isNew || (isImport && record.isValidAt(task.checkpoint()))) {
+            writer.accept(
+                Versions.of(key, record, valueKey -> reads.get(ColumnFamily.DEFAULT, valueKey)));
+            maxTs = Timestamps.max(maxTs, commitTs);
+          }
+        };
+    try (var scan = new ChangeScan(reads, range, new PairClassifier(format), task.checkpoint())) {
+      while (scan.step(copy)) {
         checkActive.run();
-        byte[] key = cursor.key();
-        if (!classifier.hasTxnShape(ColumnFamily.WRITE, key)
-            || (finished != null && StoredKeys.isVersionOf(key, finished))) {
-          continue;
-        }
-        var record = WriteRecord.decode(key, cursor.value());
-        if (!record.kind().isChange()) {
-          continue;
-        }
-        long commitTs = StoredKeys.timestamp(key);
-        boolean isNew = Timestamps.isAfter(commitTs, task.checkpoint());
-        // An import can arrive after the checkpoint has passed its commit ts.
-        boolean isImport =
-            record.startTs() == commitTs && Timestamps.isAfter(commitTs, task.startTs());
-        if (isNew || (isImport && record.isValidAt(task.checkpoint()))) {
-          writer.accept(
-              Versions.of(key, record, valueKey -> reads.get(ColumnFamily.DEFAULT, valueKey)));
-          maxTs = Timestamps.max(maxTs, commitTs);
-        }
-        if (!isNew) {
-          finished = StoredKeys.key(key);
-        }
       }
     }
   }

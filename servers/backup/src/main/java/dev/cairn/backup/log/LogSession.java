@@ -7,6 +7,7 @@ import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.store.flow.BufferQuota;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

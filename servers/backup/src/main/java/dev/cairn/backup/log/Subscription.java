@@ -11,6 +11,7 @@ import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.record.RecordException;
+import dev.cairn.store.flow.BufferQuota;
 import dev.cairn.store.message.ApplyObserver;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,6 +8,7 @@ import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
 import java.util.List;

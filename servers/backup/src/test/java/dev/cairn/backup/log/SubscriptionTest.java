@@ -11,6 +11,7 @@ import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
+import dev.cairn.store.flow.BufferQuota;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -6,6 +6,7 @@ import { renderFrame } from "./frame.js";
 import { Freshness } from "./freshness.js";
 import { backupPage } from "./pages/backup.js";
 import { eventsPage } from "./pages/events.js";
+import { feedsPage } from "./pages/feeds.js";
 import { keysPage } from "./pages/keys.js";
 import { overviewPage } from "./pages/overview.js";
 import { regionsPage } from "./pages/regions.js";
@@ -35,6 +36,7 @@ const PAGES = new Map([
   ["keys", { title: "Key visualizer", create: keysPage }],
   ["events", { title: "Events", create: eventsPage }],
   ["backup", { title: "Backup and GC", create: backupPage }],
+  ["feeds", { title: "Change feeds", create: feedsPage }],
 ]);
 
 const main = byId("content");

@@ -23,10 +23,17 @@ public final class MvccReader implements AutoCloseable {
   private static final byte[] NO_BYTES = {};
 
   private final Reads reads;
+  private final KeyRange range;
   private @Nullable Cursor writeCursor;
 
   /// Does not take ownership of `reads`.
   public MvccReader(Reads reads) {
+    this(reads, KeyRange.ALL);
+  }
+
+  /// A reader of the write records in `range`. No seek passes over the deleted records beyond it.
+  public MvccReader(Reads reads, KeyRange range) {
+    this.range = range;
     this.reads = reads;
   }
 
@@ -52,7 +59,7 @@ public final class MvccReader implements AutoCloseable {
   private Cursor writeCursor() {
     var cursor = writeCursor;
     if (cursor == null) {
-      cursor = reads.cursor(ColumnFamily.WRITE, KeyRange.ALL);
+      cursor = reads.cursor(ColumnFamily.WRITE, range);
       writeCursor = cursor;
     }
     return cursor;
@@ -165,7 +172,7 @@ public final class MvccReader implements AutoCloseable {
   }
 
   /// The value of a prewritten put.
-  byte[] value(Key key, Lock put) {
+  public byte[] value(Key key, Lock put) {
     byte[] value = put.shortValue();
     return value != null ? value : loadValue(reads, key, put.startTs());
   }

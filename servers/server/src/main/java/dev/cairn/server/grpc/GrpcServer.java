@@ -13,6 +13,7 @@ import dev.cairn.net.tls.Tls;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.grpc.access.RequestAuthorizer;
 import dev.cairn.server.grpc.access.RouteAuthorizer;
+import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
@@ -57,10 +58,16 @@ public final class GrpcServer implements AutoCloseable {
   private final HealthStatusManager health;
   private final HostPort address;
   private final LimitedPort port;
+  private final ConnectionTracker connections;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private GrpcServer(
-      Server server, HealthStatusManager health, HostPort address, LimitedPort port) {
+      Server server,
+      HealthStatusManager health,
+      HostPort address,
+      LimitedPort port,
+      ConnectionTracker connections) {
+    this.connections = connections;
     this.port = port;
     this.server = server;
     this.health = health;
@@ -144,7 +151,8 @@ public final class GrpcServer implements AutoCloseable {
           "cannot listen on " + listen + ", set by " + flag + ": " + reason(failure),
           failure);
     }
-    return new GrpcServer(server, health, new HostPort(listen.host(), server.getPort()), port);
+    return new GrpcServer(
+        server, health, new HostPort(listen.host(), server.getPort()), port, connections);
   }
 
   private static NettyServerBuilder transport(
@@ -182,6 +190,16 @@ public final class GrpcServer implements AutoCloseable {
   public static void scheduleOnEventLoop(Duration delay, Runnable task) {
     var eventLoop = Invariant.present(ThreadExecutorMap.currentExecutor(), "event loop of a call");
     var _ = eventLoop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /// Closes the connection of a call. Ending only the call would wait for its client to read.
+  void disconnect(Attributes call) {
+    var connection = connections.channel(call);
+    var first = connection == null ? null : connection.pipeline().firstContext();
+    if (first != null) {
+      // From the first handler, which bypasses HTTP/2's graceful shutdown.
+      var _ = first.close();
+    }
   }
 
   /// The full names of the registered methods.

@@ -2,7 +2,6 @@ package dev.cairn.server.importer;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.backup.cluster.PairChecksum;
-import dev.cairn.backup.scan.PairClassifier;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
@@ -11,6 +10,7 @@ import dev.cairn.engine.Cursor;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RegionRequests;

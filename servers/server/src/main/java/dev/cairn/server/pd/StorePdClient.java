@@ -12,6 +12,7 @@ import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.net.placement.BucketReports;
+import dev.cairn.net.placement.FeedTotals;
 import dev.cairn.net.placement.FormatFields;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRefusedException;
@@ -69,6 +70,7 @@ public final class StorePdClient implements PdGateway {
   private final PdHeartbeatStatus heartbeatStatus;
   private final StoreFormat format;
   private final Supplier<RequestCounts> requests;
+  private final Supplier<FeedTotals> feeds;
   private final Clock clock;
   private final long startedNanos;
   private final AtomicBoolean heartbeatFailing = new AtomicBoolean();
@@ -86,7 +88,9 @@ public final class StorePdClient implements PdGateway {
       Env env,
       PdHeartbeatStatus heartbeatStatus,
       StoreFormat format,
-      Supplier<RequestCounts> requests) {
+      Supplier<RequestCounts> requests,
+      Supplier<FeedTotals> feeds) {
+    this.feeds = feeds;
     this.requests = requests;
     this.clock = env.clock();
     this.startedNanos = clock.monotonicNanos();
@@ -131,6 +135,7 @@ public final class StorePdClient implements PdGateway {
             .setUnknownFields(FormatFields.of(format.report()))
             .mergeUnknownFields(self.getUnknownFields())
             .mergeUnknownFields(requestTotals(report.flow()))
+            .mergeUnknownFields(feeds.get().toFields())
             .build();
     var _ =
         pd.storeHeartbeat(stats, peers)

@@ -18,6 +18,7 @@ final class ReviewedReads {
                   "tikvpb.Tikv/Kv",
                   "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus CheckSecondaryLocks"
                       + " ResolveLock"),
+              names("cdcpb.ChangeData/", "EventFeed EventFeedV2"),
               names("tikvpb.Tikv/Raw", "Get BatchGet GetKeyTTL Scan BatchScan Checksum"),
               names("GET /", "status livez ready metrics"))
           .flatMap(List::stream)

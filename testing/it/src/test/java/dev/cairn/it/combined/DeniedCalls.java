@@ -3,6 +3,7 @@ package dev.cairn.it.combined;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
+import dev.cairn.client.error.UnavailableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,16 @@ final class DeniedCalls implements Runnable {
 
   private static final List<Call> READS =
       List.of(
+          new Call(
+              "watch",
+              (client, _) -> {
+                try (var watch = client.watch(Range.all())) {
+                  var _ =
+                      watch
+                          .poll(Load.CALL_TIMEOUT)
+                          .orElseThrow(() -> new UnavailableException("no response", null));
+                }
+              }),
           new Call("raw get", (client, key) -> client.raw().get(key)),
           new Call("raw batch get", (client, key) -> client.raw().batchGet(key, key + "0")),
           new Call("raw scan", (client, key) -> client.raw().scan(Range.from(key)).toList()),

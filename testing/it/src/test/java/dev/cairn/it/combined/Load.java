@@ -70,6 +70,7 @@ final class Load implements AutoCloseable {
     long openedTs = open(Bank.MAIN, user(roles.getFirst(), keyspace));
     var raw = new Registers(Registers.RAW);
     var transactional = new Registers(Registers.TRANSACTIONAL);
+    add(roles.getLast(), keyspace, PAUSE, WatchedBank::new);
     for (var role : roles) {
       add(role, keyspace, RAW_PAUSE, raw::workload);
       add(role, keyspace, PAUSE, transactional::workload);

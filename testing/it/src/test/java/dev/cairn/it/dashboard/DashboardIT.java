@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
     disabledReason = "Chromium is not installed: apt-get install chromium chromium-driver")
 final class DashboardIT {
   private static final List<String> PAGES =
-      List.of("overview", "topology", "regions", "keys", "events", "backup");
+      List.of("overview", "topology", "regions", "keys", "events", "backup", "feeds");
   private static final Path SCREENSHOTS = Path.of("target", "dashboard");
   private static final String MARKUP_KEY = "<img src=x onerror=alert(1)>";
   private static final String MARKUP_LABEL = "<marquee>r1</marquee>";

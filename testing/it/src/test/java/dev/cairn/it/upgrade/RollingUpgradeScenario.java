@@ -3,10 +3,13 @@ package dev.cairn.it.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.client.Range;
+import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.port.FreePorts;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import kvproto.pdpb.GetGCSafePointRequest;
@@ -60,7 +63,7 @@ abstract class RollingUpgradeScenario {
       assertReleasedLevel();
 
       ctl("format-level hold " + release.level());
-      upgrade(stores.get(2), load);
+      assertWatchedAcross(() -> upgrade(stores.get(2), load));
       assertReleasedLevel();
       var pd = cluster.pdLeader();
       downgrade(stores.get(0), load);
@@ -91,6 +94,20 @@ abstract class RollingUpgradeScenario {
       ctl("region --check");
       reporter.publishEntry("load", load.toString());
     }
+  }
+
+  /// A watch waits while a released store leads its Region, and misses nothing.
+  private void assertWatchedAcross(Runnable lastUpgrade) {
+    ctl("config set gc-life-time 10m");
+    try (var client = CairnClients.patient(cluster.pdAddresses()).connect();
+        var watch = client.watch(Range.prefix("watched"))) {
+      assertThat(watch.poll(Duration.ofSeconds(1))).isEmpty();
+      client.txn().execute(txn -> txn.put("watched", "1"));
+      lastUpgrade.run();
+      assertThat(watch.poll(RealCluster.DEADLINE).orElseThrow().changes())
+          .hasToString("[watched=1]");
+    }
+    ctl("config set gc-life-time 30s");
   }
 
   /// Starts features that only this release has.

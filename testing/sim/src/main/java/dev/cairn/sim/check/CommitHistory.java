@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -34,6 +35,11 @@ public final class CommitHistory {
         undetermined
             .computeIfAbsent(key, _ -> new ArrayList<>())
             .add(new Undetermined(startTs, value)));
+  }
+
+  /// The acknowledged writes of a key, by commit ts.
+  public NavigableMap<Long, Optional<String>> versions(String key) {
+    return committed.getOrDefault(key, new TreeMap<>());
   }
 
   /// Every key that may have been written.

@@ -59,7 +59,10 @@ public enum Mutant {
   NO_INITIAL_SCAN("a new leader's log backup omits what was written before it subscribed"),
   SAGA_NOT_FENCED("a saga coordinator writes progress after its run was taken over"),
   EARLY_CANCEL_FORGOTTEN("a cancel that arrives before its try is not recorded"),
-  SAGA_WITHOUT_BARRIER("saga participants do not detect repeated calls");
+  SAGA_WITHOUT_BARRIER("saga participants do not detect repeated calls"),
+  FEED_VALUE_LOST("a change feed loses the long value of a prewrite that overlaps its scan"),
+  FEED_RESOLVED_EARLY("a change feed's resolved ts ignores max_ts and in-memory locks"),
+  FEED_ROLLBACK_LOST("a change feed omits a rollback at another transaction's commit ts");
 
   private final String description;
   private final boolean needsTransactions;
@@ -83,6 +86,11 @@ public enum Mutant {
     return this == FLUSH_ANSWERS_EARLY
         || this == CHECKPOINT_AHEAD_OF_DATA
         || this == NO_INITIAL_SCAN;
+  }
+
+  /// Whether only the feed workload can detect it.
+  public boolean needsFeeds() {
+    return this == FEED_VALUE_LOST || this == FEED_RESOLVED_EARLY || this == FEED_ROLLBACK_LOST;
   }
 
   /// Whether only the saga workload can detect it.

@@ -6,12 +6,15 @@ import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.cdc.FeedLimits;
+import dev.cairn.cdc.FeedWorker;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
+import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.ReplicatedKv;
@@ -20,6 +23,7 @@ import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.mvcc.gc.GcRunner;
+import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.sim.runtime.SimMachine;
 import dev.cairn.sim.runtime.SimProcess;
@@ -73,6 +77,7 @@ public final class StoreNode implements RaftEndpoint {
     private @Nullable ReplicatedKv kv;
     private @Nullable SimTxnService txnService;
     private @Nullable StoreBackup backup;
+    private @Nullable FeedWorker feeds;
 
     Incarnation(SimProcess process, KeyIndexes indexes) {
       this.process = process;
@@ -251,6 +256,9 @@ public final class StoreNode implements RaftEndpoint {
           SAGA_NOT_FENCED,
           EARLY_CANCEL_FORGOTTEN,
           SAGA_WITHOUT_BARRIER,
+          FEED_VALUE_LOST,
+          FEED_RESOLVED_EARLY,
+          FEED_ROLLBACK_LOST,
           NO_INITIAL_SCAN ->
           store;
     };
@@ -300,6 +308,39 @@ public final class StoreNode implements RaftEndpoint {
       work.accept(current.txnService);
     });
     return true;
+  }
+
+  /// Like [#serve], with the change feed worker, which is created on first use.
+  public boolean serveFeeds(Consumer<FeedWorker> work) {
+    var current = incarnation;
+    return current != null
+        && !stopping
+        && serveTxn(txn -> {
+          if (current.feeds == null) {
+            var env = current.process.env();
+            var limits =
+                new FeedLimits(
+                    (128L << 10) << env.random().nextInt(4),
+                    16 << 10,
+                    Duration.ofMillis(50L + env.random().nextInt(450)));
+            var locks =
+                cluster.mutant() == Mutant.FEED_RESOLVED_EARLY
+                    ? new ConcurrencyManager()
+                    : txn.concurrencyManager();
+            current.feeds =
+                new FeedWorker(
+                    new FeedWorker.Dependencies(
+                        Objects.requireNonNull(current.store),
+                        0,
+                        locks,
+                        txn.maxTsLimit(),
+                        RawFormat.V1,
+                        limits,
+                        env,
+                        this::onFatal));
+          }
+          work.accept(current.feeds);
+        });
   }
 
   /// Runs `work` on a new thread of the store, if its backup workers are running.
@@ -519,6 +560,9 @@ public final class StoreNode implements RaftEndpoint {
           var backup = current.backup;
           if (backup != null) {
             backup.close();
+          }
+          if (current.feeds != null) {
+            current.feeds.close();
           }
           store.close();
           memory.flush();

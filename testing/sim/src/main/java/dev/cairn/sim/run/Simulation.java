@@ -14,6 +14,7 @@ import dev.cairn.sim.runtime.World;
 import dev.cairn.sim.trace.Trace;
 import dev.cairn.sim.trace.TraceEvent;
 import dev.cairn.sim.workload.BackupScenario;
+import dev.cairn.sim.workload.FeedScenario;
 import dev.cairn.sim.workload.WorkloadKind;
 import dev.cairn.sim.workload.WorkloadRunner;
 import java.time.Duration;
@@ -182,6 +183,7 @@ public final class Simulation implements AutoCloseable {
             + LIVENESS_NANOS / SECOND
             + " s");
     workloads.backup().ifPresent(this::finishBackup);
+    workloads.feeds().ifPresent(this::finishFeeds);
     boolean converged = runUntil(cluster.monitor()::isConverged, CONVERGENCE_NANOS);
     checkInvariant(
         converged,
@@ -191,6 +193,12 @@ public final class Simulation implements AutoCloseable {
     awaitOperators();
     compareChecksums();
     workloads.checkHistories(plan.isGraceful() && settings.crashIn().isEmpty());
+  }
+
+  private void finishFeeds(FeedScenario feeds) {
+    feeds.finish();
+    boolean done = runUntil(feeds::isDone, CONVERGENCE_NANOS);
+    checkInvariant(done, "once faults stop, watches catch up", feeds.progress());
   }
 
   private void finishBackup(BackupScenario backup) {

@@ -58,6 +58,9 @@ public record SimulationSettings(
     if (other.needsBackup()) {
       return WorkloadKind.BACKUP;
     }
+    if (other.needsFeeds()) {
+      return WorkloadKind.FEED;
+    }
     if (other.needsSagas()) {
       return WorkloadKind.SAGA;
     }

@@ -12,7 +12,9 @@ public enum WorkloadKind {
   /// Transactions and raw writes during a log backup, which is restored at the end.
   BACKUP,
   /// Sagas and TCC transactions whose coordinators crash and pause.
-  SAGA;
+  SAGA,
+  /// Transactions, and watches whose changes are replayed.
+  FEED;
 
   /// The value of `--workload`, such as `txn`.
   public String label() {

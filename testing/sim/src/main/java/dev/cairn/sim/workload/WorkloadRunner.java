@@ -47,6 +47,7 @@ public final class WorkloadRunner {
   private boolean finalReadDone;
   private Optional<BackupScenario> backup = Optional.empty();
   private Optional<SagaScenario> sagas = Optional.empty();
+  private Optional<FeedScenario> feeds = Optional.empty();
 
   public WorkloadRunner(SimulatedCluster cluster, SeededRandom random) {
     this.cluster = cluster;
@@ -72,9 +73,31 @@ public final class WorkloadRunner {
           startBackup(
               random.logUniform(THINK_MIN_BACKUP_NANOS, THINK_MAX_TXN_NANOS) * slowdown,
               lengthNanos);
+      case FEED ->
+          startFeeds(random.logUniform(THINK_MIN_BACKUP_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
       case SAGA ->
           startSagas(random.logUniform(THINK_MIN_SAGA_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
     }
+  }
+
+  private void startFeeds(long think) {
+    var machines = cluster.clients();
+    machines.forEach(machine -> machine.start(cluster::reportException));
+    var first = machines.getFirst();
+    var scenario = new FeedScenario(client(first, think), client(machines.getLast(), think));
+    feeds = Optional.of(scenario);
+    for (var machine : machines) {
+      spawn(Objects.requireNonNull(machine.process()), scenario.newWriter(client(machine, think)));
+    }
+    var process = Objects.requireNonNull(first.process());
+    spawn(process, histories.transactional().newBankWorkload(client(first, think)));
+    spawn(process, new OverlapWorkload(client(first, think)));
+    spawn(process, scenario.newGcWorkload(client(first, think)));
+  }
+
+  /// The watches of a run of [WorkloadKind#FEED].
+  public Optional<FeedScenario> feeds() {
+    return feeds;
   }
 
   private void startSagas(long think) {
@@ -235,6 +258,7 @@ public final class WorkloadRunner {
   public int transactions() {
     return histories.transactional().size()
         + backup.map(BackupScenario::commits).orElse(0)
+        + feeds.map(FeedScenario::commits).orElse(0)
         + sagas.map(SagaScenario::runs).orElse(0);
   }
 

@@ -11,6 +11,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import kvproto.cdcpb.ChangeDataGrpc;
 import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.TikvGrpc;
@@ -28,6 +29,9 @@ public record RequestAuthorizer(AccessControl access, RequestPolicy policy)
     var route = call.getMethodDescriptor().getFullMethodName();
     if (route.equals(BATCH)) {
       return startBatch(call, headers, next);
+    }
+    if (ChangeDataGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+      return next.startCall(call, headers);
     }
     var required = StorePermissions.TABLE.required(route);
     var listener = next.startCall(call, headers);

@@ -17,6 +17,8 @@ public final class StorePermissions {
           .with(Permission.CLIENT, "grpc.health.v1.Health/", "Check", "Watch")
           // Each command of a batch is checked as the method that has the same request.
           .with(Permission.CLIENT, TIKV, "BatchCommands")
+          // FeedAuthorizer checks each subscription.
+          .with(Permission.READ, "cdcpb.ChangeData/", "EventFeed", "EventFeedV2")
           .with(Permission.INSPECT, "GET /", "config", "config/changed")
           .with(Permission.INSPECT, "debugpb.Debug/", "RegionInfo")
           .with(Permission.INSPECT, "diagnosticspb.Diagnostics/", "server_info")

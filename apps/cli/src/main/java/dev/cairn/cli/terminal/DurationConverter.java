@@ -1,4 +1,4 @@
-package dev.cairn.cli.backup;
+package dev.cairn.cli.terminal;
 
 import dev.cairn.base.config.DurationText;
 import java.time.Duration;
@@ -6,7 +6,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /// Parses an option such as `30s` or `1m30s`. A plain number means seconds.
-final class DurationConverter implements ITypeConverter<Duration> {
+public final class DurationConverter implements ITypeConverter<Duration> {
   @Override
   public Duration convert(String text) {
     Duration duration;

@@ -1,4 +1,4 @@
-package dev.cairn.backup.scan;
+package dev.cairn.mvcc.record;
 
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.engine.ColumnFamily;

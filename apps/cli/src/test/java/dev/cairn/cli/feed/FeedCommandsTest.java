@@ -1,0 +1,105 @@
+package dev.cairn.cli.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.cli.Main;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.client.ApiVersion;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.Range;
+import dev.cairn.embedded.CairnCluster;
+import dev.cairn.embedded.EmbeddedCluster;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// `cairn watch`, and `cairn replicate` between two keyspaces.
+@CairnCluster(stores = 1, apiVersion = ApiVersion.V2)
+@Timeout(240)
+final class FeedCommandsTest {
+  private static String cairn(String line) {
+    var text = new StringWriter();
+    int code = Main.run(new Console(new PrintWriter(text), new PrintWriter(text)), line.split(" "));
+    return code + " " + text;
+  }
+
+  private static CairnClient create(EmbeddedCluster cluster, String keyspace) {
+    cluster.createKeyspace(keyspace);
+    return CairnClient.builder(cluster.pdAddresses())
+        .keyspace(keyspace)
+        .timeout(Duration.ofMinutes(1))
+        .connect();
+  }
+
+  @Test
+  void watchPrintsJsonLines(EmbeddedCluster cluster) {
+    try (var client = create(cluster, "watched")) {
+      client.txn().execute(txn -> txn.put("k1", "a\"\n"));
+      long from = client.txn().timestamp();
+      client
+          .txn()
+          .execute(txn -> {
+            txn.delete("k1");
+            txn.put("k2", "\0");
+            txn.put("other", "x");
+          });
+      var output =
+          cairn(
+              "watch k --snapshot --keyspace watched --pd %s --from %d --until %d"
+                  .formatted(cluster.pdAddresses(), from, client.txn().timestamp()));
+      assertThat(output.replaceAll("\\d{18}", "TS").replaceAll("cairn: waiting.*\n", ""))
+          .isEqualTo(
+"""
+0 {"op":"snapshot","key":"k1","value":"a\\"\\n"}
+{"checkpoint":"TS"}
+{"op":"delete","key":"k1","old_value":"a\\"\\n","commit_ts":"TS","start_ts":"TS"}
+{"op":"put","key":"k2","value_base64":"AA==","commit_ts":"TS","start_ts":"TS"}
+{"checkpoint":"TS"}
+""");
+    }
+  }
+
+  @Test
+  void keysThatChangeDuringTheFirstCopyArriveAndACutOverIsFinal(EmbeddedCluster cluster) {
+    var pd = cluster.pdAddresses();
+    var command = "replicate --from %s --to %s --keyspace a --to-keyspace ".formatted(pd, pd);
+    try (var primary = create(cluster, "a");
+        var standby = create(cluster, "b")) {
+      primary
+          .txn()
+          .execute(
+              txn -> IntStream.range(0, 1_000).forEach(i -> txn.put("k" + i, "x".repeat(10_000))));
+      assertThat(cairn(command + "a")).contains("the same cluster");
+      assertThat(cairn(command + "b --cut-over")).contains("is no standby");
+      var running =
+          CompletableFuture.supplyAsync(
+              () -> cairn(command + "b"), task -> new Thread(task).start());
+      var random = new Random(1);
+      do {
+        primary
+            .txn()
+            .execute(txn -> {
+              txn.delete("k" + random.nextInt(900));
+              txn.put("k" + random.nextInt(900), "changed");
+            });
+      } while (standby.txn().snapshot().get("k999").isEmpty() && !running.isDone());
+      assertThat(cairn(command.replace("keyspace a", "keyspace DEFAULT") + "b"))
+          .contains("the standby follows");
+      assertThat(cairn("ctl gc --pd " + pd)).contains("cairn-replicate-");
+      primary.txn().execute(txn -> txn.put("last", ""));
+      assertThat(cairn(command + "b --cut-over"))
+          .startsWith("0 ")
+          .contains("cut over: consistent at");
+      assertThat(running.join()).startsWith("0 ");
+      assertThat(standby.txn().snapshot().scan(Range.all()).toList())
+          .isEqualTo(primary.txn().snapshot().scan(Range.all()).toList());
+      assertThat(cairn(command + "b")).contains("a new standby must be empty");
+      assertThat(cairn("ctl gc --pd " + pd)).doesNotContain("cairn-replicate-");
+    }
+  }
+}

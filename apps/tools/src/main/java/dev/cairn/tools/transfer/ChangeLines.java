@@ -1,0 +1,36 @@
+package dev.cairn.tools.transfer;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.cairn.client.ChangeSet;
+
+/// Converts the sets of a watch to JSON Lines. Bytes and timestamps are written as in an export.
+///
+/// ```
+/// set    = change* [{"checkpoint": TS}]
+/// change = {"op": "put" | "delete", "key", "value"?, "old_value"?, "commit_ts": TS, "start_ts": TS}
+///        | {"op": "snapshot", "key", "value"}
+/// ```
+public final class ChangeLines {
+  private ChangeLines() {}
+
+  /// The lines of a set, each with its line break.
+  public static String format(ChangeSet set) {
+    var lines = new StringBuilder();
+    for (var change : set.changes()) {
+      var line = JsonNodeFactory.instance.objectNode();
+      var value = change.value();
+      var operation = value.isPresent() ? "put" : "delete";
+      line.put("op", set.isSnapshot() ? "snapshot" : operation);
+      ExportFormat.putBytes(line, "key", change.key());
+      value.ifPresent(bytes -> ExportFormat.putBytes(line, "value", bytes));
+      change.oldValue().ifPresent(bytes -> ExportFormat.putBytes(line, "old_value", bytes));
+      if (!set.isSnapshot()) {
+        line.put("commit_ts", Long.toString(set.timestamp()))
+            .put("start_ts", Long.toString(change.startTimestamp()));
+      }
+      lines.append(line).append('\n');
+    }
+    set.checkpoint().ifPresent(ts -> lines.append("{\"checkpoint\":\"").append(ts).append("\"}\n"));
+    return lines.toString();
+  }
+}

@@ -1,0 +1,125 @@
+package dev.cairn.client.feed;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.internal.TxnContext;
+import dev.cairn.client.routing.ScanCursor;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import kvproto.cdcpb.Event.Row;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Returns the commits in a range in order, once the stores have resolved them. Not thread-safe.
+public final class FeedReader {
+  private static final Logger log = LoggerFactory.getLogger(FeedReader.class);
+  private static final long STUCK_NANOS = 2_000_000_000L;
+  private static final long WARNING_NANOS = 30_000_000_000L;
+  private static final int RESOLVED_LOCKS_MAX = 1_024;
+
+  private final TxnContext context;
+  private final FeedTransport transport;
+  private final ScanCursor range;
+  private final long bufferBytes;
+  private final AtomicBoolean isResolvingLocks = new AtomicBoolean();
+  private CommitSorter sorter;
+  private RangeFeed feed;
+  private long checkpoint;
+  private long passStart;
+  private long stuckNanos;
+
+  public FeedReader(
+      TxnContext context,
+      FeedTransport transport,
+      ScanCursor range,
+      long checkpoint,
+      long bufferBytes) {
+    this.context = context;
+    this.transport = transport;
+    this.range = range;
+    this.checkpoint = checkpoint;
+    this.bufferBytes = bufferBytes;
+    this.passStart = checkpoint;
+    this.sorter = new CommitSorter(bufferBytes);
+    this.feed = new RangeFeed(context, transport, sorter, range, checkpoint);
+  }
+
+  /// All commits up to it have been returned.
+  public long checkpoint() {
+    return checkpoint;
+  }
+
+  /// Why the checkpoint does not advance, if it has not for a few seconds.
+  public Optional<String> obstacle() {
+    return stuckNanos < STUCK_NANOS ? Optional.empty() : Optional.of(feed.obstacle());
+  }
+
+  /// The rows of the next commit ts, in key order; none if more has to be [received][#receive].
+  public List<Row> next() {
+    long complete = Math.min(feed.resolvedTs(), sorter.horizon());
+    var rows = sorter.poll(complete);
+    long reached = rows.isEmpty() ? complete : rows.get(0).getCommitTs();
+    if (reached > checkpoint) {
+      checkpoint = reached;
+      stuckNanos = 0;
+    }
+    return rows;
+  }
+
+  /// Handles one message, after [#next] has returned none. Returns false if none came in time.
+  public boolean receive(Duration timeout) {
+    if (checkpoint >= sorter.horizon()) {
+      startNextPass();
+    }
+    var clock = context.router().clock();
+    long start = clock.monotonicNanos();
+    boolean hasReceived = feed.step(timeout);
+    long before = stuckNanos;
+    stuckNanos += clock.monotonicNanos() - start;
+    if (stuckNanos / STUCK_NANOS > before / STUCK_NANOS) {
+      resolveLocks();
+    }
+    if (stuckNanos / WARNING_NANOS > before / WARNING_NANOS) {
+      log.warn("a watch is not advancing and keeps trying: {}", feed.obstacle());
+    }
+    return hasReceived;
+  }
+
+  private void startNextPass() {
+    if (checkpoint == passStart) {
+      throw new RejectedException(
+          "the transactions right after checkpoint %d do not fit in the watch's buffer of %d bytes; resume with a larger buffer"
+              .formatted(checkpoint, bufferBytes),
+          null);
+    }
+    feed.cancel();
+    passStart = checkpoint;
+    sorter = new CommitSorter(bufferBytes);
+    feed = new RangeFeed(context, transport, sorter, range, checkpoint);
+  }
+
+  /// The locks of a client that has died stay until someone reads their keys. One snapshot removes
+  /// only one lock of a transaction.
+  private void resolveLocks() {
+    var keys = sorter.oldestLockedKeys(RESOLVED_LOCKS_MAX);
+    context
+        .cluster()
+        .later(() -> {
+          if (keys.isEmpty() || !isResolvingLocks.compareAndSet(false, true)) {
+            return;
+          }
+          try {
+            long now = context.client().now();
+            for (var key : keys) {
+              var unused = context.client().at(now).get(key);
+            }
+          } catch (CairnException e) {
+            log.debug("a watch cannot resolve a lock", e);
+          } finally {
+            isResolvingLocks.set(false);
+          }
+        });
+  }
+}

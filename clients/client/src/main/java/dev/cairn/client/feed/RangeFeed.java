@@ -1,0 +1,266 @@
+package dev.cairn.client.feed;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.client.error.InterruptedCallException;
+import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.error.UnavailableException;
+import dev.cairn.client.internal.TxnContext;
+import dev.cairn.client.routing.RegionLocation;
+import dev.cairn.client.routing.Router;
+import dev.cairn.client.routing.ScanCursor;
+import dev.cairn.client.routing.Target;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import kvproto.cdcpb.Error;
+import kvproto.cdcpb.Event;
+import kvproto.cdcpb.ResolvedTs;
+
+/// Keeps a range subscribed through splits, merges and changes of leader. Each key is in exactly
+/// one [Span] or one gap.
+final class RangeFeed {
+  /// A Cairn store sends something each second. TiKV is silent during a scan, so the limit doubles
+  /// while a store lets it pass.
+  private static final long SILENCE_NANOS = 5_000_000_000L;
+
+  private static final long SILENCE_NANOS_MAX = 600_000_000_000L;
+  private static final int REGIONS_PER_STEP = 64;
+
+  private final TxnContext context;
+  private final Router router;
+  private final FeedTransport transport;
+  private final CommitSorter sorter;
+  private final Map<Long, StoreFeed> stores = new TreeMap<>();
+  private final Map<Long, Long> silenceLimits = new HashMap<>();
+  private final PriorityQueue<Span.Gap> gaps =
+      new PriorityQueue<>(Comparator.comparingLong(Span.Gap::dueNanos));
+  private String lastError = "";
+  private long resolvedTs;
+
+  /// The time spent in [#step]. A stream is not silent while the consumer does not read it.
+  private long activeNanos;
+
+  RangeFeed(
+      TxnContext context,
+      FeedTransport transport,
+      CommitSorter sorter,
+      ScanCursor range,
+      long checkpoint) {
+    this.context = context;
+    this.router = context.router();
+    this.transport = transport;
+    this.sorter = sorter;
+    this.resolvedTs = checkpoint;
+    gaps.add(new Span.Gap(range.low(), range.high(), checkpoint, router.backoff(), nanos()));
+  }
+
+  /// All commits up to it have gone to the sorter.
+  long resolvedTs() {
+    return resolvedTs;
+  }
+
+  /// What keeps the resolved ts from advancing, as far as it is known.
+  String obstacle() {
+    if (!gaps.isEmpty()) {
+      return lastError;
+    }
+    return spans().allMatch(Span::isInitialized)
+        ? "a transaction holds a lock in the range, or the stores cannot reach PD"
+        : "the stores have not finished sending earlier changes"
+            + (lastError.isEmpty() ? "" : "; last error: " + lastError);
+  }
+
+  /// Subscribes where that is due, and handles one message. Returns false if none came in time.
+  boolean step(Duration timeout) {
+    boolean isReachable = true;
+    for (int i = 0; i < REGIONS_PER_STEP && isReachable && nanosUntilDue() == 0; i++) {
+      isReachable = subscribe(gaps.remove());
+    }
+    long start = nanos();
+    var delivery = transport.poll(Duration.ofNanos(Math.min(timeout.toNanos(), nanosUntilDue())));
+    if (delivery != null) {
+      List.copyOf(stores.keySet()).forEach(store -> deliver(store, delivery));
+    }
+    activeNanos += nanos() - start;
+    List.copyOf(stores.keySet()).forEach(this::checkSilence);
+    return delivery != null;
+  }
+
+  private long nanosUntilDue() {
+    return gaps.isEmpty() ? Long.MAX_VALUE : Math.max(0, gaps.element().dueNanos() - nanos());
+  }
+
+  /// Subscribes to the gap's first Region.
+  private boolean subscribe(Span.Gap gap) {
+    var keys = new ScanCursor(context.codec(), gap.low(), gap.high(), false);
+    Target target = null;
+    StoreFeed feed;
+    try {
+      target = router.leader(locate(keys.lookupKey()));
+      feed =
+          stores.computeIfAbsent(
+              target.store(),
+              store -> new StoreFeed(transport.open(store, router.attemptTimeout()), activeNanos));
+    } catch (CairnException e) {
+      gaps.add(
+          new Span.Gap(
+              gap.low(),
+              gap.high(),
+              gap.position(),
+              gap.backoff(),
+              nanos() + gap.backoff().next().toNanos()));
+      lastError = String.valueOf(e.getMessage());
+      if (e instanceof InterruptedCallException || e instanceof RejectedException) {
+        throw e;
+      }
+      if (target != null) {
+        router.invalidate(target.location());
+      }
+      return false;
+    }
+    var part =
+        new Span.Gap(
+            gap.low(), keys.highWithin(target.location()), gap.position(), gap.backoff(), 0);
+    feed.subscribe(new Span(part, target, sorter), part, context.codec());
+    keys.skipRegion(target.location());
+    if (!keys.isDone()) {
+      gaps.add(new Span.Gap(keys.low(), gap.high(), gap.position(), router.backoff(), nanos()));
+    }
+    return true;
+  }
+
+  private RegionLocation locate(Key key) {
+    var cached = router.cached(key);
+    return cached != null
+        ? cached
+        : context
+            .cluster()
+            .region(key, router.attemptTimeout())
+            .map(led -> router.update(led.region(), led.leader()))
+            .filter(found -> found.range().contains(key))
+            .orElseThrow(
+                () -> new UnavailableException("PD returned no Region for key " + key, null));
+  }
+
+  private void deliver(long store, FeedTransport.Delivery delivery) {
+    var feed = stores.get(store);
+    var message = delivery.message();
+    if (feed == null || !feed.stream().equals(delivery.stream())) {
+      return;
+    }
+    if (delivery.isDenied()) {
+      throw new RejectedException(delivery.failure(), null);
+    }
+    if (message == null) {
+      disconnect(store, delivery.failure());
+      return;
+    }
+    feed.onHeard(activeNanos);
+    for (var event : message.getEventsList()) {
+      if (!onEvent(feed, event)) {
+        disconnect(store, "a commit came without its prewrite");
+        return;
+      }
+    }
+    if (message.hasResolvedTs()) {
+      silenceLimits.remove(store);
+      onResolved(feed, message.getResolvedTs());
+    }
+  }
+
+  private boolean onEvent(StoreFeed feed, Event event) {
+    var id = new StoreFeed.Id(event.getRequestId(), event.getRegionId());
+    var span = feed.spans().get(id);
+    if (span != null && event.hasError()) {
+      var call = router.deadlineIn(context.timeout());
+      var unused = router.onResponse(span.target(), toRegionError(event.getError()), call);
+      lastError = call.lastError();
+      feed.spans().remove(id);
+      gaps.add(span.end(nanos()));
+    }
+    return span == null || event.getEntries().getEntriesList().stream().allMatch(span::onRow);
+  }
+
+  /// Throws [RejectedException] if another attempt cannot help.
+  private static kvproto.errorpb.Error toRegionError(Error error) {
+    if (error.hasCompatibility()) {
+      throw new RejectedException(
+          "cannot watch: " + error.getCompatibility().getRequiredVersion(), null);
+    }
+    var converted =
+        kvproto.errorpb.Error.newBuilder()
+            .setMessage(
+                error.getAllFields().keySet().stream()
+                    .map(field -> field.getName())
+                    .collect(Collectors.joining(", ")));
+    if (error.hasNotLeader()) {
+      converted.setNotLeader(error.getNotLeader());
+    } else if (error.hasEpochNotMatch()) {
+      converted.setEpochNotMatch(error.getEpochNotMatch());
+    } else if (error.hasClusterIdMismatch()) {
+      converted.getStoreNotMatchBuilder().setRequestStoreId(0);
+    }
+    return converted.build();
+  }
+
+  private void onResolved(StoreFeed feed, ResolvedTs resolved) {
+    boolean wasOldest = false;
+    for (long region : resolved.getRegionsList()) {
+      var span = feed.spans().get(new StoreFeed.Id(resolved.getRequestId(), region));
+      if (span != null) {
+        wasOldest |= span.position() == resolvedTs;
+        span.onResolved(resolved.getTs());
+      }
+    }
+    if (wasOldest) {
+      resolvedTs =
+          LongStream.concat(
+                  spans().mapToLong(Span::position), gaps.stream().mapToLong(Span.Gap::position))
+              .min()
+              .orElseThrow();
+    }
+  }
+
+  private void checkSilence(long store) {
+    var feed = Objects.requireNonNull(stores.get(store));
+    long limit = silenceLimits.getOrDefault(store, SILENCE_NANOS);
+    if (feed.spans().isEmpty()) {
+      stores.remove(store);
+      feed.stream().cancel();
+    } else if (activeNanos - feed.heardNanos() > limit) {
+      silenceLimits.put(store, Math.min(SILENCE_NANOS_MAX, 2 * limit));
+      disconnect(store, "no message for " + Duration.ofNanos(limit).toSeconds() + " s");
+    }
+  }
+
+  private void disconnect(long store, String reason) {
+    var feed = Objects.requireNonNull(stores.remove(store));
+    feed.stream().cancel();
+    lastError = "store " + store + ": " + reason;
+    for (var span : feed.spans().values()) {
+      router.invalidate(span.target().location());
+      gaps.add(span.end(nanos()));
+    }
+  }
+
+  private Stream<Span> spans() {
+    return stores.values().stream().flatMap(feed -> feed.spans().values().stream());
+  }
+
+  private long nanos() {
+    return router.clock().monotonicNanos();
+  }
+
+  void cancel() {
+    stores.values().forEach(feed -> feed.stream().cancel());
+  }
+}

@@ -1,0 +1,69 @@
+package dev.cairn.client.feed;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.client.routing.KeyCodec;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import kvproto.cdcpb.ChangeDataRequest;
+import kvproto.cdcpb.Header;
+import kvproto.kvrpcpb.ExtraOp;
+
+/// A reader's stream to one store, with its subscriptions.
+final class StoreFeed {
+  /// The build metadata asks Cairn to report the changes that have no events. TiKV ignores it.
+  private static final String VERSION = "8.5.0+cairn";
+
+  private final FeedTransport.Stream stream;
+  private final Map<Id, Span> spans = new LinkedHashMap<>();
+
+  /// Each subscription to a Region takes its next request id. Most Regions then share one, and so
+  /// their resolved ts messages.
+  private final Map<Long, Long> lastRequests = new HashMap<>();
+
+  private long heardNanos;
+
+  record Id(long request, long region) {}
+
+  StoreFeed(FeedTransport.Stream stream, long nowNanos) {
+    this.stream = stream;
+    this.heardNanos = nowNanos;
+  }
+
+  FeedTransport.Stream stream() {
+    return stream;
+  }
+
+  Map<Id, Span> spans() {
+    return spans;
+  }
+
+  long heardNanos() {
+    return heardNanos;
+  }
+
+  void onHeard(long nowNanos) {
+    heardNanos = nowNanos;
+  }
+
+  void subscribe(Span span, Span.Gap keys, KeyCodec codec) {
+    var region = span.target().location().region();
+    var id = new Id(lastRequests.merge(region.getId(), 1L, Long::sum), region.getId());
+    spans.put(id, span);
+    stream.send(
+        ChangeDataRequest.newBuilder()
+            .setHeader(Header.newBuilder().setClusterId(codec.clusterId()).setTicdcVersion(VERSION))
+            .setRequestId(id.request)
+            .setRegionId(id.region)
+            .setRegionEpoch(region.getRegionEpoch())
+            .setCheckpointTs(keys.position())
+            .setStartKey(bound(keys.low(), codec))
+            .setEndKey(bound(keys.high(), codec))
+            .setExtraOp(ExtraOp.ReadOldValue)
+            .build());
+  }
+
+  private static ByteString bound(ByteString key, KeyCodec codec) {
+    return key.isEmpty() ? key : ByteString.copyFrom(codec.toStored(key).bytes());
+  }
+}

@@ -1,0 +1,187 @@
+package dev.cairn.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.tso.Timestamps;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.Change;
+import dev.cairn.client.ChangeSet;
+import dev.cairn.client.Range;
+import dev.cairn.client.WatchOptions;
+import dev.cairn.client.error.RejectedException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Flow;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Watches on a store whose feeds have the least memory.
+@CairnCluster(stores = 1, storeSettings = "change-feed.memory-quota=1MiB")
+@Timeout(180)
+final class WatchTest {
+  private static long put(CairnClient client, String value, String... keys) {
+    try (var txn = client.txn().begin()) {
+      List.of(keys).forEach(key -> txn.put(key, value));
+      return txn.commit();
+    }
+  }
+
+  @Test
+  void aTransactionComesWholeAndACheckpointResumesAfterIt(EmbeddedCluster cluster) {
+    var client = cluster.client();
+    put(client, "0", "a/1");
+    try (var watch = client.watch(Range.prefix("a/"), WatchOptions.fromNow().withSnapshot())) {
+      assertThat(watch.checkpoint()).isEmpty();
+      assertThat(watch.next().changes()).hasToString("[a/1=0]");
+      long first = put(client, "1", "a/1", "a/3", "a0");
+      var set = watch.next();
+      assertThat(set.changes()).hasToString("[a/1=1, a/3=1]");
+      assertThat(set.checkpoint()).hasValue(first);
+      assertThat(set.changes())
+          .map(Change::oldValueString)
+          .containsExactly(Optional.of("0"), Optional.empty());
+      cluster.txnRegions().splitAt("a/2");
+      client
+          .txn()
+          .executePessimistic(txn -> {
+            txn.delete("a/1");
+            txn.put("a/3", "");
+          });
+      assertThat(watch.hasNext()).isTrue();
+      assertThat(watch.checkpoint()).hasValue(first);
+      assertThat(watch.next().changes()).hasToString("[a/1 deleted, a/3=]");
+      try (var resumed = client.watch(Range.prefix("a/"), first)) {
+        assertThat(resumed.next().changes()).hasToString("[a/1 deleted, a/3=]");
+      }
+    }
+  }
+
+  @Test
+  void aConsumerThatStopsReadingMissesNothingAndHoldsUpNoOther(EmbeddedCluster cluster) {
+    var client = cluster.client();
+    try (var stalled =
+            client.watch(Range.prefix("b/"), WatchOptions.fromNow().withBufferBytes(4 << 20));
+        var other = client.watch(Range.prefix("b/last"))) {
+      put(client, "", "b/first");
+      var _ = stalled.next();
+      var commits =
+          IntStream.range(0, 120)
+              .mapToObj(i -> put(client, "x".repeat(100_000), "b/" + i * 7 % 120))
+              .toList();
+      long last = put(client, "", "b/last");
+      assertThat(other.next().timestamp()).isEqualTo(last);
+      commits.forEach(ts -> assertThat(stalled.next().timestamp()).isEqualTo(ts));
+    }
+  }
+
+  @Test
+  void aTransactionMayExceedTheStoresQuotaButNotTheBuffer(EmbeddedCluster cluster) {
+    var client = cluster.client();
+    var value = "x".repeat(2 << 20);
+    try (var watch = client.watch(Range.prefix("c/"));
+        var small =
+            client.watch(Range.prefix("c/"), WatchOptions.fromNow().withBufferBytes(3 << 20))) {
+      long first = put(client, "", "c/0");
+      var _ = watch.next();
+      put(client, value, "c/1", "c/2");
+      assertThat(watch.next().changes())
+          .hasSize(2)
+          .allMatch(change -> change.valueString().equals(Optional.of(value)));
+      assertThat(small.next().timestamp()).isEqualTo(first);
+      assertThatThrownBy(small::next)
+          .isInstanceOf(RejectedException.class)
+          .hasMessageContaining("larger buffer");
+      assertThatThrownBy(small::next).hasMessageContaining("larger buffer");
+    }
+  }
+
+  @Test
+  void aRangeDeletionEndsTheWatch(EmbeddedCluster cluster) {
+    var client = cluster.client();
+    try (var watch = client.watch(Range.prefix("d/"))) {
+      put(client, "1", "d/1");
+      var _ = watch.next();
+      client
+          .txn()
+          .context()
+          .client()
+          .deleteRange(ByteString.copyFromUtf8("d/"), ByteString.copyFromUtf8("d0"));
+      assertThatThrownBy(watch::next).hasMessageContaining("a range of keys was deleted");
+    }
+  }
+
+  @Test
+  void aStartBelowTheGcSafePointIsRefused() {
+    try (var cluster =
+        EmbeddedCluster.builder().stores(1).pdSetting("schedule.gc-life-time", "10s").start()) {
+      var client = cluster.client();
+      long old = client.txn().timestamp() - Timestamps.ofMillis(3_600_000);
+      assertThatThrownBy(
+              () -> {
+                while (true) {
+                  try (var watch = client.watch(Range.all(), old)) {
+                    var _ = watch.poll(Duration.ofSeconds(1));
+                  }
+                }
+              })
+          .isInstanceOf(RejectedException.class)
+          .hasMessageContaining("below the GC safe point");
+    }
+  }
+
+  @Test
+  void aStartInTheFutureAndAnEmptyRangeAreRefused(EmbeddedCluster cluster) {
+    assertThatThrownBy(() -> cluster.client().watch(Range.all(), Long.MAX_VALUE))
+        .hasMessageContaining("in the future");
+    assertThatThrownBy(() -> cluster.client().watch(Range.of("a", "a")))
+        .hasMessageContaining("is empty");
+  }
+
+  @Test
+  void aPublisherSendsOnlyWhatWasRequested(EmbeddedCluster cluster) throws InterruptedException {
+    var client = cluster.client();
+    var first = new Signals();
+    var second = new Signals();
+    try (var watch = client.watch(Range.prefix("e/"))) {
+      put(client, "1", "e/1");
+      put(client, "2", "e/1");
+      watch.publisher().subscribe(first);
+      watch.publisher().subscribe(second);
+      assertThat(first.seen.take()).isEqualTo("[e/1=1]");
+      assertThat(first.seen.poll(300, TimeUnit.MILLISECONDS)).isNull();
+      assertThat(second.seen.take()).contains("only one subscriber");
+    }
+    assertThat(first.seen.take()).isEqualTo("complete");
+  }
+
+  private static final class Signals implements Flow.Subscriber<ChangeSet> {
+    final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+
+    @Override
+    public void onSubscribe(Flow.Subscription subscription) {
+      subscription.request(1);
+    }
+
+    @Override
+    public void onNext(ChangeSet set) {
+      seen.add(set.changes().toString());
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      seen.add(failure.toString());
+    }
+
+    @Override
+    public void onComplete() {
+      seen.add("complete");
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package dev.cairn.cdc;
+
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.env.Loop;
+import dev.cairn.engine.replicated.Epoch;
+import dev.cairn.engine.replicated.ReadOutcome;
+import dev.cairn.engine.replicated.RegionContext;
+import dev.cairn.mvcc.read.ConcurrencyManager;
+import dev.cairn.mvcc.record.PairClassifier;
+import dev.cairn.store.Store;
+import dev.cairn.store.flow.BufferQuota;
+import java.util.function.Consumer;
+
+/// What the parts of one [FeedWorker] share.
+///
+/// @param observed limits locks and unprocessed writes
+record FeedContext(
+    Store store,
+    ConcurrencyManager memoryLocks,
+    PairClassifier classifier,
+    BufferQuota observed,
+    Clock clock,
+    Loop loop) {
+  /// Calls `callback` on the loop; at once if the leader has a lease.
+  void readAsLeader(long region, Epoch epoch, Consumer<ReadOutcome> callback) {
+    store.read(
+        new RegionContext(region, store.id(), 0, epoch, 0, false),
+        outcome -> {
+          if (loop.inLoop()) {
+            callback.accept(outcome);
+          } else {
+            loop.execute(() -> callback.accept(outcome));
+          }
+        });
+  }
+}

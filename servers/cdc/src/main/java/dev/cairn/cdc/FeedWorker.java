@@ -1,0 +1,281 @@
+package dev.cairn.cdc;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Loop;
+import dev.cairn.engine.Snapshot;
+import dev.cairn.engine.metapb.RegionCodec;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.engine.replicated.ReadOutcome;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.mvcc.concurrency.MaxTsLimit;
+import dev.cairn.mvcc.read.ConcurrencyManager;
+import dev.cairn.mvcc.record.PairClassifier;
+import dev.cairn.store.Store;
+import dev.cairn.store.flow.BufferQuota;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import kvproto.cdcpb.ChangeDataRequest;
+import kvproto.cdcpb.Error;
+import org.jspecify.annotations.Nullable;
+
+/// Serves a store's change feeds: takes requests, and starts the rounds of each [RegionFeed]. It
+/// does nothing while no stream is open.
+///
+/// Thread-safe; all state belongs to its loop.
+public final class FeedWorker implements AutoCloseable {
+  /// There is at most one subscription for this much of the quota.
+  private static final int QUOTA_PER_SUBSCRIPTION = 1 << 10;
+
+  private static final int BOUND_BYTES_MAX = 16 << 10;
+
+  /// With many Regions, rounds are this much apart for each.
+  private static final long NANOS_PER_REGION = 50_000;
+
+  private final Dependencies dependencies;
+  private final Loop loop;
+  private final FeedContext context;
+  private final FeedStreams streams;
+  private final ScanScheduler scans;
+  private final Map<Long, RegionFeed> regions = new TreeMap<>();
+  private final RegionFeed.Listener listener = new Results();
+  private volatile FeedStats stats = FeedStats.NONE;
+  private boolean isTicking;
+  private boolean awaitsTimestamp;
+  private boolean willSendResolved;
+
+  /// @param pdTime supplies timestamps
+  public record Dependencies(
+      Store store,
+      long clusterId,
+      ConcurrencyManager locks,
+      MaxTsLimit pdTime,
+      RawFormat format,
+      FeedLimits limits,
+      Env env,
+      Consumer<Throwable> onFatal) {}
+
+  public FeedWorker(Dependencies dependencies) {
+    var env = dependencies.env;
+    this.dependencies = dependencies;
+    this.loop = env.loops().open("cdc", dependencies.onFatal);
+    this.context =
+        new FeedContext(
+            dependencies.store,
+            dependencies.locks,
+            new PairClassifier(dependencies.format),
+            new BufferQuota(() -> dependencies.limits.memoryBytes() / 2),
+            env.clock(),
+            loop);
+    this.streams = new FeedStreams(dependencies.limits, env.clock());
+    this.scans = new ScanScheduler(context, env.loops().open("cdc-scan", dependencies.onFatal));
+  }
+
+  /// Opens a stream, which must be passed to [#onClosed] in the end.
+  public FeedStream open(FeedSink sink, boolean isMultiplexed) {
+    var stream = new FeedStream(streams, sink, isMultiplexed);
+    loop.execute(() -> {
+      streams.add(stream);
+      sink.requestNext();
+      if (!isTicking) {
+        tick();
+      }
+    });
+    return stream;
+  }
+
+  public void onRequest(FeedStream stream, ChangeDataRequest request) {
+    loop.execute(() -> {
+      if (!stream.isClosed()) {
+        handle(stream, request);
+        stream.requestNext();
+      }
+    });
+  }
+
+  public void onReady(FeedStream stream) {
+    loop.execute(() -> {
+      stream.flush();
+      scans.stepNext();
+    });
+  }
+
+  public void onClosed(FeedStream stream) {
+    loop.execute(() -> streams.remove(stream));
+  }
+
+  /// As of the last round.
+  public FeedStats stats() {
+    return stats;
+  }
+
+  /// The stored keys that a request asks for, within its Region; null if there are none.
+  public static @Nullable KeyRange range(ChangeDataRequest request) {
+    var start = bound(request.getStartKey());
+    var end = bound(request.getEndKey());
+    return end.isEmpty() || start.compareTo(end) < 0 ? new KeyRange(start, end) : null;
+  }
+
+  private static Key bound(ByteString sent) {
+    byte[] bytes = sent.toByteArray();
+    return MemComparable.isEncoded(bytes) && MemComparable.decode(bytes).length > 0
+        ? Key.of(bytes)
+        : Key.EMPTY;
+  }
+
+  private void handle(FeedStream stream, ChangeDataRequest request) {
+    var id = new FeedSubscription.Id(request.getRequestId(), request.getRegionId());
+    var features = stream.features(request.getHeader());
+    if (request.hasDeregister()) {
+      stream.subscriptions().stream()
+          .filter(one ->
+              one.id().equals(id) || (id.region() == 0 && one.id().request() == id.request()))
+          .forEach(one -> one.end(FeedErrors.notFound(one.id().region())));
+      return;
+    }
+    var subscription =
+        new FeedSubscription(
+            stream, request, Objects.requireNonNullElse(range(request), KeyRange.ALL));
+    if (!stream.add(subscription)) {
+      stream.sendError(id, FeedErrors.duplicate(id.region()));
+      return;
+    }
+    var error = validate(request, features);
+    if (error != null) {
+      subscription.end(error);
+      return;
+    }
+    context.readAsLeader(
+        id.region(),
+        RegionCodec.fromProto(request.getRegionEpoch()),
+        outcome -> {
+          switch (outcome) {
+            case ReadOutcome.Refused(var cause) ->
+                subscription.end(FeedErrors.of(id.region(), cause));
+            case ReadOutcome.Granted(var view) -> register(subscription, view);
+          }
+        });
+  }
+
+  private @Nullable Error validate(ChangeDataRequest request, ClientFeatures features) {
+    long cluster = request.getHeader().getClusterId();
+    if (features.sendsClusterId() && cluster != dependencies.clusterId) {
+      return FeedErrors.otherCluster(dependencies.clusterId, cluster);
+    }
+    if (request.getKvApi() == ChangeDataRequest.KvAPI.RawKV
+        || dependencies.format == RawFormat.V1TTL) {
+      return FeedErrors.refused(
+          "raw keys have no history, so they have no change feed; use transactional keys");
+    }
+    if (request.getKvApi() != ChangeDataRequest.KvAPI.TiDB) {
+      return FeedErrors.refused("kv_api must be TiDB, which serves all transactional keys");
+    }
+    if (request.getStartKey().size() > BOUND_BYTES_MAX
+        || request.getEndKey().size() > BOUND_BYTES_MAX
+        || range(request) == null) {
+      return FeedErrors.refused(
+          "start_key must be before end_key, and each at most " + BOUND_BYTES_MAX + " bytes");
+    }
+    if (scans.size() >= ScanScheduler.SCANS_MAX) {
+      return busy(request, ScanScheduler.SCANS_MAX + " incremental scans are waiting");
+    }
+    return streams.subscriptions() > dependencies.limits.memoryBytes() / QUOTA_PER_SUBSCRIPTION
+        ? busy(request, "too many subscriptions for change-feed.memory-quota")
+        : null;
+  }
+
+  private static Error busy(ChangeDataRequest request, String reason) {
+    return FeedErrors.of(request.getRegionId(), new RegionError.ServerBusy(reason, 0));
+  }
+
+  private void register(FeedSubscription subscription, RegionView view) {
+    var region = view.region();
+    if (!subscription.range().overlaps(region.range())) {
+      subscription.end(FeedErrors.refused("the range lies outside Region " + region.id()));
+      return;
+    }
+    subscription.clip(region.range());
+    subscription.confirmReads(view);
+    if (subscription.hasEnded()) {
+      return;
+    }
+    var feed = regions.get(region.id());
+    if (feed != null) {
+      feed.closeUnlessCurrent(view);
+    }
+    if (feed == null || feed.isClosed()) {
+      feed = new RegionFeed(context, view, listener);
+      regions.put(region.id(), feed);
+    }
+    feed.add(subscription);
+    scans.add(subscription, feed);
+  }
+
+  private void tick() {
+    regions.values().removeIf(RegionFeed::isClosed);
+    streams.tick();
+    scans.startWaiting();
+    scans.stepNext();
+    stats = streams.stats(scans.size(), context.observed().used(), dependencies.pdTime.estimate());
+    isTicking = !streams.isEmpty() || !regions.isEmpty() || scans.size() > 0;
+    if (isTicking) {
+      loop.schedule(
+          Duration.ofNanos(
+              Math.max(
+                  dependencies.limits.interval().toNanos(), NANOS_PER_REGION * regions.size())),
+          this::tick);
+    }
+    if (awaitsTimestamp) {
+      startRounds(0);
+    } else if (!regions.isEmpty()) {
+      awaitsTimestamp = true;
+      var _ =
+          dependencies
+              .pdTime
+              .refresh()
+              .whenComplete((now, _) ->
+                  loop.execute(() -> {
+                    awaitsTimestamp = false;
+                    startRounds(now == null ? 0 : now);
+                  }));
+    }
+  }
+
+  private void startRounds(long now) {
+    dependencies.locks.updateMaxTs(now);
+    regions.values().forEach(feed -> feed.startRound(now));
+  }
+
+  private final class Results implements RegionFeed.Listener {
+    @Override
+    public void onSnapshot(FeedSubscription subscription, Snapshot snapshot) {
+      scans.onSnapshot(subscription, snapshot);
+    }
+
+    /// The Regions that finish together share their messages.
+    @Override
+    public void onResolved() {
+      if (!willSendResolved) {
+        willSendResolved = true;
+        loop.execute(() -> {
+          willSendResolved = false;
+          streams.sendResolved();
+        });
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+    scans.close();
+    regions.forEach((id, feed) -> feed.close(FeedErrors.notFound(id)));
+  }
+}

@@ -1,0 +1,219 @@
+package dev.cairn.cdc;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.tso.Timestamps;
+import dev.cairn.engine.CorruptDataException;
+import dev.cairn.engine.Snapshot;
+import dev.cairn.engine.replicated.ReadOutcome;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.RecordException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.function.Supplier;
+import kvproto.cdcpb.Error;
+import kvproto.cdcpb.Event.Row;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Serves all subscriptions to one Region, for one term and one epoch version. Each round:
+///
+/// 1. reads as the leader, after max_ts was raised to a new timestamp;
+/// 2. notes the in-memory locks, and then takes the writes that were applied;
+/// 3. reads as the leader again, since a follower's old values could be stale;
+/// 4. sends the rows, and resolves up to that timestamp or the oldest lock.
+///
+/// A commit below the timestamp is thus among the writes, or still has one of the two kinds of
+/// lock.
+///
+/// Thread: the worker's loop.
+final class RegionFeed implements WriteDecoder.Listener {
+  private static final Logger log = LoggerFactory.getLogger(RegionFeed.class);
+  private static final long ROUND_NANOS_MAX = 10_000_000_000L;
+
+  private final FeedContext context;
+  private final RegionView view;
+  private final AppliedQueue applied;
+  private final LockTable locks;
+  private final List<FeedSubscription> subscriptions = new ArrayList<>();
+  private final ArrayDeque<AppliedQueue.Item> taken = new ArrayDeque<>();
+  private final Listener listener;
+  private boolean isObserving;
+  private boolean hasLoadedLocks;
+  private boolean isInRound;
+  private boolean isClosed;
+  private long roundStartNanos;
+
+  interface Listener {
+    /// Takes over the snapshot from which a subscription starts.
+    void onSnapshot(FeedSubscription subscription, Snapshot snapshot);
+
+    void onResolved();
+  }
+
+  /// @param view granted to the leader
+  RegionFeed(FeedContext context, RegionView view, Listener listener) {
+    this.context = context;
+    this.view = view;
+    this.listener = listener;
+    this.applied = new AppliedQueue(context.observed());
+    this.locks = new LockTable(context.observed());
+  }
+
+  RegionView view() {
+    return view;
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  void add(FeedSubscription subscription) {
+    subscriptions.add(subscription);
+  }
+
+  void requestSnapshot(FeedSubscription subscription) {
+    context.store().observe(id(), applied.observer(subscription, !isObserving));
+    isObserving = true;
+  }
+
+  /// @param now a timestamp that max_ts has reached; 0 to send only rows
+  void startRound(long now) {
+    subscriptions.removeIf(FeedSubscription::hasEnded);
+    long nanos = context.clock().monotonicNanos();
+    if (subscriptions.isEmpty() || (isInRound && nanos - roundStartNanos > ROUND_NANOS_MAX)) {
+      close(FeedErrors.notFound(id()));
+    } else if (!isInRound) {
+      isInRound = true;
+      roundStartNanos = nanos;
+      asLeader(() -> takeWrites(now));
+    }
+  }
+
+  private void asLeader(Runnable next) {
+    context.readAsLeader(
+        id(),
+        view.region().epoch(),
+        outcome -> {
+          switch (outcome) {
+            case ReadOutcome.Refused(var error) -> close(FeedErrors.of(id(), error));
+            case ReadOutcome.Granted(var current) -> {
+              closeUnlessCurrent(current);
+              if (!isClosed) {
+                next.run();
+              }
+            }
+          }
+        });
+  }
+
+  void closeUnlessCurrent(RegionView current) {
+    if (current.region().epoch().version() != view.region().epoch().version()) {
+      close(FeedErrors.of(id(), new RegionError.EpochNotMatch(List.of(current.region()))));
+    } else if (current.term() != view.term()
+        || view.confirm() != null
+        || current.region().flashback() != 0) {
+      close(FeedErrors.of(id(), new RegionError.NotLeader(id(), null)));
+    }
+  }
+
+  private void takeWrites(long now) {
+    var memoryLocks = context.memoryLocks().scanLocks(view.region().range());
+    taken.addAll(applied.drain());
+    switch (applied.state()) {
+      case OPEN -> asLeader(() -> finishRound(now, memoryLocks));
+      case OVERFLOWED -> close(FeedErrors.congested(id()));
+      case CLOSED -> close(FeedErrors.notFound(id()));
+    }
+  }
+
+  private void finishRound(long now, NavigableMap<Key, Lock> memoryLocks) {
+    try {
+      processTaken();
+    } catch (LockTable.FullException _) {
+      close(FeedErrors.congested(id()));
+    } catch (RecordException | CorruptDataException e) {
+      onUnreadable(e);
+    }
+    for (var subscription : subscriptions) {
+      subscription.flush(view);
+      long limit = now;
+      for (var lock : LockTable.within(memoryLocks, subscription.range())) {
+        limit = Timestamps.isBefore(lock.startTs(), limit) ? lock.startTs() : limit;
+      }
+      subscription.resolve(limit, locks);
+    }
+    isInRound = false;
+    listener.onResolved();
+  }
+
+  private void processTaken() {
+    var decoder = new WriteDecoder(locks, context.classifier(), new RowReader(view.reads()), this);
+    while (!taken.isEmpty()) {
+      switch (taken.element()) {
+        case AppliedQueue.Write write -> {
+          applied.discard(taken.remove());
+          decoder.decode(write.mutations());
+        }
+        case AppliedQueue.Start(var subscription, var snapshot) -> {
+          if (!hasLoadedLocks) {
+            locks.load(snapshot, view.region().range(), context.classifier());
+            hasLoadedLocks = true;
+          }
+          taken.remove();
+          listener.onSnapshot(subscription, snapshot);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void onRow(Key key, Supplier<Row> source) {
+    Row row = null;
+    for (var subscription : subscriptions) {
+      if (subscription.observes(key)) {
+        row = row == null ? source.get() : row;
+        subscription.addLive(row, view);
+      }
+    }
+  }
+
+  /// It also deletes locks, so the remaining subscriptions start again.
+  @Override
+  public void onRangeDeleted(KeyRange range) {
+    for (var subscription : subscriptions) {
+      if (subscription.range().overlaps(range)) {
+        subscription.onGap("a range of keys was deleted with its history");
+      }
+    }
+    close(FeedErrors.notFound(id()));
+  }
+
+  void onUnreadable(RuntimeException cause) {
+    subscriptions.forEach(subscription -> subscription.confirmReads(view));
+    if (subscriptions.stream().noneMatch(FeedSubscription::hasEnded)) {
+      log.atWarn()
+          .addKeyValue("region", id())
+          .addKeyValue("cause", cause.getMessage())
+          .log("change feed cannot read the region; its clients subscribe again");
+    }
+    close(FeedErrors.notFound(id()));
+  }
+
+  void close(Error error) {
+    isClosed = true;
+    subscriptions.forEach(subscription -> subscription.end(error));
+    applied.close(AppliedQueue.State.CLOSED);
+    taken.forEach(applied::discard);
+    taken.clear();
+    locks.close();
+  }
+
+  private long id() {
+    return view.region().id();
+  }
+}

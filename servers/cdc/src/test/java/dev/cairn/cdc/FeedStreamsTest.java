@@ -1,0 +1,97 @@
+package dev.cairn.cdc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.testing.ManualClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import kvproto.cdcpb.ChangeDataEvent;
+import kvproto.cdcpb.ChangeDataRequest;
+import kvproto.cdcpb.Event;
+import kvproto.cdcpb.Event.Row;
+import org.junit.jupiter.api.Test;
+
+/// What a client that does not read may hold.
+final class FeedStreamsTest {
+  private final ManualClock clock = new ManualClock();
+  private final FeedStreams streams =
+      new FeedStreams(new FeedLimits(100_000, 15_000, Duration.ofMillis(50)), clock);
+
+  private final class Client implements FeedSink {
+    final FeedStream stream = new FeedStream(streams, this, true);
+    final FeedSubscription subscription =
+        new FeedSubscription(stream, ChangeDataRequest.getDefaultInstance(), KeyRange.ALL);
+    final List<ChangeDataEvent> messages = new ArrayList<>();
+    int window;
+    boolean isDisconnected;
+
+    Client(int window) {
+      this.window = window;
+      streams.add(stream);
+      stream.add(subscription);
+    }
+
+    void offer() {
+      stream.sendRows(
+          subscription.id(),
+          Event.Entries.newBuilder()
+              .addEntries(Row.newBuilder().setValue(ByteString.copyFrom(new byte[10_000])))
+              .build());
+    }
+
+    @Override
+    public boolean isReady() {
+      return messages.size() < window;
+    }
+
+    @Override
+    public void send(ChangeDataEvent message) {
+      messages.add(message);
+    }
+
+    @Override
+    public void requestNext() {}
+
+    @Override
+    public void disconnect() {
+      isDisconnected = true;
+    }
+  }
+
+  @Test
+  void theLongestQueueIsReplacedByAnError() {
+    var stalled = new Client(0);
+    var slow = new Client(0);
+    for (int i = 0; i < 4; i++) {
+      stalled.offer();
+    }
+    slow.offer();
+    assertThat(slow.subscription.hasEnded()).isFalse();
+    stalled.window = 9;
+    slow.window = 9;
+    streams.tick();
+    assertThat(stalled.messages)
+        .singleElement()
+        .matches(message -> message.getEvents(0).getError().hasCongested());
+    assertThat(streams.stats(0, 0, 0).bufferedBytes()).isZero();
+  }
+
+  @Test
+  void stalledClientsThatFillTheTransportAreDisconnected() {
+    var stalled = List.of(new Client(1), new Client(1));
+    var healthy = new Client(99);
+    stalled.forEach(Client::offer);
+    healthy.offer();
+    assertThat(healthy.messages).isEmpty();
+    clock.advance(Duration.ofSeconds(31));
+    streams.tick();
+    assertThat(stalled).allMatch(client -> client.isDisconnected && client.subscription.hasEnded());
+    stalled.forEach(client -> streams.remove(client.stream));
+    streams.tick();
+    assertThat(healthy.messages.getFirst().getEvents(0).hasEntries()).isTrue();
+    assertThat(healthy.isDisconnected).isFalse();
+  }
+}
