@@ -11,6 +11,7 @@ import dev.cairn.client.ChangeSet;
 import dev.cairn.client.Range;
 import dev.cairn.client.WatchOptions;
 import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.internal.ClusterConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,9 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import kvproto.kvrpcpb.PrewriteRequest;
+import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
+import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -100,6 +104,79 @@ final class WatchTest {
           .hasMessageContaining("larger buffer");
       assertThatThrownBy(small::next).hasMessageContaining("larger buffer");
     }
+  }
+
+  @Test
+  void anAbandonedTransactionBeyondTheQuotaIsRolledBackForAConsumerThatNeverWaits(
+      EmbeddedCluster cluster) {
+    var client = cluster.client();
+    try (var connection = connect(cluster);
+        var watch = client.watch(Range.prefix("f/"))) {
+      abandon(connection, "f/", 6_000);
+      long later = put(client, "1", "f/later");
+      var set = watch.poll(Duration.ZERO);
+      for (; set.isEmpty(); set = watch.poll(Duration.ZERO)) {
+        client.txn().context().cluster().pause(Duration.ofMillis(100));
+      }
+      assertThat(set.get().timestamp()).isEqualTo(later);
+    }
+  }
+
+  @Test
+  void aDestroyedLockDoesNotHoldTheWatch(EmbeddedCluster cluster) {
+    var client = cluster.client();
+    try (var connection = connect(cluster);
+        var watch = client.watch(Range.prefix("g"))) {
+      put(client, "0", "gx");
+      var _ = watch.next();
+      var destroyed =
+          abandon(connection, "g/", 1)
+              .unsafeDestroyRange(
+                  UnsafeDestroyRangeRequest.newBuilder()
+                      .setStartKey(ByteString.copyFromUtf8("g/"))
+                      .setEndKey(ByteString.copyFromUtf8("g0"))
+                      .build());
+      assertThat(destroyed.getError()).isEmpty();
+      long later = put(client, "1", "gx");
+      assertThat(watch.next().timestamp()).isEqualTo(later);
+    }
+  }
+
+  private static ClusterConnection connect(EmbeddedCluster cluster) {
+    return ClusterConnection.connect(List.of(cluster.pdAddresses()), Duration.ofSeconds(60), 1);
+  }
+
+  /// Prewrites keys, and returns their store.
+  private static TikvGrpc.TikvBlockingStub abandon(
+      ClusterConnection connection, String prefix, int keys) {
+    var primary = ByteString.copyFromUtf8(prefix + 0);
+    var region = connection.pd().region(primary).join().orElseThrow().getRegion();
+    var request =
+        PrewriteRequest.newBuilder()
+            .setPrimaryLock(primary)
+            .setStartVersion(connection.pd().timestamp().join())
+            .setLockTtl(1);
+    request
+        .getContextBuilder()
+        .setRegionId(region.getId())
+        .setRegionEpoch(region.getRegionEpoch())
+        .setPeer(region.getPeers(0));
+    IntStream.range(0, keys)
+        .forEach(i ->
+            request
+                .addMutationsBuilder()
+                .setKey(ByteString.copyFromUtf8(prefix + i))
+                .setValue(primary));
+    var store =
+        TikvGrpc.newBlockingStub(
+            connection
+                .channels()
+                .channel(connection.stores().address(region.getPeers(0).getStoreId()).join()));
+    var response = store.kvPrewrite(request.build());
+    assertThat(response.hasRegionError() || response.getErrorsCount() > 0)
+        .as(response.toString())
+        .isFalse();
+    return store;
   }
 
   @Test

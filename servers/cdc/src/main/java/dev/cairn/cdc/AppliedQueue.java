@@ -5,10 +5,13 @@ import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.store.flow.BufferQuota;
 import dev.cairn.store.message.ApplyObserver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /// Carries one Region's applied writes, and snapshots between them, from its apply worker to the
 /// feed's loop. If a write exceeds the quota, the queue closes. Thread-safe.
@@ -16,6 +19,8 @@ final class AppliedQueue {
   private static final int MUTATION_BYTES = 80;
 
   private final BufferQuota quota;
+  private final PairClassifier classifier;
+  private final Queue<Bypass> dropped = new ConcurrentLinkedQueue<>();
   private List<Item> items = new ArrayList<>();
   private volatile State state = State.OPEN;
 
@@ -32,7 +37,8 @@ final class AppliedQueue {
   /// The data after all earlier items, for a subscription that starts here.
   record Start(FeedSubscription subscription, Snapshot snapshot) implements Item {}
 
-  AppliedQueue(BufferQuota quota) {
+  AppliedQueue(BufferQuota quota, PairClassifier classifier) {
+    this.classifier = classifier;
     this.quota = quota;
   }
 
@@ -95,6 +101,7 @@ final class AppliedQueue {
     if (quota.tryAcquire(bytes)) {
       add(new Write(write, bytes));
     } else {
+      discard(new Write(write, 0));
       close(State.OVERFLOWED);
     }
   }
@@ -117,7 +124,8 @@ final class AppliedQueue {
     discard(item);
   }
 
-  /// The caller must [#discard] each item, or take over its snapshot. Check [#state] afterwards.
+  /// The caller must [#discard] each item, or take over its snapshot or quota. Check [#state]
+  /// afterwards.
   synchronized List<Item> drain() {
     var drained = items;
     items = new ArrayList<>();
@@ -126,12 +134,24 @@ final class AppliedQueue {
 
   void discard(Item item) {
     switch (item) {
-      case Write write -> quota.release(write.bytes);
+      case Write write -> {
+        quota.release(write.bytes);
+        var bypass = Bypass.of(write.mutations, classifier);
+        if (bypass != null) {
+          dropped.add(bypass.withLaterParts());
+        }
+      }
       case Start start -> start.snapshot.close();
     }
   }
 
-  void close(State reason) {
+  /// The bypasses among the writes that were discarded.
+  List<Bypass> dropped() {
+    return List.copyOf(dropped);
+  }
+
+  /// Synchronized, so that [#dropped] is complete after any call.
+  synchronized void close(State reason) {
     state = reason;
     drain().forEach(this::discard);
   }

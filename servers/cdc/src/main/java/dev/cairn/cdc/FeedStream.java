@@ -78,14 +78,15 @@ public final class FeedStream {
   boolean add(FeedSubscription subscription) {
     boolean isNew = subscriptions.putIfAbsent(subscription.id(), subscription) == null;
     if (isNew) {
-      all.onSubscribed();
+      all.onSubscribed(subscription.bytes());
     }
     return isNew;
   }
 
-  void onEnded(FeedSubscription.Id id, Error error) {
+  void onEnded(FeedSubscription subscription, Error error) {
+    var id = subscription.id();
     subscriptions.remove(id);
-    all.onEnded(error);
+    all.onEnded(subscription.bytes(), error);
     sendError(id, error);
   }
 

@@ -24,6 +24,7 @@ final class FeedStreams {
   private long queuedBytes;
   private long unreadBytes;
   private long subscriptions;
+  private long subscriptionBytes;
   private long rows;
   private long congestions;
   private int idleTurns;
@@ -50,15 +51,17 @@ final class FeedStreams {
     return clock.monotonicNanos();
   }
 
-  long subscriptions() {
-    return subscriptions;
+  boolean hasTooManySubscriptions() {
+    return subscriptionBytes > limits.memoryBytes();
   }
 
-  void onSubscribed() {
+  void onSubscribed(int bytes) {
+    subscriptionBytes += bytes;
     subscriptions++;
   }
 
-  void onEnded(Error error) {
+  void onEnded(int bytes, Error error) {
+    subscriptionBytes -= bytes;
     subscriptions--;
     congestions += error.hasCongested() ? 1 : 0;
   }

@@ -20,9 +20,12 @@ final class FeedSubscription {
   /// A larger message would stay in the transport of a client that has stopped reading.
   private static final int MESSAGE_BYTES = 32 << 10;
 
+  private static final int OWN_BYTES = 1 << 10;
+
   private final FeedStream stream;
   private final Id id;
   private final long checkpoint;
+  private final int bytes;
   private final boolean filtersLoops;
   private final List<Row> rows = new ArrayList<>();
   private KeyRange range;
@@ -50,6 +53,7 @@ final class FeedSubscription {
     this.checkpoint = request.getCheckpointTs();
     this.filtersLoops = request.getFilterLoop();
     this.range = range;
+    this.bytes = OWN_BYTES + range.start().length() + range.end().length();
   }
 
   FeedStream stream() {
@@ -58,6 +62,11 @@ final class FeedSubscription {
 
   Id id() {
     return id;
+  }
+
+  /// An upper estimate of its memory.
+  int bytes() {
+    return bytes;
   }
 
   long checkpoint() {
@@ -125,11 +134,9 @@ final class FeedSubscription {
   void addLive(Row row, RegionView view) {
     oldestLock = 0;
     boolean isImport = row.getCommitTs() == row.getStartTs();
-    if (isImport && !Timestamps.isAfter(row.getCommitTs(), position())) {
-      onGap("keys were imported at a timestamp that the feed has passed");
-      return;
+    if (!isImport || Timestamps.isAfter(row.getCommitTs(), position())) {
+      add(row, view);
     }
-    add(row, view);
   }
 
   void add(Row row, RegionView view) {
@@ -160,10 +167,11 @@ final class FeedSubscription {
     }
   }
 
-  /// Reports a change that has no events.
-  void onGap(String change) {
-    if (stream.refusesGaps()) {
-      end(FeedErrors.refused(change + "; start again with a snapshot"));
+  void onBypass(Bypass bypass) {
+    if (stream.refusesGaps()
+        && range.overlaps(bypass.range())
+        && !Timestamps.isAfter(bypass.commitTs(), position())) {
+      end(FeedErrors.refused(bypass.describe() + "; start again with a snapshot"));
     }
   }
 
@@ -186,7 +194,7 @@ final class FeedSubscription {
     if (!hasEnded()) {
       state = State.ENDED;
       rows.clear();
-      stream.onEnded(id, error);
+      stream.onEnded(this, error);
     }
   }
 }

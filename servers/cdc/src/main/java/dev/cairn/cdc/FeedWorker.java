@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe; all state belongs to its loop.
 public final class FeedWorker implements AutoCloseable {
-  /// There is at most one subscription for this much of the quota.
-  private static final int QUOTA_PER_SUBSCRIPTION = 1 << 10;
-
   private static final int BOUND_BYTES_MAX = 16 << 10;
 
   /// With many Regions, rounds are this much apart for each.
@@ -186,7 +183,7 @@ public final class FeedWorker implements AutoCloseable {
     if (scans.size() >= ScanScheduler.SCANS_MAX) {
       return busy(request, ScanScheduler.SCANS_MAX + " incremental scans are waiting");
     }
-    return streams.subscriptions() > dependencies.limits.memoryBytes() / QUOTA_PER_SUBSCRIPTION
+    return streams.hasTooManySubscriptions()
         ? busy(request, "too many subscriptions for change-feed.memory-quota")
         : null;
   }

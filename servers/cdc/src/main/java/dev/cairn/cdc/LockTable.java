@@ -10,6 +10,7 @@ import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.store.flow.BufferQuota;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ final class LockTable implements AutoCloseable {
 
   private final NavigableMap<Key, Held> locks = new TreeMap<>();
   private final BufferQuota quota;
+  private long missingStartTs;
 
   record Held(long startTs, long generation, long source) {
     static Held of(Lock lock) {
@@ -72,6 +74,19 @@ final class LockTable implements AutoCloseable {
     if (locks.remove(key) != null) {
       quota.release(ENTRY_BYTES + key.length());
     }
+  }
+
+  /// Whether the oldest lock was missing from the engine at this call and the last.
+  /// `UnsafeDestroyRange` deletes locks without a log entry.
+  boolean hasVanishedLock(Reads reads) {
+    long before = missingStartTs;
+    missingStartTs =
+        locks.entrySet().stream()
+            .min(Comparator.comparingLong(lock -> lock.getValue().startTs))
+            .filter(lock -> reads.get(ColumnFamily.LOCK, lock.getKey().bytes()) == null)
+            .map(lock -> lock.getValue().startTs)
+            .orElse(0L);
+    return before != 0 && before == missingStartTs;
   }
 
   /// The lowest start ts in the range, or `Long.MAX_VALUE`.

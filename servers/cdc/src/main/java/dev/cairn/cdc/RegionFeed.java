@@ -1,7 +1,6 @@
 package dev.cairn.cdc;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Snapshot;
@@ -34,6 +33,7 @@ import org.slf4j.LoggerFactory;
 final class RegionFeed implements WriteDecoder.Listener {
   private static final Logger log = LoggerFactory.getLogger(RegionFeed.class);
   private static final long ROUND_NANOS_MAX = 10_000_000_000L;
+  private static final int LOCK_CHECK_ROUNDS = 50;
 
   private final FeedContext context;
   private final RegionView view;
@@ -47,6 +47,7 @@ final class RegionFeed implements WriteDecoder.Listener {
   private boolean isInRound;
   private boolean isClosed;
   private long roundStartNanos;
+  private long rounds;
 
   interface Listener {
     /// Takes over the snapshot from which a subscription starts.
@@ -60,7 +61,7 @@ final class RegionFeed implements WriteDecoder.Listener {
     this.context = context;
     this.view = view;
     this.listener = listener;
-    this.applied = new AppliedQueue(context.observed());
+    this.applied = new AppliedQueue(context.observed(), context.classifier());
     this.locks = new LockTable(context.observed());
   }
 
@@ -134,6 +135,9 @@ final class RegionFeed implements WriteDecoder.Listener {
   private void finishRound(long now, NavigableMap<Key, Lock> memoryLocks) {
     try {
       processTaken();
+      if (++rounds % LOCK_CHECK_ROUNDS == 0 && locks.hasVanishedLock(view.reads())) {
+        close(FeedErrors.notFound(id()));
+      }
     } catch (LockTable.FullException _) {
       close(FeedErrors.congested(id()));
     } catch (RecordException | CorruptDataException e) {
@@ -156,8 +160,9 @@ final class RegionFeed implements WriteDecoder.Listener {
     while (!taken.isEmpty()) {
       switch (taken.element()) {
         case AppliedQueue.Write write -> {
-          applied.discard(taken.remove());
-          decoder.decode(write.mutations());
+          taken.remove();
+          context.observed().release(write.bytes());
+          process(write, decoder);
         }
         case AppliedQueue.Start(var subscription, var snapshot) -> {
           if (!hasLoadedLocks) {
@@ -182,15 +187,17 @@ final class RegionFeed implements WriteDecoder.Listener {
     }
   }
 
-  /// It also deletes locks, so the remaining subscriptions start again.
-  @Override
-  public void onRangeDeleted(KeyRange range) {
-    for (var subscription : subscriptions) {
-      if (subscription.range().overlaps(range)) {
-        subscription.onGap("a range of keys was deleted with its history");
-      }
+  private void process(AppliedQueue.Write write, WriteDecoder decoder) {
+    var bypass = Bypass.of(write.mutations(), context.classifier());
+    if (bypass != null) {
+      subscriptions.forEach(subscription -> subscription.onBypass(bypass));
     }
-    close(FeedErrors.notFound(id()));
+    if (bypass != null && bypass.isDeletion()) {
+      // It also deletes locks, so the remaining subscriptions start again.
+      close(FeedErrors.notFound(id()));
+    } else {
+      decoder.decode(write.mutations());
+    }
   }
 
   void onUnreadable(RuntimeException cause) {
@@ -206,11 +213,15 @@ final class RegionFeed implements WriteDecoder.Listener {
 
   void close(Error error) {
     isClosed = true;
-    subscriptions.forEach(subscription -> subscription.end(error));
     applied.close(AppliedQueue.State.CLOSED);
     taken.forEach(applied::discard);
     taken.clear();
     locks.close();
+    var dropped = applied.dropped();
+    for (var subscription : subscriptions) {
+      dropped.forEach(subscription::onBypass);
+      subscription.end(error);
+    }
   }
 
   private long id() {

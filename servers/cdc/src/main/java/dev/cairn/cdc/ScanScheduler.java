@@ -54,8 +54,10 @@ final class ScanScheduler implements AutoCloseable {
     var perStream = new HashMap<FeedStream, Integer>();
     started.keySet().forEach(one -> perStream.merge(one.stream(), 1, Integer::sum));
     waiting.forEach((subscription, feed) -> {
-      if (started.size() < STARTED_MAX
-          && perStream.merge(subscription.stream(), 1, Integer::sum) <= STARTED_PER_STREAM_MAX) {
+      int number = perStream.merge(subscription.stream(), 1, Integer::sum);
+      // Half is kept for the streams without a scan, so that a long catch-up delays no live feed.
+      if (number <= STARTED_PER_STREAM_MAX
+          && started.size() < (number == 1 ? STARTED_MAX : STARTED_MAX / 2)) {
         started.put(subscription, feed);
         feed.requestSnapshot(subscription);
       }

@@ -1,14 +1,12 @@
 package dev.cairn.cdc;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +29,6 @@ record WriteDecoder(
   interface Listener {
     /// @param row may read the engine
     void onRow(Key key, Supplier<Row> row);
-
-    void onRangeDeleted(KeyRange range);
   }
 
   /// Takes values first, then records, then locks, whatever their order in the write.
@@ -58,10 +54,6 @@ record WriteDecoder(
             onLock(Key.of(key), Lock.decode(Key.of(key), value), longValues);
         case Mutation.Delete(var family, var key) when family == ColumnFamily.LOCK ->
             rollBack(Key.of(key));
-        case Mutation.DeleteRange(var family, var start, var end)
-            when family == ColumnFamily.WRITE
-                && (end.length == 0 || Arrays.compareUnsigned(start, end) < 0) ->
-            listener.onRangeDeleted(new KeyRange(Key.of(start), Key.of(end)));
         default -> {}
       }
     }

@@ -2,6 +2,7 @@ package dev.cairn.cli.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.client.ApiVersion;
@@ -12,6 +13,7 @@ import dev.cairn.embedded.EmbeddedCluster;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -100,6 +102,32 @@ final class FeedCommandsTest {
           .isEqualTo(primary.txn().snapshot().scan(Range.all()).toList());
       assertThat(cairn(command + "b")).contains("a new standby must be empty");
       assertThat(cairn("ctl gc --pd " + pd)).doesNotContain("cairn-replicate-");
+    }
+  }
+
+  @Test
+  void aStandbyThatHasMissedADeletionDoesNotResume(EmbeddedCluster cluster) {
+    var pd = cluster.pdAddresses();
+    var command = "replicate --from %s --to %s --keyspace c --to-keyspace d".formatted(pd, pd);
+    try (var primary = create(cluster, "c");
+        var standby = create(cluster, "d");
+        var copied = standby.watch(Range.prefix("k"))) {
+      var running =
+          CompletableFuture.supplyAsync(() -> cairn(command), task -> new Thread(task).start());
+      // The second cannot be part of the first copy, so the feed is connected after it.
+      for (var key : List.of("k1", "k2")) {
+        primary.txn().execute(txn -> txn.put(key, "v"));
+        var _ = copied.next();
+      }
+      var context = primary.txn().context();
+      context
+          .client()
+          .deleteRange(
+              context.codec().toWire(ByteString.copyFromUtf8("k")),
+              context.codec().toWire(ByteString.copyFromUtf8("l")));
+      assertThat(running.join()).contains("a range of keys was deleted");
+      assertThat(cairn(command + " --cut-over")).contains("has missed a change");
+      assertThat(cairn(command + " --cut-over --force")).startsWith("0 cut over");
     }
   }
 }

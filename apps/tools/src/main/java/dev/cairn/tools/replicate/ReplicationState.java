@@ -14,16 +14,18 @@ import org.jspecify.annotations.Nullable;
 /// How far a standby has come. It is the value of one of the standby's keys.
 ///
 /// ```
-/// state = "cairn-replication 1 " primary " " checkpoint " " ("complete" | "copying:" hex)
+/// state = "cairn-replication 1 " primary " " checkpoint " " ("complete" | "copying:" hex) [" gap"]
 /// ```
 ///
 /// @param primary see [Standby#identity]
 /// @param checkpoint the primary's timestamp at which the copied keys equal its own
 /// @param nextKey the first key that is not copied yet; null once all are
-public record ReplicationState(String primary, long checkpoint, @Nullable Key nextKey) {
+/// @param hasGap whether the primary had a change after the checkpoint that no feed can bring
+public record ReplicationState(
+    String primary, long checkpoint, @Nullable Key nextKey, boolean hasGap) {
   private static final Pattern FORMAT =
       Pattern.compile(
-          "cairn-replication 1 ([-0-9a-f]+) ([1-9][0-9]{0,17}|[1-8][0-9]{18}) (?:complete|copying:((?:[0-9a-f]{2})*+))");
+          "cairn-replication 1 ([-0-9a-f]+) ([1-9][0-9]{0,17}|[1-8][0-9]{18}) (?:complete|copying:((?:[0-9a-f]{2})*+))( gap)?");
 
   static ReplicationState decode(byte[] value) {
     var parts = FORMAT.matcher(new String(value, UTF_8));
@@ -34,7 +36,8 @@ public record ReplicationState(String primary, long checkpoint, @Nullable Key ne
     return new ReplicationState(
         parts.group(1),
         Long.parseLong(parts.group(2)),
-        parts.group(3) == null ? null : Key.of(HexFormat.of().parseHex(parts.group(3))));
+        parts.group(3) == null ? null : Key.of(HexFormat.of().parseHex(parts.group(3))),
+        parts.group(4) != null);
   }
 
   byte[] encode() {
@@ -45,7 +48,8 @@ public record ReplicationState(String primary, long checkpoint, @Nullable Key ne
             + " "
             + (nextKey == null
                 ? "complete"
-                : "copying:" + HexFormat.of().formatHex(nextKey.bytes())))
+                : "copying:" + HexFormat.of().formatHex(nextKey.bytes()))
+            + (hasGap ? " gap" : ""))
         .getBytes(UTF_8);
   }
 
@@ -68,6 +72,7 @@ public record ReplicationState(String primary, long checkpoint, @Nullable Key ne
   /// The same, with the lag by this machine's clock.
   public String describeWithLag() {
     return describe()
+        + (hasGap ? ", cannot resume" : "")
         + String.format(
             Locale.ROOT,
             ", lag %.1f s",

@@ -65,7 +65,7 @@ public final class Replicator {
   public void run() {
     var first =
         new ReplicationState(
-            Standby.identity(primary.client), primary.client.txn().timestamp(), Key.EMPTY);
+            Standby.identity(primary.client), primary.client.txn().timestamp(), Key.EMPTY, false);
     hold(checkPrimary(standby.begin(first)));
     runUntil(Long.MAX_VALUE);
     release();
@@ -86,6 +86,11 @@ public final class Replicator {
       throw new RejectedException(
           "the standby follows cluster " + state.primary() + ", but --from is " + actual, null);
     }
+    if (state.hasGap()) {
+      throw new RejectedException(
+          "the standby has missed a change outside transactions; start again with an empty one",
+          null);
+    }
     return state;
   }
 
@@ -98,8 +103,7 @@ public final class Replicator {
         }
         follow(checkPrimary(state.get()), timestamp);
       } catch (UnavailableException | UndeterminedException | ConflictException e) {
-        reports.accept("retrying: " + ErrorLine.of(e));
-        standby.client().txn().context().cluster().pause(WAIT);
+        pauseAfter(e);
       }
     }
   }
@@ -125,7 +129,30 @@ public final class Replicator {
           hold(state);
         }
       }
+    } catch (RejectedException e) {
+      // A resumed watch would not learn of this gap again.
+      if (String.valueOf(e.getMessage()).endsWith("start again with a snapshot")) {
+        recordGap();
+        release();
+      }
+      throw e;
     }
+  }
+
+  private void recordGap() {
+    while (true) {
+      try {
+        standby.recordGap();
+        return;
+      } catch (UnavailableException | UndeterminedException | ConflictException e) {
+        pauseAfter(e);
+      }
+    }
+  }
+
+  private void pauseAfter(CairnException failure) {
+    reports.accept("retrying: " + ErrorLine.of(failure));
+    standby.client().txn().context().cluster().pause(WAIT);
   }
 
   /// Takes whole transactions, and in the room that they leave the next part of the first copy.
@@ -146,7 +173,7 @@ public final class Replicator {
     }
     long checkpoint = watch.checkpoint().orElseThrow();
     return new ReplicationState(
-        state.primary(), checkpoint, nextKey == null ? null : copy(nextKey, checkpoint));
+        state.primary(), checkpoint, nextKey == null ? null : copy(nextKey, checkpoint), false);
   }
 
   /// Returns the first key that did not fit, or null.

@@ -67,6 +67,19 @@ public record Standby(CairnClient client) {
     });
   }
 
+  void recordGap() {
+    client
+        .txn()
+        .execute(txn ->
+            read(txn)
+                .ifPresent(state ->
+                    txn.put(
+                        STATE_KEY.bytes(),
+                        new ReplicationState(
+                                state.primary(), state.checkpoint(), state.nextKey(), true)
+                            .encode())));
+  }
+
   /// Makes this an ordinary cluster, to which no replicator writes any more. Returns its last
   /// state.
   public ReplicationState cutOver() {

@@ -9,7 +9,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ReplicationStateTest {
   @ParameterizedTest
-  @ValueSource(strings = {"7 9 complete", "7-78000001 9 copying:", "7 9 copying:00ff"})
+  @ValueSource(
+      strings = {"7 9 complete", "7 9 complete gap", "7-78000001 9 copying:", "7 9 copying:00ff"})
   void aStoredStateIsReadBack(String rest) {
     var stored = ("cairn-replication 1 " + rest).getBytes(StandardCharsets.UTF_8);
     assertThat(ReplicationState.decode(stored).encode()).isEqualTo(stored);

@@ -81,13 +81,6 @@ final class CommitSorter {
     prewrites.values().removeIf(Map::isEmpty);
   }
 
-  List<ByteString> oldestLockedKeys(int count) {
-    return prewrites.values().stream()
-        .flatMap(keys -> keys.keySet().stream())
-        .limit(count)
-        .toList();
-  }
-
   void addCommit(Row row) {
     add(commits, row.getCommitTs(), row);
   }

@@ -17,7 +17,7 @@ public final class FeedReader {
   private static final Logger log = LoggerFactory.getLogger(FeedReader.class);
   private static final long STUCK_NANOS = 2_000_000_000L;
   private static final long WARNING_NANOS = 30_000_000_000L;
-  private static final int RESOLVED_LOCKS_MAX = 1_024;
+  private static final int RESOLVED_PARTS_MAX = 16;
 
   private final TxnContext context;
   private final FeedTransport transport;
@@ -29,6 +29,7 @@ public final class FeedReader {
   private long checkpoint;
   private long passStart;
   private long stuckNanos;
+  private long receivedNanos;
 
   public FeedReader(
       TxnContext context,
@@ -42,6 +43,7 @@ public final class FeedReader {
     this.checkpoint = checkpoint;
     this.bufferBytes = bufferBytes;
     this.passStart = checkpoint;
+    this.receivedNanos = context.router().clock().monotonicNanos();
     this.sorter = new CommitSorter(bufferBytes);
     this.feed = new RangeFeed(context, transport, sorter, range, checkpoint);
   }
@@ -77,7 +79,11 @@ public final class FeedReader {
     long start = clock.monotonicNanos();
     boolean hasReceived = feed.step(timeout);
     long before = stuckNanos;
-    stuckNanos += clock.monotonicNanos() - start;
+
+    // A consumer's pauses count, but one long pause is no sign of trouble.
+    stuckNanos += Math.min(STUCK_NANOS / 2, start - receivedNanos);
+    receivedNanos = clock.monotonicNanos();
+    stuckNanos += receivedNanos - start;
     if (stuckNanos / STUCK_NANOS > before / STUCK_NANOS) {
       resolveLocks();
     }
@@ -100,21 +106,17 @@ public final class FeedReader {
     feed = new RangeFeed(context, transport, sorter, range, checkpoint);
   }
 
-  /// The locks of a client that has died stay until someone reads their keys. One snapshot removes
-  /// only one lock of a transaction.
+  /// The locks of a client that has died stay until someone resolves them.
   private void resolveLocks() {
-    var keys = sorter.oldestLockedKeys(RESOLVED_LOCKS_MAX);
+    var parts = feed.slowestParts(RESOLVED_PARTS_MAX);
     context
         .cluster()
         .later(() -> {
-          if (keys.isEmpty() || !isResolvingLocks.compareAndSet(false, true)) {
+          if (!isResolvingLocks.compareAndSet(false, true)) {
             return;
           }
           try {
-            long now = context.client().now();
-            for (var key : keys) {
-              var unused = context.client().at(now).get(key);
-            }
+            parts.forEach(part -> context.client().resolveLocks(part.low(), part.high()));
           } catch (CairnException e) {
             log.debug("a watch cannot resolve a lock", e);
           } finally {

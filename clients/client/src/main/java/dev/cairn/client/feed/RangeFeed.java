@@ -46,9 +46,6 @@ final class RangeFeed {
   private String lastError = "";
   private long resolvedTs;
 
-  /// The time spent in [#step]. A stream is not silent while the consumer does not read it.
-  private long activeNanos;
-
   RangeFeed(
       TxnContext context,
       FeedTransport transport,
@@ -79,19 +76,28 @@ final class RangeFeed {
             + (lastError.isEmpty() ? "" : "; last error: " + lastError);
   }
 
+  /// The parts of the range that are furthest behind.
+  List<Span.Gap> slowestParts(int count) {
+    return Stream.concat(gaps.stream(), spans().filter(Span::isInitialized).map(Span::keys))
+        .sorted(Comparator.comparingLong(Span.Gap::position))
+        .limit(count)
+        .toList();
+  }
+
   /// Subscribes where that is due, and handles one message. Returns false if none came in time.
   boolean step(Duration timeout) {
     boolean isReachable = true;
     for (int i = 0; i < REGIONS_PER_STEP && isReachable && nanosUntilDue() == 0; i++) {
       isReachable = subscribe(gaps.remove());
     }
-    long start = nanos();
+
     var delivery = transport.poll(Duration.ofNanos(Math.min(timeout.toNanos(), nanosUntilDue())));
     if (delivery != null) {
       List.copyOf(stores.keySet()).forEach(store -> deliver(store, delivery));
+    } else {
+      // Only now, since a stream is not silent while its messages wait here.
+      List.copyOf(stores.keySet()).forEach(this::checkSilence);
     }
-    activeNanos += nanos() - start;
-    List.copyOf(stores.keySet()).forEach(this::checkSilence);
     return delivery != null;
   }
 
@@ -109,7 +115,7 @@ final class RangeFeed {
       feed =
           stores.computeIfAbsent(
               target.store(),
-              store -> new StoreFeed(transport.open(store, router.attemptTimeout()), activeNanos));
+              store -> new StoreFeed(transport.open(store, router.attemptTimeout()), nanos()));
     } catch (CairnException e) {
       gaps.add(
           new Span.Gap(
@@ -164,7 +170,7 @@ final class RangeFeed {
       disconnect(store, delivery.failure());
       return;
     }
-    feed.onHeard(activeNanos);
+    feed.onHeard(nanos());
     for (var event : message.getEventsList()) {
       if (!onEvent(feed, event)) {
         disconnect(store, "a commit came without its prewrite");
@@ -236,7 +242,7 @@ final class RangeFeed {
     if (feed.spans().isEmpty()) {
       stores.remove(store);
       feed.stream().cancel();
-    } else if (activeNanos - feed.heardNanos() > limit) {
+    } else if (nanos() - feed.heardNanos() > limit) {
       silenceLimits.put(store, Math.min(SILENCE_NANOS_MAX, 2 * limit));
       disconnect(store, "no message for " + Duration.ofNanos(limit).toSeconds() + " s");
     }

@@ -45,6 +45,10 @@ final class Span {
     return Math.max(origin.position, resolvedTs);
   }
 
+  Gap keys() {
+    return new Gap(origin.low, origin.high, position(), origin.backoff, 0);
+  }
+
   void onResolved(long ts) {
     if (isInitialized) {
       resolvedTs = Math.max(resolvedTs, ts);

@@ -3,21 +3,27 @@ package dev.cairn.client.txn;
 import com.google.protobuf.ByteString;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.CallDeadline;
+import dev.cairn.client.routing.ScanCursor;
 import dev.cairn.client.txn.RegionGroups.Next;
 import dev.cairn.net.txn.LockInfos;
 import dev.cairn.net.txn.TxnStatus;
 import dev.cairn.net.txn.TxnStatusResolver;
+import java.util.HashSet;
 import java.util.List;
 import kvproto.kvrpcpb.CheckTxnStatusRequest;
 import kvproto.kvrpcpb.CheckTxnStatusResponse;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
+import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PessimisticRollbackRequest;
 import kvproto.kvrpcpb.ResolveLockRequest;
+import kvproto.kvrpcpb.ScanLockRequest;
 
 /// Resolves a blocking lock: asks [TxnStatusResolver] for its transaction's status and, if that has
 /// finished, commits or rolls back the lock.
 final class LockResolver {
+  private static final int SCANNED_LOCKS_MAX = 1_024;
+
   private final RegionRequestSender sender;
   private final RegionGroups regions;
 
@@ -46,6 +52,47 @@ final class LockResolver {
       }
     }
     return txnStatus;
+  }
+
+  /// Scans the range's first Region for put and delete locks, and removes all of the Region's locks
+  /// of each transaction that has finished or expired.
+  void resolveInRegion(ScanCursor range, CallDeadline deadline) {
+    long now = sender.timestamp(deadline);
+    var location = sender.locate(range, deadline);
+    var found =
+        sender
+            .sendOnce(
+                location,
+                Rpc.SCAN_LOCK,
+                context ->
+                    ScanLockRequest.newBuilder()
+                        .setContext(context)
+                        .setStartKey(range.low())
+                        .setEndKey(range.high())
+                        .setMaxVersion(now)
+                        .setLimit(SCANNED_LOCKS_MAX)
+                        .build(),
+                deadline)
+            .response();
+    var checked = new HashSet<Long>();
+    for (var lock : found == null ? List.<LockInfo>of() : found.getLocksList()) {
+      boolean isChange = lock.getLockType() == Op.Put || lock.getLockType() == Op.Del;
+      if (isChange
+          && checked.add(lock.getLockVersion())
+          && resolve(lock, 0, deadline) instanceof TxnStatus.Decided decided) {
+        var unused =
+            sender.sendOnce(
+                location,
+                Rpc.RESOLVE_LOCK,
+                context ->
+                    ResolveLockRequest.newBuilder()
+                        .setContext(context)
+                        .setStartVersion(lock.getLockVersion())
+                        .setCommitVersion(decided.commitTs())
+                        .build(),
+                deadline);
+      }
+    }
   }
 
   private static RejectedException unresolvable(LockInfo lock, KeyError error) {

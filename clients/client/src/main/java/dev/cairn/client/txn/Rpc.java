@@ -26,6 +26,8 @@ import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.PrewriteResponse;
 import kvproto.kvrpcpb.ResolveLockRequest;
 import kvproto.kvrpcpb.ResolveLockResponse;
+import kvproto.kvrpcpb.ScanLockRequest;
+import kvproto.kvrpcpb.ScanLockResponse;
 import kvproto.kvrpcpb.ScanRequest;
 import kvproto.kvrpcpb.ScanResponse;
 import kvproto.kvrpcpb.TxnHeartBeatRequest;
@@ -94,6 +96,11 @@ public final class Rpc<Q, R> {
           TikvGrpc.getKvResolveLockMethod(),
           ResolveLockResponse::hasRegionError,
           ResolveLockResponse::getRegionError);
+  static final Rpc<ScanLockRequest, ScanLockResponse> SCAN_LOCK =
+      new Rpc<>(
+          TikvGrpc.getKvScanLockMethod(),
+          ScanLockResponse::hasRegionError,
+          ScanLockResponse::getRegionError);
   static final Rpc<DeleteRangeRequest, DeleteRangeResponse> DELETE_RANGE =
       new Rpc<>(
           TikvGrpc.getKvDeleteRangeMethod(),

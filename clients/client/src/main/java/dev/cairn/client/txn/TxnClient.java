@@ -83,6 +83,13 @@ public final class TxnClient {
         sender, resolver, config.timeout(), timestamp, Snapshot.GC_LIFE_TIME_MIN.minus(age));
   }
 
+  /// Not a public API. Resolves the locks of finished or expired transactions in the first Region
+  /// of a range, with one attempt.
+  public void resolveLocks(ByteString from, ByteString to) {
+    resolver.resolveInRegion(
+        new ScanCursor(sender.codec(), from, to, false), sender.deadlineIn(config.timeout()));
+  }
+
   /// Deletes all keys from `from` (inclusive) to `to` (exclusive) with their versions and locks,
   /// Region by Region. Not transactional and irreversible; use it only on ranges no longer in use.
   public void deleteRange(ByteString from, ByteString to) {
