@@ -15,10 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// in order, and each key's versions from the newest through the one that the checkpoint sees. Not
 /// thread-safe; must be closed.
 public final class ChangeScan implements AutoCloseable {
+  /// Seeks past a key's old versions after stepping over this many.
+  private static final int SEEK_BOUND = 8;
+
   private final Cursor cursor;
   private final PairClassifier classifier;
   private final long checkpoint;
   private boolean hasMore;
+  private int skipped;
   private @Nullable Key finished;
 
   /// Receives a version.
@@ -36,7 +40,13 @@ public final class ChangeScan implements AutoCloseable {
   /// Reads one record, so that the caller can pause anywhere. Returns false at the end, after which
   /// it must not be called again.
   public boolean step(Visitor visitor) {
-    hasMore = hasMore ? cursor.next() : cursor.seekToFirst();
+    if (finished != null
+        && skipped++ == SEEK_BOUND
+        && StoredKeys.isVersionOf(cursor.key(), finished)) {
+      hasMore = cursor.seek(StoredKeys.version(finished, 0));
+    } else {
+      hasMore = hasMore ? cursor.next() : cursor.seekToFirst();
+    }
     if (!hasMore) {
       return false;
     }
@@ -47,6 +57,7 @@ public final class ChangeScan implements AutoCloseable {
       if (record.kind().isChange()) {
         boolean isNew = Timestamps.isAfter(StoredKeys.timestamp(key), checkpoint);
         finished = isNew ? null : StoredKeys.key(key);
+        skipped = 0;
         visitor.visit(key, record, isNew);
       }
     }

@@ -58,6 +58,8 @@ public final class FeedBenchmark extends Benchmark {
 
   private void watched(String name, CairnClient client, long pauseNanos) {
     var latencies = new Recorder(3);
+    var afterScan = new Recorder(3);
+    var firstNanos = new AtomicLong();
     var end = new AtomicLong(Long.MAX_VALUE);
     try (var watch = client.watch(Range.prefix("load/"));
         var thread = Executors.newSingleThreadExecutor()) {
@@ -67,9 +69,13 @@ public final class FeedBenchmark extends Benchmark {
                 while (watch.checkpoint().orElseThrow() < end.get()) {
                   for (var change :
                       watch.poll(Duration.ofSeconds(1)).map(ChangeSet::changes).orElse(List.of())) {
-                    latencies.recordValue(
-                        System.nanoTime()
-                            - ByteBuffer.wrap(change.value().orElseThrow()).getLong());
+                    long now = System.nanoTime();
+                    long sent = ByteBuffer.wrap(change.value().orElseThrow()).getLong();
+                    firstNanos.compareAndSet(0, now);
+                    latencies.recordValue(now - sent);
+                    if (sent - firstNanos.get() > 0) {
+                      afterScan.recordValue(now - sent);
+                    }
                   }
                 }
               },
@@ -83,12 +89,13 @@ public final class FeedBenchmark extends Benchmark {
       reader.join();
       var all = latencies.getIntervalHistogram();
       System.out.printf(
-          "%s: %.0f/s, watched %d/s, p50 %.0f ms, p99 %.0f ms%n",
+          "%s: %.0f/s, watched %d/s, p50 %.0f ms, p99 %.0f ms, p99 after the watch's scan %.0f ms%n",
           name,
           rate,
           all.getTotalCount() / seconds,
           all.getValueAtPercentile(50) / 1e6,
-          all.getValueAtPercentile(99) / 1e6);
+          all.getValueAtPercentile(99) / 1e6,
+          afterScan.getIntervalHistogram().getValueAtPercentile(99) / 1e6);
     }
   }
 
