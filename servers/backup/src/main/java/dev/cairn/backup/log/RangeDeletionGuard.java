@@ -67,7 +67,7 @@ public final class RangeDeletionGuard implements ReplicatedKv {
                     done.accept(error);
                   }
                 }),
-        done);
+        error -> done.accept(error));
   }
 
   private static void recordDestroyed(
