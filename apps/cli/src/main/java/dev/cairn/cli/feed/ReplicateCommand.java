@@ -51,8 +51,16 @@ public final class ReplicateCommand implements Callable<Integer> {
   @Option(
       names = "--cut-over",
       description =
-          "Copy what the primary has committed so far, and end the replication. Stop its writers first.")
+          "Copy what the primary has committed so far, compare all keys, and end the replication. Stop its writers first.")
   private boolean cutOver;
+
+  @Option(
+      names = "--verify",
+      description = "Compare all keys of the two clusters. Writers may keep running.")
+  private boolean verify;
+
+  @Option(names = "--skip-verify", description = "With --cut-over: do not compare the keys.")
+  private boolean skipVerify;
 
   @Option(
       names = "--force",
@@ -75,6 +83,8 @@ public final class ReplicateCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     require(!status || !cutOver, "specify --status or --cut-over, not both");
+    require(!verify || !(status || cutOver), "specify --verify without --status and --cut-over");
+    require(!skipVerify || cutOver, "--skip-verify requires --cut-over");
     require(!force || cutOver, "--force requires --cut-over");
     require(
         status || force || clusters.hasPrimary(),
@@ -104,7 +114,9 @@ public final class ReplicateCommand implements Callable<Integer> {
               bufferBytes,
               console::note);
       if (cutOver) {
-        reportCutOver(replicator.cutOver());
+        reportCutOver(replicator.cutOver(!skipVerify));
+      } else if (verify) {
+        console.say(replicator.verify() + " keys are equal");
       } else {
         replicator.run();
         console.say("the standby was cut over");

@@ -8,6 +8,7 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
+import dev.cairn.client.WatchOptions;
 import dev.cairn.embedded.CairnCluster;
 import dev.cairn.embedded.EmbeddedCluster;
 import java.io.PrintWriter;
@@ -128,6 +129,32 @@ final class FeedCommandsTest {
       assertThat(running.join()).contains("a range of keys was deleted");
       assertThat(cairn(command + " --cut-over")).contains("has missed a change");
       assertThat(cairn(command + " --cut-over --force")).startsWith("0 cut over");
+    }
+  }
+
+  @Test
+  void aPlannedCutOverRefusesAStandbyThatDiffers(EmbeddedCluster cluster) {
+    var pd = cluster.pdAddresses();
+    var command = "replicate --from %s --to %s --keyspace e --to-keyspace f".formatted(pd, pd);
+    try (var primary = create(cluster, "e");
+        var standby = create(cluster, "f")) {
+      primary.txn().execute(txn -> IntStream.range(0, 5_000).forEach(i -> txn.put("k" + i, "v")));
+      var running =
+          CompletableFuture.supplyAsync(() -> cairn(command), task -> new Thread(task).start());
+      try (var copied =
+          standby.watch(Range.prefix("k999"), WatchOptions.fromNow().withSnapshot())) {
+        while (copied.next().changes().isEmpty()) {}
+      }
+      standby.txn().execute(txn -> txn.delete("k998"));
+      assertThat(cairn(command + " --cut-over")).contains("the standby lacks the key k998");
+      standby.txn().execute(txn -> txn.put("k998", "other"));
+      assertThat(cairn(command + " --verify")).contains("has another value for the key k998");
+      standby.txn().execute(txn -> txn.put("k998", "v"));
+      assertThat(cairn(command + " --verify")).startsWith("0 ").contains("5000 keys are equal");
+      standby.txn().execute(txn -> txn.put("z", "v"));
+      assertThat(cairn(command + " --cut-over")).contains("has the extra key z");
+      assertThat(cairn(command + " --cut-over --skip-verify")).startsWith("0 ");
+      assertThat(running.join()).startsWith("0 ");
     }
   }
 }

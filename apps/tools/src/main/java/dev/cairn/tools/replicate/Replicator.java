@@ -72,12 +72,22 @@ public final class Replicator {
   }
 
   /// Copies everything that the primary has committed so far, and then cuts over.
-  public ReplicationState cutOver() {
+  public ReplicationState cutOver(boolean verifies) {
     checkPrimary(standby.state());
     runUntil(primary.client.txn().timestamp());
+    if (verifies) {
+      reports.accept("comparing the clusters");
+      verify();
+    }
     var last = standby.cutOver();
     release();
     return last;
+  }
+
+  /// Compares all keys, and returns their number. Throws [RejectedException] if one differs.
+  public long verify() {
+    checkPrimary(standby.state());
+    return new Verification(primary.client, standby).run();
   }
 
   private ReplicationState checkPrimary(ReplicationState state) {

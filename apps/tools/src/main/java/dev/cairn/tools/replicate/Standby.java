@@ -86,14 +86,19 @@ public record Standby(CairnClient client) {
     return client
         .txn()
         .transactPessimistic(txn -> {
-          var state = read(txn).orElseThrow(Standby::noStandby);
-          if (state.nextKey() != null) {
-            throw new RejectedException(
-                "the first copy is incomplete, so the standby has no consistent state", null);
-          }
+          var state = consistentState(txn);
           txn.delete(STATE_KEY.bytes());
           return state;
         });
+  }
+
+  static ReplicationState consistentState(KvReader reader) {
+    var state = read(reader).orElseThrow(Standby::noStandby);
+    if (state.nextKey() != null) {
+      throw new RejectedException(
+          "the first copy is incomplete, so the standby has no consistent state", null);
+    }
+    return state;
   }
 
   private static Optional<ReplicationState> read(KvReader reader) {
