@@ -3,6 +3,7 @@ package dev.cairn.coprocessor.codec;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.coprocessor.collation.Collation;
 import dev.cairn.coprocessor.column.Column;
+import dev.cairn.coprocessor.decimal.Decimal;
 import dev.cairn.coprocessor.decimal.DecimalCodec;
 import dev.cairn.coprocessor.time.DateTime;
 import dev.cairn.coprocessor.type.SqlType;
@@ -13,6 +14,8 @@ import java.util.Arrays;
 
 /// Appends datums to a reusable buffer. A TIMESTAMP is converted from the given zone to UTC.
 public final class DatumWriter {
+  private static final int DECIMAL_PRECISION_MAX = 65;
+
   private byte[] bytes = new byte[64];
   private int size;
 
@@ -25,7 +28,7 @@ public final class DatumWriter {
     switch (column.type()) {
       case INT -> writeVarint(column.getLong(row), isUnsigned(type));
       case STRING -> writeBytes(column.getBytes(row));
-      case DECIMAL -> write(DatumFlag.DECIMAL, DecimalCodec.encode(column.getDecimal(row), 0, -1));
+      case DECIMAL -> write(DatumFlag.DECIMAL, padded(column.getDecimal(row), type));
       case REAL, DATETIME, DURATION, JSON, VECTOR -> writeKey(type, zone, column, row);
     }
   }
@@ -106,6 +109,14 @@ public final class DatumWriter {
 
   public void clear() {
     size = 0;
+  }
+
+  /// With at least the type's scale. TiDB derives the digits of an average from those of its sum.
+  private static byte[] padded(Decimal value, SqlType type) {
+    int precision = value.integerDigits() + type.decimals();
+    return value.scale() < type.decimals() && precision <= DECIMAL_PRECISION_MAX
+        ? DecimalCodec.encode(value, precision, type.decimals())
+        : DecimalCodec.encode(value, 0, -1);
   }
 
   private static boolean isUnsigned(SqlType type) {

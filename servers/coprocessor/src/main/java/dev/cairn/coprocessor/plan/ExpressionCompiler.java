@@ -10,6 +10,7 @@ import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.expression.RetriedArgument;
 import dev.cairn.coprocessor.function.Functions;
 import dev.cairn.coprocessor.function.Truth;
+import dev.cairn.coprocessor.function.time.DateArgument;
 import dev.cairn.coprocessor.type.SqlType;
 import dev.cairn.coprocessor.type.TypeCode;
 import java.util.ArrayList;
@@ -211,6 +212,9 @@ public final class ExpressionCompiler {
         retryDepth = isRetried ? outerDepth + 1 : outerDepth;
         var argument = compile(child, depth + 1, rowByRow || (isBranch && !isRetried));
         retryDepth = outerDepth;
+        if (rowByRow && child.getTp() == ExprType.ScalarFunc) {
+          argument = DateArgument.of(expr.getSig(), argument, context);
+        }
         arguments.add(
             TIME_FIELDS.contains(expr.getSig()) && !(neverVectorized && rowByRow)
                 ? new RetriedArgument(argument, () -> compileRowByRow(child))

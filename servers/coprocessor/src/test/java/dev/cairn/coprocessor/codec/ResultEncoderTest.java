@@ -50,6 +50,14 @@ class ResultEncoderTest {
         .isEqualTo(StoredPairs.hex("09ffffffffffffffffff01 00 00 020261"));
   }
 
+  @Test
+  void theDefaultFormatPadsADecimalToItsDeclaredScaleAndCutsNothingOff() {
+    var type = new SqlType(TypeCode.DECIMAL, 0, 10, 2, -63, List.of());
+    var fiveAndAnEighth = List.of(column(SqlType.of(TypeCode.DECIMAL), "06 0100 85  06 0303 807d"));
+    assertThat(encode(EncodeType.TypeDefault, List.of(type), fiveAndAnEighth, 0, 1))
+        .isEqualTo(StoredPairs.hex("06 0302 8500  06 0303 807d"));
+  }
+
   private static Column column(SqlType type, String datums) {
     var column = new Column(type.evalType());
     var reader = new DatumReader(StoredPairs.hex(datums));

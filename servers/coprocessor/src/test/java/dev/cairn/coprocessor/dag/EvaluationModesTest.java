@@ -74,6 +74,17 @@ class EvaluationModesTest {
   }
 
   @Test
+  void rowCodeOfADateFunctionToleratesAnInvalidTimeInItsArgument() {
+    var time =
+        typed(SqlType.of(TypeCode.TIME), ScalarFuncSig.MakeTime, integer(0), integer(1), column(1));
+    var day =
+        call(ScalarFuncSig.DayOfWeek, typed(DATETIME, ScalarFuncSig.CastDurationAsTime, time));
+    var orZero = call(ScalarFuncSig.IntIsTrue, call(ScalarFuncSig.CoalesceInt, day, integer(0)));
+    assertThat(values(new Table(DOUBLE).add("1", "1e-7"), BIGINT, orZero))
+        .containsExactly("1", "0");
+  }
+
+  @Test
   void rowCodeChecksAKeyBeforeItEvaluatesTheValue() {
     var json = SqlType.of(TypeCode.JSON);
     var value = typed(json, ScalarFuncSig.CastIntAsJson, call(ScalarFuncSig.AbsInt, column(2)));

@@ -45,7 +45,7 @@ record Comparison(
   }
 
   static Comparison of(Query query, SqlSession cairn, SqlSession reference) {
-    var unistore = query.run(reference);
+    var unistore = query.withDefaultPages().run(reference);
     var outcome = query.run(cairn);
     if (IS_QUICK && outcome.matches(unistore)) {
       return new Comparison(query, outcome, unistore, unistore, unistore, false);

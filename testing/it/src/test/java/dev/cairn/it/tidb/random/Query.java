@@ -60,6 +60,11 @@ public record Query(
     return new Query(settings.replace("ALLOW_INVALID_DATES,", ""), shape, term, table, index, rows);
   }
 
+  /// The statement with the default page size. Unistore skips a top-N that is larger than a page.
+  Query withDefaultPages() {
+    return new Query(settings + ", tidb_min_paging_size = 128", shape, term, table, index, rows);
+  }
+
   Query where(String condition, String otherIndex) {
     return new Query(settings, shape, term, table, otherIndex, condition);
   }

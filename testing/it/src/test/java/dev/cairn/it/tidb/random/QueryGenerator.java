@@ -97,7 +97,12 @@ public final class QueryGenerator {
           case "string" -> "WEIGHT_STRING(CONCAT(MIN($e))), WEIGHT_STRING(CONCAT(MAX($e)))";
           case "json" -> "COUNT($e)";
           case "int", "decimal" ->
-              "CAST(MIN($e) AS BINARY), CAST(MAX($e) AS BINARY), SUM($e), AVG($e)";
+              "CAST(MIN($e) AS BINARY), CAST(MAX($e) AS BINARY), "
+                  // TiDB sums bits as floating-point numbers, where the order matters beyond 53
+                  // bits.
+                  + (column.type().equals("BIT(64)")
+                      ? "SUM($e | 0), AVG($e | 0)"
+                      : "SUM($e), AVG($e)");
           default -> "CAST(MIN($e) AS BINARY), CAST(MAX($e) AS BINARY)";
         };
     return switch (random.nextInt(8)) {
