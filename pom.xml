@@ -19,6 +19,8 @@
     <module>servers/coprocessor</module>
     <module>servers/cdc</module>
     <module>clients/client</module>
+    <module>clients/client-shaded</module>
+    <module>clients/spring-boot-starter</module>
     <module>servers/store</module>
     <module>servers/pd</module>
     <module>servers/dashboard</module>
@@ -66,6 +68,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <grpc.version>1.85.1</grpc.version>
     <guava.version>33.6.0-jre</guava.version>
+    <gson.version>2.14.0</gson.version>
     <netty.version>4.2.17.Final</netty.version>
     <grpc.codegen.version>1.83.1</grpc.codegen.version>
     <junit.version>6.1.3</junit.version>
@@ -92,6 +95,9 @@
     <opentelemetry.proto.version>1.11.0-alpha</opentelemetry.proto.version>
     <micrometer.version>1.16.9</micrometer.version>
     <resilience4j.version>2.4.0</resilience4j.version>
+    <spring.version>6.2.19</spring.version>
+    <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot4.version>4.2.0</spring-boot4.version>
     <awaitility.version>4.3.0</awaitility.version>
     <jazzer.version>0.30.0</jazzer.version>
     <tikv.client.version>3.3.5</tikv.client.version>
@@ -130,6 +136,11 @@
       <dependency>
         <groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version>
         <!-- gRPC brings a newer version. -->
+        <exclusions><exclusion><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></exclusion></exclusions>
+      </dependency>
+      <!-- The version that gRPC asks for. -->
+      <dependency>
+        <groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version>
         <exclusions><exclusion><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>

@@ -3,7 +3,7 @@
 #   ./cairn test [--full | --soak | --tidb PATH] [MAVEN ARGUMENTS]   lint and one tier of tests (docs/internals/testing.md)
 #   ./cairn format     formats the code
 #   ./cairn build      compiles without lint or tests
-#   ./cairn install    installs cairn-client and cairn-embedded in the local Maven repository
+#   ./cairn install    installs the client libraries in the local Maven repository
 #   ./cairn release    packages a release, which needs only Java and Bash
 # ./cairn sources this file, and provides $home (the checkout), $out (the build's output), $jdk and die.
 # It must run on bash 3.2, which macOS ships.
@@ -131,7 +131,7 @@ build_command() {
     test) run_tests "$@" ;;
     format) maven -q spotless:apply "$@" ;;
     build) is_built || build ;;
-    install) maven install -pl :cairn-client,:cairn-embedded -am -Dquick -Pdocs "$@" ;;
+    install) maven install -pl :cairn-client,:cairn-embedded,:cairn-spring-boot-starter -am -Dquick -Pdocs "$@" ;;
     release) release ;;
   esac
 }

@@ -16,6 +16,11 @@
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-sim</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <!-- Only so that it is built before SpringBootIT. -->
+    <dependency>
+      <groupId>dev.cairn</groupId><artifactId>cairn-spring-boot-starter</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.tikv</groupId><artifactId>tikv-client-java</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><scope>test</scope></dependency>
@@ -37,7 +42,14 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <systemPropertyVariables><it.startup-cache>${it.startup-cache}</it.startup-cache></systemPropertyVariables>
+          <systemPropertyVariables>
+            <it.startup-cache>${it.startup-cache}</it.startup-cache>
+            <it.cairn.version>${project.version}</it.cairn.version>
+            <it.boot3>${spring-boot.version}</it.boot3>
+            <it.boot4>${spring-boot4.version}</it.boot4>
+            <it.maven>${maven.home}/bin/mvn</it.maven>
+            <it.maven.repository>${settings.localRepository}</it.maven.repository>
+          </systemPropertyVariables>
         </configuration>
         <executions>
           <!-- The default execution runs one class at a time. The full tier adds this one, whose classes overlap. -->

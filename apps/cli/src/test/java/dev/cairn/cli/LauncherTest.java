@@ -160,7 +160,7 @@ final class LauncherTest {
   void installPassesItsArgumentsToMaven() throws IOException, InterruptedException {
     javaHome("25");
     assertThat(box.succeeds("cairn", "install", "-Dmaven.repo.local=a b"))
-        .contains("\ninstall\n-pl\n:cairn-client,:cairn-embedded\n")
+        .contains("\ninstall\n-pl\n:cairn-client,:cairn-embedded,:cairn-spring-boot-starter\n")
         .endsWith("-Dmaven.repo.local=a b\n");
   }
 

@@ -205,7 +205,8 @@ public final class KvTransaction extends KvReader implements AutoCloseable {
     return failure;
   }
 
-  boolean isFinished() {
+  /// Whether it has been committed or rolled back.
+  public boolean isFinished() {
     return isFinished;
   }
 

@@ -54,6 +54,8 @@ final class PublicSignaturesTest {
             "dev.cairn.client",
             "dev.cairn.client.error",
             "dev.cairn.client.policy",
+            "dev.cairn.client.lock",
+            "dev.cairn.client.typed",
             "dev.cairn.client.saga")) {
       assertThat(publicTypes(name))
           .flatMap(PublicSignaturesTest::signatures)

@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
-import dev.cairn.client.routing.KeyCodec;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// PD and stores inside this JVM, on free loopback ports, with faults for tests. Thread-safe.
+/// PD and stores on free loopback ports, with faults for tests. They run inside this JVM, or in a
+/// [child process][EmbeddedClusterBuilder#separateProcess]. Thread-safe.
 ///
 /// ```
 /// try (var cluster = EmbeddedCluster.start()) {
@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
 /// store id throws [IllegalArgumentException], and calls on a closed cluster throw
 /// [IllegalStateException]. Methods that wait give up after two minutes.
 public final class EmbeddedCluster implements AutoCloseable {
-  private final ServerSettings settings;
-  private final RunningCluster running;
+  private final ClusterSpec settings;
+  private final ClusterHost host;
   private @Nullable CairnClient client;
   private boolean hadFault;
   private volatile boolean closed;
 
-  EmbeddedCluster(ServerSettings settings, RunningCluster running) {
+  EmbeddedCluster(ClusterSpec settings, ClusterHost host) {
     this.settings = settings;
-    this.running = running;
+    this.host = host;
   }
 
   /// Starts three stores with API V1 in a temporary directory.
@@ -47,12 +47,12 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /// The argument for [CairnClient#connect].
   public String pdAddresses() {
-    return running().pdAddress();
+    return host().call(cluster -> cluster.pdAddress());
   }
 
   /// The directory that holds the data of all servers.
   public Path directory() {
-    return running().directory();
+    return Path.of(host().<String>call(cluster -> cluster.directory().toString()));
   }
 
   /// A shared client with the default settings and the cluster's API version. Do not close it; the
@@ -67,22 +67,24 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /// The ids of all stores, including killed ones.
   public List<Long> storeIds() {
-    return running().stores().stream().map(EmbeddedStore::id).toList();
+    return host().call(cluster -> cluster.stores().stream().map(EmbeddedStore::id).toList());
   }
 
   /// Creates a keyspace of API V2, and returns when it has its own Regions.
   public void createKeyspace(String name) {
-    keyspaces().create(requireNonNull(name, "name is null"));
+    checkHasKeyspaces();
+    requireNonNull(name, "name is null");
+    host().run(cluster -> new Keyspaces(cluster).create(name));
   }
 
   /// The Regions of raw keys; with API V2, in the default keyspace.
   public Regions rawRegions() {
-    return isV2() ? rawRegions(Keyspaces.DEFAULT) : new Regions(this, KeyCodec.RAW);
+    return isV2() ? rawRegions(Keyspaces.DEFAULT) : new Regions(this, RegionLookup.raw(null));
   }
 
   /// The Regions of the raw keys in a keyspace of API V2.
   public Regions rawRegions(String keyspace) {
-    return new Regions(this, KeyCodec.raw(keyspaceId(keyspace)));
+    return new Regions(this, RegionLookup.raw(keyspaceId(keyspace)));
   }
 
   /// The Regions of transactional keys; with API V2, in the default keyspace.
@@ -90,12 +92,12 @@ public final class EmbeddedCluster implements AutoCloseable {
     if (!settings.hasTransactions()) {
       throw new IllegalStateException("API V1 with TTL has no transactional keys");
     }
-    return isV2() ? txnRegions(Keyspaces.DEFAULT) : new Regions(this, KeyCodec.TXN);
+    return isV2() ? txnRegions(Keyspaces.DEFAULT) : new Regions(this, RegionLookup.txn(null));
   }
 
   /// The Regions of the transactional keys in a keyspace of API V2.
   public Regions txnRegions(String keyspace) {
-    return new Regions(this, KeyCodec.txn(keyspaceId(keyspace)));
+    return new Regions(this, RegionLookup.txn(keyspaceId(keyspace)));
   }
 
   /// Short for [Regions#leaderOf(String)] on [#txnRegions()], or on [#rawRegions()] if TTL has
@@ -117,48 +119,45 @@ public final class EmbeddedCluster implements AutoCloseable {
   /// Stops a store abruptly: its connections drop, and it hands over no leadership. This ends its
   /// other faults. Unlike in a power failure, writes that were not synced are kept.
   public synchronized void kill(long store) {
-    store(store).kill();
+    host().run(cluster -> cluster.store(store).kill());
     hadFault = true;
   }
 
   /// Starts a killed store with its data and its address. Returns when it serves; its replicas may
   /// still be catching up.
   public synchronized void restart(long store) {
-    store(store).start();
+    host().run(cluster -> cluster.store(store).start());
   }
 
   /// Cuts a running store off from the other stores, PD and all clients, in both directions. Its
   /// connections stall, as with total packet loss.
   public synchronized void partition(long store) {
-    store(store).partition();
+    host().run(cluster -> cluster.store(store).partition());
     hadFault = true;
   }
 
   /// Ends a partition. Data that was held back is delivered if its connection is still open.
   public synchronized void heal(long store) {
-    store(store).heal();
+    host().run(cluster -> cluster.store(store).heal());
   }
 
   /// Makes the syncs of a running store block, so that it cannot persist its Raft log. Its network
   /// and its reads keep working.
   public synchronized void hangDisk(long store) {
-    store(store).hangDisk();
+    host().run(cluster -> cluster.store(store).hangDisk());
     hadFault = true;
   }
 
   /// Lets the syncs of a store complete.
   public synchronized void resumeDisk(long store) {
-    store(store).resumeDisk();
+    host().run(cluster -> cluster.store(store).resumeDisk());
   }
 
   /// Ends all faults, and waits until every Region has a leader and all its replicas.
   public synchronized void repair() {
-    var stores = running().stores();
+    var open = host();
     if (hadFault) {
-      stores.forEach(EmbeddedStore::heal);
-      stores.forEach(EmbeddedStore::resumeDisk);
-      stores.forEach(EmbeddedStore::start);
-      running.awaitReady();
+      open.run(cluster -> cluster.repair());
       hadFault = false;
     }
   }
@@ -172,25 +171,22 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   private int keyspaceId(String name) {
-    return keyspaces().idOf(requireNonNull(name, "keyspace is null"));
+    checkHasKeyspaces();
+    requireNonNull(name, "keyspace is null");
+    return host().call(cluster -> new Keyspaces(cluster).idOf(name));
   }
 
-  private Keyspaces keyspaces() {
+  private void checkHasKeyspaces() {
     if (!isV2()) {
       throw new IllegalStateException("keyspaces need API V2, but the cluster has API V1");
     }
-    return new Keyspaces(running());
   }
 
-  RunningCluster running() {
+  ClusterHost host() {
     if (closed) {
       throw new IllegalStateException("the embedded cluster is closed");
     }
-    return running;
-  }
-
-  EmbeddedStore store(long id) {
-    return running().store(id);
+    return host;
   }
 
   /// Closes the shared client, stops the servers and deletes a temporary directory. Faults may be
@@ -201,7 +197,7 @@ public final class EmbeddedCluster implements AutoCloseable {
       return;
     }
     closed = true;
-    try (running) {
+    try (host) {
       if (client != null) {
         client.close();
       }

@@ -2,8 +2,6 @@ package dev.cairn.embedded;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.ApiVersion;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -20,6 +18,7 @@ public final class EmbeddedClusterBuilder {
   private int stores = 3;
   private ApiVersion apiVersion = ApiVersion.V1;
   private boolean ttl;
+  private boolean separateProcess;
   private @Nullable Path directory;
 
   EmbeddedClusterBuilder() {}
@@ -68,17 +67,27 @@ public final class EmbeddedClusterBuilder {
     return this;
   }
 
+  /// Runs the servers in a child process. They always do before Java 25, and beside the shaded
+  /// client.
+  public EmbeddedClusterBuilder separateProcess() {
+    this.separateProcess = true;
+    return this;
+  }
+
   /// Starts the cluster and returns when every Region has a leader and all its replicas. If that
   /// fails, nothing is left running.
   public EmbeddedCluster start() {
-    var settings = ServerSettings.of(stores, apiVersion, ttl, storeSettings, pdSettings);
-    try {
-      return new EmbeddedCluster(settings, new RunningCluster(settings, directory));
-    } catch (CairnException e) {
-      if (e.code() == ErrorCode.CONFIG_INVALID) {
-        throw new IllegalArgumentException(e.getMessage(), e);
-      }
-      throw e;
+    var spec =
+        new ClusterSpec(
+            stores,
+            apiVersion,
+            ttl,
+            Map.copyOf(storeSettings),
+            Map.copyOf(pdSettings),
+            directory == null ? null : directory.toString());
+    if (separateProcess || ChildJvm.isNeeded()) {
+      return new EmbeddedCluster(spec, ChildCluster.start(spec));
     }
+    return new EmbeddedCluster(spec, spec.startHere());
   }
 }

@@ -42,7 +42,7 @@ final class EmbeddedStore implements AutoCloseable {
   private static PartitionProxy listen(int preferredPort, Supplier<Optional<String>> server) {
     try {
       return PartitionProxy.inFrontOf(preferredPort, server);
-    } catch (UncheckedIOException _) {
+    } catch (UncheckedIOException unused) {
       return PartitionProxy.inFrontOf(0, server);
     }
   }
@@ -101,8 +101,8 @@ final class EmbeddedStore implements AutoCloseable {
   void partition() {
     var up = checkRunning();
     partitioned = true;
-    up.outbound.block(_ -> true);
-    inbound.block(_ -> true);
+    up.outbound.block(unused -> true);
+    inbound.block(unused -> true);
   }
 
   void heal() {
@@ -115,7 +115,7 @@ final class EmbeddedStore implements AutoCloseable {
   }
 
   void hangDisk() {
-    var _ = checkRunning();
+    var unused = checkRunning();
     if (diskResumed.getCount() == 0) {
       diskResumed = new CountDownLatch(1);
     }

@@ -3,11 +3,7 @@ package dev.cairn.embedded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import com.google.protobuf.ByteString;
-import dev.cairn.client.routing.KeyCodec;
-import dev.cairn.net.placement.PdClient;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// Finds and splits the Regions of either the raw or the transactional keys of one keyspace. The
 /// two kinds are stored differently, so equal keys can be in different Regions. Strings are encoded
@@ -15,11 +11,13 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class Regions {
 
   private final EmbeddedCluster cluster;
-  private final KeyCodec codec;
 
-  Regions(EmbeddedCluster cluster, KeyCodec codec) {
+  /// Calls capture it through a variable, since this object is not serializable.
+  private final RegionLookup lookup;
+
+  Regions(EmbeddedCluster cluster, RegionLookup lookup) {
     this.cluster = cluster;
-    this.codec = codec;
+    this.lookup = lookup;
   }
 
   /// The id of the Region that holds `key`.
@@ -29,17 +27,8 @@ public final class Regions {
 
   /// Like [#regionOf(String)], for a binary key.
   public long regionOf(byte[] key) {
-    var running = cluster.running();
-    var stored = stored(key);
-    var id = new AtomicLong();
-    running
-        .waiter()
-        .awaitCondition(() -> {
-          var region = PdClient.await(running.pd().region(stored));
-          region.ifPresent(found -> id.set(found.getRegion().getId()));
-          return region.isPresent() ? "" : "PD knows no Region for the key";
-        });
-    return id.get();
+    var target = lookup;
+    return cluster.host().call(running -> target.regionOf(running, key));
   }
 
   /// The id of the store that leads the Region of `key`. Waits until a store without a fault leads
@@ -50,34 +39,8 @@ public final class Regions {
 
   /// Like [#leaderOf(String)], for a binary key.
   public long leaderOf(byte[] key) {
-    var stored = stored(key);
-    var leader = new AtomicLong();
-    cluster
-        .running()
-        .waiter()
-        .awaitCondition(() -> {
-          leader.set(currentLeader(stored));
-          return leader.get() != 0 ? "" : "no store without a fault leads the Region of the key";
-        });
-    return leader.get();
-  }
-
-  /// The store on which PD and the store itself agree, or 0.
-  private long currentLeader(ByteString stored) {
-    var region = PdClient.await(cluster.running().pd().region(stored)).orElse(null);
-    if (region == null) {
-      return 0;
-    }
-    long id = region.getRegion().getId();
-    var peers = region.getRegion().getPeersList();
-    long healthy =
-        peers.stream().filter(peer -> !cluster.store(peer.getStoreId()).hasFault()).count();
-    if (healthy <= peers.size() / 2) {
-      throw new IllegalStateException(
-          "Region %d cannot elect a leader: only %d of its %d replicas are on stores without a fault"
-              .formatted(id, healthy, peers.size()));
-    }
-    return cluster.running().hasConfirmedLeader(region) ? region.getLeader().getStoreId() : 0;
+    var target = lookup;
+    return cluster.host().call(running -> target.leaderOf(running, key));
   }
 
   /// Kills the store that leads the Region of `key`, and returns its id.
@@ -104,14 +67,10 @@ public final class Regions {
         throw new IllegalArgumentException("cannot split at the empty key");
       }
       // Fails at once if the Region has no quorum.
-      var _ = leaderOf(key);
+      var unused = leaderOf(key);
     }
-    cluster.running().split(Arrays.stream(keys).map(this::stored).toList());
-  }
-
-  private ByteString stored(byte[] key) {
-    var wire = codec.toWire(ByteString.copyFrom(requireNonNull(key, "key is null")));
-    return ByteString.copyFrom(codec.toStored(wire).bytes());
+    var target = lookup;
+    cluster.host().run(running -> target.splitAt(running, keys));
   }
 
   private static byte[] bytes(String key) {

@@ -22,7 +22,7 @@ import kvproto.pdpb.Region;
 import org.jspecify.annotations.Nullable;
 
 /// Owns the directory, the servers and the PD connection of an embedded cluster.
-final class RunningCluster implements AutoCloseable {
+final class RunningCluster implements ClusterHost {
   private static final Duration PD_TIMEOUT = Duration.ofSeconds(30);
   private static final int SPLIT_RETRIES = 2;
 
@@ -120,6 +120,18 @@ final class RunningCluster implements AutoCloseable {
         .orElse(0);
   }
 
+  @Override
+  public <T> T call(Call<T> call) {
+    return call.on(this);
+  }
+
+  void repair() {
+    stores.forEach(EmbeddedStore::heal);
+    stores.forEach(EmbeddedStore::resumeDisk);
+    stores.forEach(EmbeddedStore::start);
+    awaitReady();
+  }
+
   Path directory() {
     return directory;
   }
@@ -154,7 +166,7 @@ final class RunningCluster implements AutoCloseable {
 
   /// Also asks the leaders, because PD's view can be from before a fault.
   void awaitReady() {
-    waiter.await(_ -> {});
+    waiter.await(unused -> {});
     waiter.awaitCondition(() ->
         PdClient.await(pd.scanRegions(ByteString.EMPTY, ByteString.EMPTY, 0)).stream()
             .filter(region -> !hasConfirmedLeader(region))

@@ -141,11 +141,6 @@ record ServerSettings(int stores, ApiVersion apiVersion, StoreServerConfig store
     return Math.min(stores, pd.replication().maxReplicas());
   }
 
-  /// API V1 with TTL has only raw keys.
-  boolean hasTransactions() {
-    return apiVersion == ApiVersion.V2 || !store.storage().enableTtl();
-  }
-
   PdConfig pdConfig(Path dataDir) {
     return bind(
             "PD",

@@ -51,7 +51,7 @@ final class EmbeddedClusterBuilderTest {
   }
 
   private static List<String> addresses(EmbeddedCluster cluster) {
-    return PdClient.await(cluster.running().pd().stores(false)).stream()
+    return PdClient.await(cluster.host().call(RunningCluster::pd).stores(false)).stream()
         .map(store -> store.getAddress())
         .toList();
   }

@@ -153,7 +153,7 @@ final class FaultsTest {
   }
 
   private long lastHeartbeat(long store) {
-    return PdClient.await(cluster.running().pd().stores(false)).stream()
+    return PdClient.await(cluster.host().call(RunningCluster::pd).stores(false)).stream()
         .filter(meta -> meta.getId() == store)
         .findFirst()
         .orElseThrow()

@@ -81,7 +81,7 @@ final class GcLocksTest {
   }
 
   private static void awaitGc(EmbeddedCluster cluster) throws IOException {
-    var pd = cluster.running().pd();
+    var pd = cluster.host().call(RunningCluster::pd);
     long now = PdClient.await(pd.timestamp());
     try (var http = JsonHttpClient.local(TIMEOUT)) {
       var uri = URI.create("http://" + cluster.pdAddresses() + "/pd/api/v1/config");

@@ -54,6 +54,12 @@ public final class PlaygroundCommand implements Callable<Integer> {
   private int stores = 3;
 
   @Option(
+      names = "--api-version",
+      paramLabel = "N",
+      description = "1, or 2 for keyspaces and for TTL together with transactions. Default: 1.")
+  private @Nullable Integer apiVersion;
+
+  @Option(
       names = "--data-dir",
       paramLabel = "DIR",
       description = "Data directory. Default: a temporary directory, removed on exit.")
@@ -142,7 +148,7 @@ public final class PlaygroundCommand implements Callable<Integer> {
     try {
       var config =
           PlaygroundConfig.of(
-              dir, stores, ports, new PlaygroundConfig.ConfigFiles(kvConfig, pdConfig));
+              dir, stores, ports, new PlaygroundConfig.ConfigFiles(kvConfig, pdConfig), apiVersion);
       if (!config.withoutEffect().isEmpty()) {
         console.note("warning: " + ConfigDialect.warning(config.withoutEffect()));
       }
@@ -225,6 +231,9 @@ public final class PlaygroundCommand implements Callable<Integer> {
       console.say("  " + sql.mysqlCommand());
     }
     var pd = pdPort == 2379 ? "" : " --pd " + config.pdAddress();
+    if (config.stores().getFirst().storage().apiVersion() == 2) {
+      pd += " --keyspace DEFAULT";
+    }
     console.say("  ./cairn raw put" + pd + " greeting hello");
     console.say("  ./cairn raw get" + pd + " greeting");
     console.say("");

@@ -11,6 +11,7 @@ import dev.cairn.server.config.TikvDialect;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,8 @@ record PlaygroundConfig(
   /// The configuration files for every store and for PD.
   record ConfigFiles(@Nullable Path kv, @Nullable Path pd) {}
 
-  static PlaygroundConfig of(Path dir, int stores, Ports ports, ConfigFiles files) {
+  static PlaygroundConfig of(
+      Path dir, int stores, Ports ports, ConfigFiles files, @Nullable Integer apiVersion) {
     var pdAddress = HOST + ports.pd;
     var pdFlags =
         new ConfigSourceBuilder()
@@ -52,7 +54,11 @@ record PlaygroundConfig(
               .with("--store-port", "server.addr", HOST + (ports.store + n))
               .with("--status-port", "server.status-addr", HOST + (ports.status + n))
               .with("--data-dir", "storage.data-dir", dir.resolve("store-" + (n + 1)))
+              .with("--api-version", "storage.api-version", apiVersion)
               .with("--pd-port", "pd.endpoints", pdAddress);
+      if (Objects.equals(apiVersion, 2)) {
+        flags.with("--api-version", "storage.enable-ttl", true);
+      }
       configs.add(
           TikvDialect.INSTANCE.bind(
               ConfigBinder.bind(StoreServerConfig.DEFAULT, defaults(stores)),

@@ -176,7 +176,16 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
 
   @Override
   public void later(Duration delay, Runnable task) {
-    var unused = cluster.timers().after(delay).thenRun(() -> later(task));
+    var unused =
+        cluster
+            .timers()
+            .after(delay)
+            .thenRun(() -> {
+              // A dropped timer would end a chain of renewals.
+              if (!threads.runInBackground(task)) {
+                later(Duration.ofMillis(100), task);
+              }
+            });
   }
 
   /// Waits up to five seconds for background commits and rollbacks.

@@ -58,9 +58,10 @@ final class TaskThreads implements AutoCloseable {
   }
 
   /// Runs a task in the background, or drops it if there are too many or the client is closing.
-  void runInBackground(Runnable task) {
+  /// Returns false if there are too many.
+  boolean runInBackground(Runnable task) {
     if (!backgroundPermits.tryAcquire()) {
-      return;
+      return false;
     }
     try {
       threads.execute(() -> {
@@ -73,6 +74,7 @@ final class TaskThreads implements AutoCloseable {
     } catch (RejectedExecutionException unused) {
       backgroundPermits.release();
     }
+    return true;
   }
 
   /// Waits for background commits and rollbacks, so that later transactions find no leftover locks.

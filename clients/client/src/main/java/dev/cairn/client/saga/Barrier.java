@@ -3,6 +3,7 @@ package dev.cairn.client.saga;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.KvTransaction;
 import dev.cairn.client.Transactions;
+import dev.cairn.client.internal.Names;
 import dev.cairn.client.policy.Durations;
 import dev.cairn.client.saga.internal.BarrierRecord;
 import dev.cairn.client.saga.internal.BarrierRecord.State;

@@ -1,8 +1,13 @@
 package dev.cairn.client.saga;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Printable;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Transactions;
+import dev.cairn.client.internal.Names;
+import dev.cairn.client.internal.RepeatedTask;
 import dev.cairn.client.policy.Durations;
 import dev.cairn.client.policy.RetryPolicy;
 import dev.cairn.client.saga.internal.KeySpace;
@@ -15,6 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Runs sagas and TCC transactions, and takes over those of coordinators that have crashed.
 /// Thread-safe. Steps run on the calling thread, and there is nothing to close.
@@ -27,6 +34,7 @@ public final class Coordinator {
   /// The default prefix of all stored keys.
   public static final String DEFAULT_PREFIX = "cairn/saga/";
 
+  private static final Logger log = LoggerFactory.getLogger(Coordinator.class);
   private static final int INPUT_BYTES_MAX = 256 << 10;
 
   private final CoordinatorContext context;
@@ -128,6 +136,25 @@ public final class Coordinator {
     return new RecoveryReport(resumed, skipped);
   }
 
+  /// Calls [#recover] on a thread of the client: now, and then with `delay` between the calls.
+  /// Failures and skipped runs are logged.
+  public ScheduledRecovery recoverEvery(Duration delay) {
+    var task =
+        new RepeatedTask(
+            context.txn().context(),
+            "saga recovery",
+            Durations.check("delay", delay),
+            () ->
+                recover()
+                    .skipped()
+                    .forEach((id, reason) ->
+                        log.warn(
+                            "cannot resume run {}",
+                            Printable.of((id + ": " + reason).getBytes(UTF_8)))));
+    task.startAfter(Duration.ZERO);
+    return new ScheduledRecovery(task);
+  }
+
   private Optional<RunStatus> resume(Definition definition, RunRecord run) {
     long timestamp = context.txn().timestamp();
     return context
@@ -164,6 +191,7 @@ public final class Coordinator {
                 "cannot delete an unfinished run: " + new RunStatus(run.get()));
           }
           runs.delete(transaction, id);
+          context.results().delete(transaction, run.get());
           return true;
         });
   }
@@ -173,7 +201,9 @@ public final class Coordinator {
     Durations.check("age", age);
     long limit = context.nowMillis() - age.toMillis();
     return runs.deleteIf(
-        context.txn(), run -> run.progress().phase().isFinished() && run.updatedMillis() <= limit);
+        context.txn(),
+        run -> run.progress().phase().isFinished() && run.updatedMillis() <= limit,
+        context.results()::delete);
   }
 
   /// The barrier that [StepContext#transact] uses.

@@ -1,6 +1,7 @@
 package dev.cairn.client.saga;
 
 import dev.cairn.client.Transactions;
+import dev.cairn.client.internal.Names;
 import dev.cairn.client.policy.Durations;
 import dev.cairn.client.policy.RetryPolicy;
 import dev.cairn.client.saga.internal.KeySpace;
@@ -68,7 +69,9 @@ public final class CoordinatorBuilder {
   /// Creates the coordinator.
   public Coordinator build() {
     var store = storeWrapper.apply(new TxnRunStore(txn, prefix));
-    var context = new CoordinatorContext(txn, store, Barrier.of(txn, prefix), lease, retryPolicy);
+    var context =
+        new CoordinatorContext(
+            txn, store, Barrier.of(txn, prefix), new StepResults(prefix), lease, retryPolicy);
     return new Coordinator(context, KeySpace.runs(prefix), definitions);
   }
 }

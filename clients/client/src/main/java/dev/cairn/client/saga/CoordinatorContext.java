@@ -8,7 +8,12 @@ import java.time.Duration;
 
 /// What the runs of one coordinator share.
 record CoordinatorContext(
-    Transactions txn, RunStore store, Barrier barrier, Duration lease, RetryPolicy retryPolicy) {
+    Transactions txn,
+    RunStore store,
+    Barrier barrier,
+    StepResults results,
+    Duration lease,
+    RetryPolicy retryPolicy) {
   /// The time by PD's clock.
   long nowMillis() {
     return Timestamps.physicalMillis(txn.timestamp());

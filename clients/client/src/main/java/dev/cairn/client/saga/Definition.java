@@ -1,5 +1,6 @@
 package dev.cairn.client.saga;
 
+import dev.cairn.client.internal.Names;
 import dev.cairn.client.saga.internal.Signature;
 import java.time.Duration;
 import java.util.ArrayList;

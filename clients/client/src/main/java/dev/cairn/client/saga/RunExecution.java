@@ -81,7 +81,7 @@ final class RunExecution {
           case COMPLETED, COMPENSATED -> throw new IllegalStateException("the run is finished");
         };
     try {
-      action.run(new StepContext(run, context.barrier()));
+      action.run(new StepContext(run, context));
       return null;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -1,5 +1,6 @@
 package dev.cairn.client.saga;
 
+import dev.cairn.client.internal.Names;
 import java.util.Objects;
 
 /// A step of a saga, or a participant of a TCC transaction.

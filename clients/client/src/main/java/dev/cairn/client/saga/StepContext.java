@@ -1,17 +1,26 @@
 package dev.cairn.client.saga;
 
 import dev.cairn.client.KvTransaction;
+import dev.cairn.client.saga.internal.IdempotentCommits;
 import dev.cairn.client.saga.internal.RunRecord;
+import dev.cairn.client.typed.Codec;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
-/// What a call of a [StepAction] knows about its run. Immutable.
+/// What a call of a [StepAction] knows about its run. Thread-safe.
 public final class StepContext {
   private final RunRecord run;
-  private final Barrier barrier;
+  private final CoordinatorContext context;
 
-  StepContext(RunRecord run, Barrier barrier) {
+  /// The transactions whose bodies are running.
+  private final Map<Thread, KvTransaction> open = new ConcurrentHashMap<>();
+
+  StepContext(RunRecord run, CoordinatorContext context) {
     this.run = run;
-    this.barrier = barrier;
+    this.context = context;
   }
 
   /// The id of the run.
@@ -53,11 +62,43 @@ public final class StepContext {
   /// or compensation takes effect at most once. Call it once per call of the step: a second body
   /// counts as a duplicate. If the compensation or confirm uses it, the action must too.
   public void transact(Consumer<KvTransaction> body) {
+    var barrier = context.barrier();
     switch (run.progress().phase()) {
-      case RUNNING -> barrier.apply(idempotencyKey(), body);
-      case CONFIRMING -> barrier.confirm(idempotencyKey(), body);
-      case COMPENSATING -> barrier.cancel(idempotencyKey(), body);
+      case RUNNING -> barrier.apply(idempotencyKey(), txn -> runBody(txn, body));
+      case CONFIRMING -> barrier.confirm(idempotencyKey(), txn -> runBody(txn, body));
+      case COMPENSATING -> barrier.cancel(idempotencyKey(), txn -> runBody(txn, body));
       case COMPLETED, COMPENSATED -> throw new IllegalStateException("the run is finished");
     }
+  }
+
+  private void runBody(KvTransaction txn, Consumer<KvTransaction> body) {
+    open.put(Thread.currentThread(), txn);
+    try {
+      body.accept(txn);
+    } finally {
+      open.remove(Thread.currentThread());
+    }
+  }
+
+  /// Saves the result of this action, of at most 256 KiB, for later steps, confirms and
+  /// compensations. If an earlier call has saved one, that stays and is returned. Inside
+  /// [#transact], it commits together with the step's effect.
+  public <T> T saveResult(Codec<T> codec, T result) {
+    Function<KvTransaction, byte[]> save =
+        txn -> context.results().save(txn, run, codec.encode(result));
+    var enclosing = open.get(Thread.currentThread());
+    return codec.decode(
+        enclosing != null
+            ? save.apply(enclosing)
+            : IdempotentCommits.transact(context.txn(), save));
+  }
+
+  /// The result of a step of this run; empty if it has saved none.
+  public <T> Optional<T> result(String stepName, Codec<T> codec) {
+    int step = run.signature().steps().indexOf(stepName);
+    if (step < 0) {
+      throw new IllegalArgumentException(run.signature() + " has no step '" + stepName + "'");
+    }
+    return context.results().get(context.txn().snapshot(), run, step).map(codec::decode);
   }
 }

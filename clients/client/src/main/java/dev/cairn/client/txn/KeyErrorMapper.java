@@ -6,6 +6,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.client.error.ConflictException;
 import dev.cairn.client.error.DeadlockException;
 import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.routing.Remedies;
 import kvproto.kvrpcpb.KeyError;
 
 /// Converts key errors to exceptions with readable messages.
@@ -47,7 +48,7 @@ final class KeyErrorMapper {
       return "another transaction holds the lock on key " + formatKey(error.getLocked().getKey());
     }
     if (!error.getAbort().isEmpty()) {
-      return error.getAbort();
+      return Remedies.appendTo(error.getAbort());
     }
     return error.getRetryable().isEmpty() ? error.toString() : error.getRetryable();
   }

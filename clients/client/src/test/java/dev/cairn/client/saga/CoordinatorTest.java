@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.client.Range;
 import dev.cairn.client.Transactions;
 import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.error.UndeterminedException;
+import dev.cairn.client.typed.Codecs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -308,5 +311,54 @@ final class CoordinatorTest {
 
   private static void assertRefused(Runnable call, String message) {
     assertThatIllegalArgumentException().isThrownBy(call::run).withMessageContaining(message);
+  }
+
+  @Test
+  void aResultSurvivesACrashAndIsDeletedWithItsRun() {
+    var seen = new ArrayList<Optional<Long>>();
+    once(
+        "a",
+        step -> {
+          step.transact(_ -> step.saveResult(Codecs.LONG, 7L));
+          throw new Crash();
+        });
+    assertThatThrownBy(() -> run(saga)).isInstanceOf(Crash.class);
+    behaviours.put("a", step -> seen.add(Optional.of(step.saveResult(Codecs.LONG, 8L))));
+    behaviours.put("b", step -> seen.add(step.result("a", Codecs.LONG)));
+    behaviours.put("c", step -> seen.add(step.result("b", Codecs.LONG)));
+    try (var _ = other.recoverEvery(Duration.ofSeconds(1))) {
+      cluster.pause(LEASE.multipliedBy(2));
+    }
+    assertThat(seen).containsExactly(Optional.of(7L), Optional.of(7L), Optional.empty());
+    assertThatThrownBy(() -> contexts.getLast().saveResult(Codecs.LONG, 9L))
+        .hasMessageContaining("current step");
+
+    var _ = coordinator.run(saga, "second", "in");
+    var results = Range.prefix(Coordinator.DEFAULT_PREFIX + "result/");
+    assertThat(coordinator.delete("second")).isTrue();
+    assertThat(txn.snapshot().scan(results)).hasSize(1);
+    assertThat(coordinator.deleteFinished(Duration.ofSeconds(1))).isOne();
+    assertThat(txn.snapshot().scan(results)).isEmpty();
+  }
+
+  @Test
+  void aClosedScheduleRecoversNothing() {
+    other.recoverEvery(Duration.ofSeconds(1)).close();
+    crashIn("a", saga, "id");
+    cluster.pause(LEASE.multipliedBy(2));
+    assertThat(calls).containsExactly("a");
+  }
+
+  @Test
+  void aResultIsRolledBackWithItsTransaction() {
+    once(
+        "a",
+        step ->
+            step.transact(_ -> {
+              step.saveResult(Codecs.LONG, 7L);
+              throw new IllegalStateException("try again");
+            }));
+    assertThat(run(saga).state()).isEqualTo(RunState.COMPLETED);
+    assertThat(contexts.getLast().result("a", Codecs.LONG)).isEmpty();
   }
 }

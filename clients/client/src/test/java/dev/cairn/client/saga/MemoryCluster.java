@@ -39,9 +39,9 @@ import kvproto.metapb.Region;
 
 /// A fake cluster of one Region, in which every commit is 1PC. Time advances only in [#pause] and
 /// [#freeze]. Not thread-safe.
-final class MemoryCluster implements TxnCluster {
+public final class MemoryCluster implements TxnCluster {
   /// What happens to a commit whose client gets no response.
-  enum Loss {
+  public enum Loss {
     REQUEST,
     RESPONSE,
     /// The request arrives just before the next commit.
@@ -63,7 +63,7 @@ final class MemoryCluster implements TxnCluster {
   /// The keys that gets and scans have returned.
   final List<String> keysRead = new ArrayList<>();
 
-  Transactions client() {
+  public Transactions client() {
     var random =
         new RandomSource() {
           @Override
@@ -80,13 +80,13 @@ final class MemoryCluster implements TxnCluster {
   }
 
   /// Makes the next commits undetermined.
-  void loseCommits(int count, Loss how) {
+  public void loseCommits(int count, Loss how) {
     commitsToLose = count;
     loss = how;
   }
 
   /// Lets time pass without running background tasks, as in a paused process.
-  void freeze(Duration time) {
+  public void freeze(Duration time) {
     clock.advance(time);
   }
 

@@ -43,7 +43,7 @@ public final class LocalServers implements AutoCloseable {
     checkOpen();
     var server = PdServer.start(env, config, extraRoutes);
     pds.push(server);
-    var _ = server.failure().whenComplete((_, thrown) -> failure.complete(thrown));
+    var unused = server.failure().whenComplete((result, thrown) -> failure.complete(thrown));
     return server.clientAddress();
   }
 
@@ -66,7 +66,7 @@ public final class LocalServers implements AutoCloseable {
 
   /// Starts a store that uses the disk and the network directly, and returns once it serves.
   public void startStore(StoreServerConfig config, MemoryPlan memory) {
-    var _ = startStore(env, config, memory, null);
+    var unused = startStore(env, config, memory, null);
   }
 
   /// Starts a store whose syncs wait for `stall` and whose outgoing connections use `proxy`.
@@ -87,7 +87,7 @@ public final class LocalServers implements AutoCloseable {
     checkOpen();
     var server = StoreServer.start(storeEnv, eventLoops, memory, config, proxy);
     stores.push(server);
-    var _ =
+    var unused =
         server
             .fatal()
             .thenAccept(cause -> {

@@ -43,7 +43,7 @@ public final class ReadinessWaiter {
 
   /// Waits until `condition`, which describes what is missing, returns an empty string.
   public void awaitCondition(Supplier<String> condition) {
-    await(condition, _ -> {});
+    await(condition, unused -> {});
   }
 
   private void await(Supplier<String> condition, Consumer<String> progress) {
@@ -72,7 +72,7 @@ public final class ReadinessWaiter {
 
   private static void pause() {
     try {
-      Thread.sleep(POLL_INTERVAL);
+      Thread.sleep(POLL_INTERVAL.toMillis());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", interrupted);

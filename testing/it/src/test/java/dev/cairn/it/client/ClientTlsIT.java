@@ -49,14 +49,20 @@ final class ClientTlsIT {
   }
 
   private static void start(String name, String authoritySetting, String... arguments) {
+    PROCESSES.add(startServer(home, name, authoritySetting, arguments));
+  }
+
+  /// Starts a server with the certificate `server` in `home`.
+  static CairnProcess startServer(
+      Path home, String name, String authoritySetting, String... arguments) {
     var line = new ArrayList<>(List.of(name, "--data-dir", home.resolve(name).toString()));
     line.addAll(List.of(arguments));
     Map.of(authoritySetting, "ca.pem", "cert-path", "server.pem", "key-path", "server.key")
         .forEach((setting, file) ->
             line.addAll(List.of("--set", "security." + setting + "=" + home.resolve(file))));
     var process = new CairnProcess(name, home.resolve(name + ".log"), line);
-    PROCESSES.add(process);
     process.start();
+    return process;
   }
 
   @AfterAll

@@ -58,6 +58,9 @@ final class Load implements AutoCloseable {
 
     var raw = addWorkloads(Keyspace.SHARED, List.of(Role.WRITER, Role.ADMIN, Role.READER));
     addWorkloads(Keyspace.TENANT, List.of(Role.TENANT));
+    var counter = new LockedCounter();
+    add(Role.WRITER, Keyspace.SHARED, PAUSE, counter::workload);
+    add(Role.ADMIN, Keyspace.SHARED, PAUSE, counter::workload);
     for (var role : List.of(Role.READER, Role.TENANT, Role.MONITOR)) {
       var user = user(role, Keyspace.SHARED);
       add(user, PAUSE, new DeniedCalls(user, raw));

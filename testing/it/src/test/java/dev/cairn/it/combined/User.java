@@ -5,6 +5,7 @@ import dev.cairn.client.KeyValue;
 import dev.cairn.client.KvSnapshot;
 import dev.cairn.client.Transactions;
 import dev.cairn.client.policy.ReadMode;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -48,7 +49,11 @@ record User(
   static Map<String, String> names(Iterable<KeyValue> pairs) {
     var names = new TreeMap<String, String>();
     for (var pair : pairs) {
-      if (names.put(pair.keyString(), Values.name(pair.valueString())) != null) {
+      var name =
+          pair.keyString().contains(LockedCounter.PREFIX)
+              ? HexFormat.of().formatHex(pair.value())
+              : Values.name(pair.valueString());
+      if (names.put(pair.keyString(), name) != null) {
         throw new AssertionError("a scan returned " + pair.keyString() + " twice");
       }
     }

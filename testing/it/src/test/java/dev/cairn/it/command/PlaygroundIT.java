@@ -1,7 +1,9 @@
 package dev.cairn.it.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.client.CairnClient;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.Http;
 import dev.cairn.it.cluster.OfficialClient;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,6 +33,10 @@ final class PlaygroundIT {
       awaitReady(playground);
       assertThat(playground.output()).contains("127.0.0.1:" + pdPort);
       assertServesThePrintedDashboard(playground, pdPort);
+      try (var client = CairnClient.connect("127.0.0.1:" + pdPort)) {
+        assertThatThrownBy(() -> client.raw().put("session", "a", Duration.ofHours(1)))
+            .hasMessageContaining("--api-version 2");
+      }
       writeAndRead(pdPort);
       assertThat(playground.stop(RealCluster.DEADLINE)).isIn(0, 143);
     }
@@ -37,6 +44,26 @@ final class PlaygroundIT {
       assertThat(left).isEmpty();
     }
     assertThat(FreePorts.isFree(pdPort)).isTrue();
+  }
+
+  @Test
+  void apiVersion2HasBothTtlAndTransactions() {
+    int pdPort = FreePorts.next();
+    try (var playground = playground(home, pdPort, List.of("--api-version", "2"))) {
+      playground.start();
+      awaitReady(playground);
+      try (var v1 = CairnClient.connect("127.0.0.1:" + pdPort);
+          var v2 = CairnClient.builder("127.0.0.1:" + pdPort).keyspace("DEFAULT").connect()) {
+        v2.raw().put("session", "a", Duration.ofHours(1));
+        v2.txn().execute(txn -> txn.put("account", "1"));
+        assertThat(v2.raw().get("session")).contains("a");
+        assertThatThrownBy(() -> v1.raw().get("session")).hasMessageContaining("name a keyspace");
+        assertThatThrownBy(() -> v1.txn().snapshot().get("account"))
+            .hasMessageContaining("name a keyspace");
+      }
+      playground.stop(RealCluster.DEADLINE);
+      assertThat(playground.output()).contains("--keyspace DEFAULT greeting");
+    }
   }
 
   @Test

@@ -62,7 +62,8 @@ public enum Mutant {
   SAGA_WITHOUT_BARRIER("saga participants do not detect repeated calls"),
   FEED_VALUE_LOST("a change feed loses the long value of a prewrite that overlaps its scan"),
   FEED_RESOLVED_EARLY("a change feed's resolved ts ignores max_ts and in-memory locks"),
-  FEED_ROLLBACK_LOST("a change feed omits a rollback at another transaction's commit ts");
+  FEED_ROLLBACK_LOST("a change feed omits a rollback at another transaction's commit ts"),
+  LOCK_NOT_GUARDED("a lock holder checks its lease by its own clock only");
 
   private final String description;
   private final boolean needsTransactions;

@@ -259,6 +259,7 @@ public final class StoreNode implements RaftEndpoint {
           FEED_VALUE_LOST,
           FEED_RESOLVED_EARLY,
           FEED_ROLLBACK_LOST,
+          LOCK_NOT_GUARDED,
           NO_INITIAL_SCAN ->
           store;
     };

@@ -58,6 +58,9 @@ public record SimulationSettings(
     if (other.needsBackup()) {
       return WorkloadKind.BACKUP;
     }
+    if (other == Mutant.LOCK_NOT_GUARDED) {
+      return WorkloadKind.LOCK;
+    }
     if (other.needsFeeds()) {
       return WorkloadKind.FEED;
     }

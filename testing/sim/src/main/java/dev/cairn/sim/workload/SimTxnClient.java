@@ -39,11 +39,14 @@ final class SimTxnClient {
 
   /// The public API for a client. Its timeout is short, so that commits end undetermined often.
   static Transactions publicApi(Workload.Client client, Duration lockTtl) {
+    return publicApi(client, new SimTxnCluster(client, false), lockTtl);
+  }
+
+  static Transactions publicApi(Workload.Client client, SimTxnCluster cluster, Duration lockTtl) {
     var random = client.random();
     var config = randomConfig(random, Duration.ofMillis(random.logUniform(500, 5_000)), lockTtl);
     var env = Objects.requireNonNull(client.machine().process()).env();
-    return new Transactions(
-        TxnContext.of(new SimTxnCluster(client, false), env.clock(), env.random(), config));
+    return new Transactions(TxnContext.of(cluster, env.clock(), env.random(), config));
   }
 
   private static TxnConfig randomConfig(SeededRandom random, Duration timeout, Duration lockTtl) {

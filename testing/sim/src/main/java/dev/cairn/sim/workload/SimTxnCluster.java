@@ -36,6 +36,7 @@ final class SimTxnCluster implements TxnCluster {
   private static final Duration LONG_BACKOFF = Duration.ofSeconds(15);
 
   private final Workload.Client client;
+  private long stalledUntil;
   private final boolean commitsTooEarly;
   private final Set<Long> committedEarly = new TreeSet<>();
   private final ReplicaReadRouter replicaRouter;
@@ -197,6 +198,24 @@ final class SimTxnCluster implements TxnCluster {
   @Override
   public void later(Runnable task) {
     spawn(task);
+  }
+
+  @Override
+  public void later(Duration delay, Runnable task) {
+    spawn(() -> {
+      pause(delay);
+      long stalled = stalledUntil - client.cluster().world().now();
+      if (stalled > 0) {
+        pause(Duration.ofNanos(stalled));
+      }
+      task.run();
+    });
+  }
+
+  /// Sleeps, and holds back the timers of this client meanwhile, as a paused process does.
+  void stall(Duration time) {
+    stalledUntil = client.cluster().world().now() + time.toNanos();
+    pause(time);
   }
 
   private void spawn(Runnable task) {

@@ -14,7 +14,9 @@ public enum WorkloadKind {
   /// Sagas and TCC transactions whose coordinators crash and pause.
   SAGA,
   /// Transactions, and watches whose changes are replayed.
-  FEED;
+  FEED,
+  /// A counter under a lock whose holders stall.
+  LOCK;
 
   /// The value of `--workload`, such as `txn`.
   public String label() {

@@ -10,8 +10,10 @@ import dev.cairn.sim.runtime.SimMachine;
 import dev.cairn.sim.runtime.SimProcess;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Runs the workloads of all clients, performs the final reads and runs the checkers.
 ///
@@ -39,6 +41,7 @@ public final class WorkloadRunner {
   private final SeededRandom random;
   private final RunHistory histories;
   private final List<String> keys = new ArrayList<>();
+  private final NavigableMap<Long, Long> lockedIncrements = new TreeMap<>();
   private int nextClientNumber;
   private int running;
   private final Workload.Control control = new RunnerControl();
@@ -75,6 +78,8 @@ public final class WorkloadRunner {
               lengthNanos);
       case FEED ->
           startFeeds(random.logUniform(THINK_MIN_BACKUP_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
+      case LOCK ->
+          startLocks(random.logUniform(THINK_MIN_SAGA_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
       case SAGA ->
           startSagas(random.logUniform(THINK_MIN_SAGA_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
     }
@@ -98,6 +103,14 @@ public final class WorkloadRunner {
   /// The watches of a run of [WorkloadKind#FEED].
   public Optional<FeedScenario> feeds() {
     return feeds;
+  }
+
+  private void startLocks(long think) {
+    for (var machine : cluster.clients()) {
+      spawn(
+          machine.start(cluster::reportException),
+          new LockWorkload(client(machine, think), lockedIncrements));
+    }
   }
 
   private void startSagas(long think) {
@@ -259,6 +272,7 @@ public final class WorkloadRunner {
     return histories.transactional().size()
         + backup.map(BackupScenario::commits).orElse(0)
         + feeds.map(FeedScenario::commits).orElse(0)
+        + lockedIncrements.size()
         + sagas.map(SagaScenario::runs).orElse(0);
   }
 

@@ -24,7 +24,7 @@ final class FreshSeedsTest {
   private static final int THREADS = 2;
 
   @ParameterizedTest
-  @EnumSource(names = {"RAW", "BACKUP", "SAGA"})
+  @EnumSource(names = {"RAW", "BACKUP", "SAGA", "LOCK"})
   void freshSeedsHaveNoViolation(WorkloadKind workload) {
     var env = SystemEnv.create();
     long first = Long.getLong("sim.seed", env.random().nextLong() >>> 24);

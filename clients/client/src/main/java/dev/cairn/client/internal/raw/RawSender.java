@@ -11,6 +11,7 @@ import dev.cairn.client.policy.ReadMode;
 import dev.cairn.client.routing.ClientMetrics;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.RegionLocation;
+import dev.cairn.client.routing.Remedies;
 import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.Target;
 import dev.cairn.net.channel.Backoff;
@@ -217,7 +218,7 @@ public final class RawSender {
 
     private RejectedException rejected(String reason) {
       onNotApplied();
-      return new RejectedException(call.name + ": " + reason, null);
+      return new RejectedException(call.name + ": " + Remedies.appendTo(reason), null);
     }
 
     private void onNotApplied() {

@@ -10,6 +10,7 @@ import dev.cairn.client.Transactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -85,6 +86,12 @@ public final class KeySpace<T> {
 
   /// Deletes the readable records that match, in small transactions, and returns their number.
   public long deleteIf(Transactions txn, Predicate<T> filter) {
+    return deleteIf(txn, filter, (transaction, record) -> {});
+  }
+
+  /// The same, and calls `onDelete` in each record's transaction.
+  public long deleteIf(
+      Transactions txn, Predicate<T> filter, BiConsumer<KvTransaction, T> onDelete) {
     long deleted = 0;
     var rest = Range.prefix(prefix);
     // The prefix ends with '/', and '0' is the next character.
@@ -99,16 +106,21 @@ public final class KeySpace<T> {
               .filter(pair -> matches(nameOf(pair), pair.value(), filter, false))
               .map(this::nameOf)
               .toList();
-      deleted += txn.transact(transaction -> deleteIf(transaction, names, filter));
+      deleted += txn.transact(transaction -> deleteIf(transaction, names, filter, onDelete));
       rest = Range.of(page.get(page.size() - 1).keyString() + '\0', end);
     }
   }
 
-  private int deleteIf(KvTransaction transaction, List<String> names, Predicate<T> filter) {
+  private int deleteIf(
+      KvTransaction transaction,
+      List<String> names,
+      Predicate<T> filter,
+      BiConsumer<KvTransaction, T> onDelete) {
     int deleted = 0;
     for (var pair : transaction.batchGet(names.stream().map(this::key).toList())) {
       if (matches(nameOf(pair), pair.value(), filter, false)) {
         transaction.delete(pair.key());
+        onDelete.accept(transaction, decoder.apply(nameOf(pair), pair.value()));
         deleted++;
       }
     }

@@ -1,20 +1,20 @@
-package dev.cairn.client.saga;
+package dev.cairn.client.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Objects;
 
 /// Validates the text that becomes part of keys and records.
-final class Names {
+public final class Names {
   private static final int NAME_CHARS_MAX = 256;
 
   private Names() {}
 
-  static String check(String what, String name) {
+  public static String check(String what, String name) {
     return check(what, name, NAME_CHARS_MAX);
   }
 
-  static String check(String what, String name, int charsMax) {
+  public static String check(String what, String name, int charsMax) {
     checkEncodable(what, name);
     if (name.isEmpty() || name.length() > charsMax) {
       throw new IllegalArgumentException(
@@ -24,7 +24,7 @@ final class Names {
   }
 
   /// Replacing a bad character would make different texts equal.
-  static void checkEncodable(String what, String text) {
+  public static void checkEncodable(String what, String text) {
     Objects.requireNonNull(text, () -> what + " is null");
     if (!UTF_8.newEncoder().canEncode(text)) {
       throw new IllegalArgumentException(

@@ -1,0 +1,28 @@
+package dev.cairn.client.routing;
+
+/// Adds what to do to the stores' errors about TTL and API versions, which have TiKV's wording.
+public final class Remedies {
+  private static final String USE_V2 =
+      "a new cluster with API V2 (cairn playground --api-version 2, or storage.api-version = 2 and storage.enable-ttl = true)";
+
+  private Remedies() {}
+
+  /// Returns other errors unchanged.
+  public static String appendTo(String error) {
+    if (error.startsWith("ttl is not enabled")) {
+      return error + "; for TTL and transactions together, use " + USE_V2;
+    }
+    if (!error.contains("does not match with TiKV storage")) {
+      return error;
+    }
+    if (error.contains("storage: V2")) {
+      return error
+          + "; the stores use API V2, so name a keyspace: keyspace(\"DEFAULT\") or --keyspace DEFAULT";
+    }
+    return error
+        + (error.endsWith("request: V2")
+            ? "; name no keyspace, or use "
+            : "; for TTL and transactions together, use ")
+        + USE_V2;
+  }
+}

@@ -1,0 +1,131 @@
+package dev.cairn.client.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.cairn.client.Range;
+import dev.cairn.client.Transactions;
+import dev.cairn.client.error.ConflictException;
+import dev.cairn.client.saga.MemoryCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class LocksTest {
+  private static final Duration LEASE = Duration.ofMinutes(1);
+
+  private final MemoryCluster cluster = new MemoryCluster();
+  private final Transactions txn = cluster.client();
+  private final Locks ann = Locks.of(txn, "ann").withLease(LEASE);
+  private final Locks bob = Locks.of(txn, "bob").withLease(LEASE);
+
+  @Test
+  void aLockIsRenewedUntilItIsReleased() {
+    var lease = ann.tryAcquire("job").orElseThrow();
+    assertThat(bob.tryAcquire("job", LEASE.multipliedBy(3))).isEmpty();
+    assertThat(bob.holder("job")).contains(new Holder("ann", lease.fencingToken()));
+    assertThat(lease.whenEnded()).isNotDone();
+    lease.close();
+    assertThat(lease.whenEnded()).isDone();
+    assertThat(txn.snapshot().scan(Range.prefix("cairn/"))).isEmpty();
+    assertThat(bob.tryAcquire("job").orElseThrow().fencingToken())
+        .isGreaterThan(lease.fencingToken());
+  }
+
+  @Test
+  void aHolderThatPausesInsideATransactionCannotCommitOrRelease() {
+    var lease = ann.tryAcquire("job").orElseThrow();
+    assertThatThrownBy(() ->
+            lease.execute(t -> {
+              t.put("result", "ann");
+              cluster.freeze(LEASE);
+              assertThat(bob.tryAcquire("job")).isPresent();
+            }))
+        .isInstanceOf(ConflictException.class);
+    assertThatThrownBy(() -> lease.execute(t -> t.put("result", "ann")))
+        .isInstanceOf(LockLostException.class);
+    lease.close();
+    assertThat(txn.snapshot().get("result")).isEmpty();
+    assertThat(ann.holder("job").map(Holder::name)).contains("bob");
+  }
+
+  @Test
+  void aTransactionFromBeforeTheLockIsRefused() {
+    var early = txn.begin();
+    assertThat(early.get("result")).isEmpty();
+    var lease = ann.tryAcquire("job").orElseThrow();
+    assertThatThrownBy(() -> lease.guard(early)).hasMessageContaining("from before lock 'job'");
+    assertThat(lease.isHeld()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anUndeterminedAcquisitionIsResolved(MemoryCluster.Loss loss) {
+    cluster.loseCommits(1, loss);
+    ann.tryAcquire("job").orElseThrow().execute(t -> t.put("result", "ann"));
+    assertThat(bob.tryAcquire("job")).isEmpty();
+  }
+
+  @Test
+  void anElectionPassesOnAndIsWonAgainAfterAPause() {
+    var leases = new ArrayList<Lease>();
+    var first = ann.elect("leader", leases::add);
+    cluster.pause(LEASE);
+    var second = bob.elect("leader", leases::add);
+    cluster.pause(LEASE);
+    assertThat(second.lease()).isEmpty();
+    first.close();
+    cluster.pause(LEASE);
+    assertThat(second.lease()).contains(leases.get(1));
+    cluster.freeze(LEASE);
+    cluster.pause(LEASE);
+    assertThat(leases).map(lease -> lease.whenEnded().isDone()).containsExactly(true, true, false);
+    assertThat(first.lease()).isEmpty();
+  }
+
+  @Test
+  void aLeaderThatFailsToStartResigns() {
+    var leases = new ArrayList<Lease>();
+    try (var _ =
+        ann.elect(
+            "leader",
+            lease -> {
+              leases.add(lease);
+              throw new IllegalStateException("cannot start");
+            })) {
+      cluster.pause(LEASE);
+      assertThat(leases).hasSizeGreaterThan(1).noneMatch(Lease::isHeld);
+      assertThat(bob.tryAcquire("leader")).isPresent();
+    }
+  }
+
+  @Test
+  void aReleaseWaitsForAGuardedTransaction() {
+    var open = txn.begin();
+    try (var lease = ann.tryAcquire("job").orElseThrow()) {
+      lease.guard(open);
+    }
+    assertThat(bob.tryAcquire("job")).isEmpty();
+    open.commit();
+    assertThat(bob.tryAcquire("job", Duration.ofSeconds(1))).isPresent();
+  }
+
+  @Test
+  void aCandidateLeadsAgainOnlyAfterItHasStopped() {
+    var events = new ArrayList<String>();
+    var election =
+        ann.elect(
+            "leader",
+            lease -> {
+              events.add("start");
+              var _ = lease.whenEnded().thenRun(() -> events.add("stop"));
+            });
+    cluster.pause(Duration.ofSeconds(1));
+    cluster.freeze(LEASE);
+    cluster.pause(LEASE);
+    assertThat(events).containsExactly("start", "stop", "start");
+    assertThat(election.lease()).isPresent();
+  }
+}

@@ -1,0 +1,33 @@
+package dev.cairn.spring;
+
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.KvTransaction;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.ResourceHolderSupport;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/// A transaction that Spring has bound to a thread, with its client as the key.
+final class BoundTransaction extends ResourceHolderSupport {
+  final KvTransaction transaction;
+  final boolean isReadOnly;
+
+  /// It stays bound during the callbacks that follow a commit or rollback.
+  boolean isCompleted;
+
+  BoundTransaction(KvTransaction transaction, boolean isReadOnly) {
+    this.transaction = transaction;
+    this.isReadOnly = isReadOnly;
+  }
+
+  static @Nullable BoundTransaction of(CairnClient client) {
+    return (BoundTransaction) TransactionSynchronizationManager.getResource(client);
+  }
+
+  /// Throws [TransactionTimedOutException] after the timeout.
+  KvTransaction unlessTimedOut() {
+    if (hasTimeout()) {
+      var unused = getTimeToLiveInMillis();
+    }
+    return transaction;
+  }
+}

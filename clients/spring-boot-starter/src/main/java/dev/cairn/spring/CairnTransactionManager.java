@@ -1,0 +1,118 @@
+package dev.cairn.spring;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.error.ConflictException;
+import dev.cairn.client.error.DeadlockException;
+import dev.cairn.client.error.UndeterminedException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.transaction.HeuristicCompletionException;
+import org.springframework.transaction.InvalidIsolationLevelException;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionTimedOutException;
+import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.SmartTransactionObject;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/// Runs Spring's transactions on Cairn. They are pessimistic, because Spring does not repeat a
+/// method after a conflict. Read-only ones read a snapshot, without locks.
+public final class CairnTransactionManager extends AbstractPlatformTransactionManager {
+  private final CairnClient client;
+
+  /// What Spring calls the transaction object: one method's view of the thread's transaction.
+  private static final class Participation implements SmartTransactionObject {
+    private @Nullable BoundTransaction bound;
+
+    Participation(@Nullable BoundTransaction bound) {
+      this.bound = bound;
+    }
+
+    @Override
+    public boolean isRollbackOnly() {
+      return bound != null && bound.isRollbackOnly();
+    }
+  }
+
+  public CairnTransactionManager(CairnClient client) {
+    this.client = client;
+  }
+
+  @Override
+  protected Object doGetTransaction() {
+    return new Participation(BoundTransaction.of(client));
+  }
+
+  @Override
+  protected boolean isExistingTransaction(Object participation) {
+    return ((Participation) participation).bound != null;
+  }
+
+  @Override
+  protected void doBegin(Object participation, TransactionDefinition definition) {
+    if (definition.getIsolationLevel() == TransactionDefinition.ISOLATION_SERIALIZABLE) {
+      throw new InvalidIsolationLevelException(
+          "Cairn does not offer SERIALIZABLE: a scan locks no range");
+    }
+    boolean isReadOnly = definition.isReadOnly();
+    var bound =
+        new BoundTransaction(
+            isReadOnly ? client.txn().begin() : client.txn().beginPessimistic(), isReadOnly);
+    int timeout = determineTimeout(definition);
+    if (timeout != TransactionDefinition.TIMEOUT_DEFAULT) {
+      bound.setTimeoutInSeconds(timeout);
+    }
+    ((Participation) participation).bound = bound;
+    TransactionSynchronizationManager.bindResource(client, bound);
+  }
+
+  @Override
+  protected Object doSuspend(Object participation) {
+    ((Participation) participation).bound = null;
+    return TransactionSynchronizationManager.unbindResource(client);
+  }
+
+  @Override
+  protected void doResume(@Nullable Object participation, Object suspended) {
+    TransactionSynchronizationManager.bindResource(client, suspended);
+  }
+
+  @Override
+  protected void doCommit(DefaultTransactionStatus status) {
+    var bound = bound(status);
+    bound.isCompleted = true;
+    try (var transaction = bound.transaction) {
+      var unused = bound.unlessTimedOut();
+      transaction.commit();
+    } catch (UndeterminedException e) {
+      throw new HeuristicCompletionException(HeuristicCompletionException.STATE_UNKNOWN, e);
+    } catch (ConflictException | DeadlockException e) {
+      throw new OptimisticLockingFailureException(e.getMessage(), e);
+    } catch (CairnException | TransactionTimedOutException | IllegalStateException e) {
+      throw new UnexpectedRollbackException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  protected void doRollback(DefaultTransactionStatus status) {
+    bound(status).isCompleted = true;
+    bound(status).transaction.rollback();
+  }
+
+  @Override
+  protected void doSetRollbackOnly(DefaultTransactionStatus status) {
+    bound(status).setRollbackOnly();
+  }
+
+  @Override
+  protected void doCleanupAfterCompletion(Object participation) {
+    TransactionSynchronizationManager.unbindResource(client);
+  }
+
+  private static BoundTransaction bound(DefaultTransactionStatus status) {
+    return Objects.requireNonNull(((Participation) status.getTransaction()).bound);
+  }
+}

@@ -1,0 +1,113 @@
+package dev.cairn.it.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.ExternalProgram;
+import dev.cairn.it.cluster.Openssl;
+import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.net.port.FreePorts;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A packaged Spring Boot application, whose only Cairn dependency is the starter, uses a cluster
+/// with TLS and API V2. It has protobuf 3 and Boot's Netty, and runs on the oldest JDK that is
+/// installed.
+final class SpringBootIT {
+  private static final String HOST = "127.0.0.1:";
+
+  private final String pdAddress = HOST + FreePorts.next();
+  private final int port = FreePorts.next();
+  @TempDir private Path home;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"it.boot3", "it.boot4"})
+  void transactionsHealthAndMetricsWork(String property) throws IOException, InterruptedException {
+    var jar = BootProject.build(home, System.getProperty(property), java());
+    var openssl = new Openssl(home);
+    openssl.issue("server", "cairn");
+    openssl.issue("client", "application");
+    try (var _ = server("pd", "cacert-path", "--client-urls", "https://" + pdAddress);
+        var store =
+            server(
+                "store",
+                "ca-path",
+                "--pd",
+                pdAddress,
+                "--addr",
+                HOST + FreePorts.next(),
+                "--status-addr",
+                HOST + FreePorts.next(),
+                "--set",
+                "storage.api-version=2",
+                "--set",
+                "storage.enable-ttl=true");
+        var application = start(jar)) {
+      application.awaitOutput("Started Shop");
+      RealCluster.awaiting("the health is up")
+          .until(() -> get("/actuator/health/cairn").contains("UP"));
+      assertThat(get("/add?count=5")).isEqualTo("5");
+      assertThat(get("/add?count=-6")).contains("\"status\":500");
+      assertThat(get("/add?count=-1")).isEqualTo("4");
+      assertThat(get("/actuator/metrics")).contains("cairn.client");
+      store.kill();
+      assertThat(get("/actuator/health/cairn")).contains("DOWN");
+    }
+  }
+
+  private static Path java() throws IOException {
+    try (var homes =
+        Files.isDirectory(Path.of("/usr/lib/jvm"))
+            ? Files.list(Path.of("/usr/lib/jvm"))
+            : Stream.<Path>empty()) {
+      return homes
+          .filter(jdk -> jdk.toString().matches(".*-(17|21)-.*"))
+          .map(jdk -> jdk.resolve("bin/java"))
+          .filter(Files::isExecutable)
+          .sorted()
+          .findFirst()
+          .orElse(Path.of(System.getProperty("java.home"), "bin", "java"));
+    }
+  }
+
+  private CairnProcess server(String name, String authoritySetting, String... arguments) {
+    return ClientTlsIT.startServer(home, name, authoritySetting, arguments);
+  }
+
+  private ExternalProgram start(Path jar) throws IOException {
+    return ExternalProgram.start(
+        java().toString(),
+        "-XX:TieredStopAtLevel=1",
+        "-jar",
+        jar.toString(),
+        "--server.address=127.0.0.1",
+        "--server.port=" + port,
+        "--management.endpoints.web.exposure.include=health,metrics",
+        "--management.endpoint.health.show-details=always",
+        "--cairn.pd=" + pdAddress,
+        "--cairn.keyspace=DEFAULT",
+        "--cairn.connect-timeout=2m",
+        "--cairn.tls.ca=" + home.resolve("ca.pem"),
+        "--cairn.tls.certificate=" + home.resolve("client.pem"),
+        "--cairn.tls.key=" + home.resolve("client.key"));
+  }
+
+  private String get(String path) throws IOException, InterruptedException {
+    try (var http = HttpClient.newHttpClient()) {
+      var request =
+          HttpRequest.newBuilder(URI.create("http://" + HOST + port + path))
+              .timeout(RealCluster.DEADLINE)
+              .build();
+      return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    }
+  }
+}
