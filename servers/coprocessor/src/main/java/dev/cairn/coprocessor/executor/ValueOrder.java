@@ -3,6 +3,7 @@ package dev.cairn.coprocessor.executor;
 import dev.cairn.coprocessor.collation.Collation;
 import dev.cairn.coprocessor.column.Column;
 import dev.cairn.coprocessor.json.Json;
+import dev.cairn.coprocessor.number.Reals;
 import dev.cairn.coprocessor.type.SqlType;
 import dev.cairn.coprocessor.vector.Vectors;
 
@@ -29,7 +30,7 @@ public interface ValueOrder {
               : (a, i, b, j) -> Long.compare(a.getLong(i), b.getLong(j));
       case DURATION -> (a, i, b, j) -> Long.compare(a.getLong(i), b.getLong(j));
       // Adding zero turns -0 into 0.
-      case REAL -> (a, i, b, j) -> Double.compare(a.getDouble(i) + 0.0, b.getDouble(j) + 0.0);
+      case REAL -> (a, i, b, j) -> Reals.compare(a.getDouble(i), b.getDouble(j));
       case DECIMAL -> (a, i, b, j) -> a.getDecimal(i).compareTo(b.getDecimal(j));
       case DATETIME -> (a, i, b, j) -> a.getDateTime(i).compareTo(b.getDateTime(j));
       case JSON -> (a, i, b, j) -> Json.compare(a.getBytes(i), b.getBytes(j));

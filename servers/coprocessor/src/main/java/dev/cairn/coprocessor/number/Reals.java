@@ -119,4 +119,9 @@ public final class Reals {
     }
     return value > 0 ? "+Inf" : "-Inf";
   }
+
+  /// TiDB's order: both zeros are equal, and NaN is less than every number.
+  public static int compare(double a, double b) {
+    return Double.compare(0.0 - b, 0.0 - a);
+  }
 }

@@ -55,6 +55,16 @@ class EvaluationModesTest {
   }
 
   @Test
+  void theUnixTimeOfAnOverflowingDecimalDateIsNull() {
+    var day = Plans.constant(ExprType.String, TEXT, new byte[] {'D', 'A', 'Y'});
+    var date = typed(TEXT, ScalarFuncSig.SubDateDecimalInt, column(1), integer(1), day);
+    var time = typed(DATETIME, ScalarFuncSig.CastStringAsTime, date);
+    var seconds = call(ScalarFuncSig.UnixTimestampInt, time);
+    var table = new Table(Plans.DECIMAL).add("-" + "9".repeat(30));
+    assertThat(values(table, BIGINT, seconds)).containsExactly("NULL");
+  }
+
+  @Test
   void notANumberRoundsToZeroAndCannotBeAdded() {
     var table = new Table(DOUBLE).add("1e308");
     var nan = typed(DOUBLE, ScalarFuncSig.Sin, typed(DOUBLE, ScalarFuncSig.Degrees, column(1)));
@@ -82,6 +92,16 @@ class EvaluationModesTest {
     var orZero = call(ScalarFuncSig.IntIsTrue, call(ScalarFuncSig.CoalesceInt, day, integer(0)));
     assertThat(values(new Table(DOUBLE).add("1", "1e-7"), BIGINT, orZero))
         .containsExactly("1", "0");
+  }
+
+  @Test
+  void notANumberIsLessThanEveryNumber() {
+    var table = new Table(DOUBLE).add("1", "1e308");
+    var sine = typed(DOUBLE, ScalarFuncSig.Sin, typed(DOUBLE, ScalarFuncSig.Degrees, column(1)));
+    assertThat(table.query(Plans.topN(1, ByItem.newBuilder().setExpr(sine).build())).rows())
+        .containsExactly("1,1.0E308");
+    assertThat(values(table, BIGINT, call(ScalarFuncSig.LTReal, sine, column(1))))
+        .containsExactly("1", "1");
   }
 
   @Test

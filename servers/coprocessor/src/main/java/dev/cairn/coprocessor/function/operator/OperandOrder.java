@@ -4,6 +4,7 @@ import dev.cairn.coprocessor.collation.Collation;
 import dev.cairn.coprocessor.column.Column;
 import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.json.Json;
+import dev.cairn.coprocessor.number.Reals;
 import dev.cairn.coprocessor.vector.Vectors;
 
 /// Compares two operands in one row. Neither is NULL.
@@ -18,7 +19,7 @@ interface OperandOrder {
           ofIntegers(call.argumentType(0).isUnsigned(), call.argumentType(index).isUnsigned());
       case DURATION -> ofIntegers(false, false);
       // Adding zero makes the two zeros equal.
-      case REAL -> (a, b, row) -> Double.compare(a.getDouble(row) + 0.0, b.getDouble(row) + 0.0);
+      case REAL -> (a, b, row) -> Reals.compare(a.getDouble(row), b.getDouble(row));
       case DECIMAL -> (a, b, row) -> a.getDecimal(row).compareTo(b.getDecimal(row));
       case STRING -> {
         var collation = Collation.of(call.type());

@@ -30,7 +30,7 @@ final class UnixTimeFunctions {
   private static final Set<Integer> UNCONVERTIBLE_TEXT = Set.of(1411, 3854);
 
   private static final Pattern NEGATION_OVERFLOW =
-      Pattern.compile("BIGINT value is out of range in '(abs|-).*");
+      Pattern.compile("BIGINT value is out of range in '(abs.*|--?\\d{19,20}')");
 
   private UnixTimeFunctions() {}
 
