@@ -12,12 +12,13 @@ public final class Remedies {
     if (error.startsWith("ttl is not enabled")) {
       return error + "; for TTL and transactions together, use " + USE_V2;
     }
-    if (!error.contains("does not match with TiKV storage")) {
-      return error;
-    }
-    if (error.contains("storage: V2")) {
+    boolean isMismatch = error.contains("does not match with TiKV storage");
+    if ((isMismatch && error.contains("storage: V2")) || error.contains("from clients of API V1")) {
       return error
           + "; the stores use API V2, so name a keyspace: keyspace(\"DEFAULT\") or --keyspace DEFAULT";
+    }
+    if (!isMismatch) {
+      return error;
     }
     return error
         + (error.endsWith("request: V2")

@@ -59,7 +59,10 @@ record RestorePoint(
   /// Adds restored data to a history as reads, for the checkers to judge.
   void addTo(History history, Data restored) {
     restored.addRegistersTo(history, flushedAt, takenAt);
-    history.addSnapshotRead(CLIENT, ts, history.transactionalKeys(), restored.transactional());
+    // The history has no writes of locks; assertRestored compares those keys.
+    var recorded = new TreeMap<>(restored.transactional());
+    recorded.keySet().removeIf(key -> key.startsWith(LockedCounter.PREFIX));
+    history.addSnapshotRead(CLIENT, ts, history.transactionalKeys(), recorded);
     history.addBalances(CLIENT, Bank.MAIN.balances(restored.transactional()));
   }
 
