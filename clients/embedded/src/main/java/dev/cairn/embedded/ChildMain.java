@@ -17,7 +17,7 @@ final class ChildMain {
   /// Exactly one of the two is present.
   record Reply<T>(@Nullable T result, @Nullable RuntimeException failure) implements Serializable {}
 
-  @SuppressWarnings("SystemOut")
+  @SuppressWarnings("SystemOut") // standard output carries the replies
   public static void main(String[] arguments) throws IOException, ClassNotFoundException {
     var out = new ObjectOutputStream(System.out);
     System.setOut(System.err);
