@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.Prometheus;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.net.placement.FeedTotals;
 import io.grpc.ConnectivityState;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -27,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import kvproto.pdpb.GetMembersRequest;
 import kvproto.pdpb.PDGrpc;
+import kvproto.pdpb.UpdateServiceGCSafePointRequest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
@@ -160,6 +163,7 @@ final class StatusIT {
             .results()
             .forEach(metric -> queries.add(metric.group()));
       }
+      reportStandby();
       var key = org.tikv.shade.com.google.protobuf.ByteString.copyFromUtf8("metrics");
       for (String query : queries) {
         RealCluster.awaiting("a result for " + query)
@@ -184,6 +188,21 @@ final class StatusIT {
                 });
           });
     }
+  }
+
+  /// The standby's metric exists only while a replication holds back GC. This one is ahead of the
+  /// clock, so that it does not begin to lag during the test.
+  private static void reportStandby() {
+    var pd = CLUSTER.cluster().pdView();
+    var _ =
+        pd.stub()
+            .updateServiceGCSafePoint(
+                UpdateServiceGCSafePointRequest.newBuilder()
+                    .setHeader(pd.header())
+                    .setServiceId(ByteString.copyFromUtf8(FeedTotals.REPLICATION_PREFIX + "7"))
+                    .setTTL(3_600)
+                    .setSafePoint(Timestamps.ofMillis(System.currentTimeMillis() + 3_600_000))
+                    .build());
   }
 
   /// A server that forbids these pings sends GOAWAY after the third and closes the connection.
