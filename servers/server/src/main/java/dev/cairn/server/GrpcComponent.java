@@ -15,7 +15,6 @@ import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.config.ComponentConfigs;
-import dev.cairn.server.function.FunctionRuntime;
 import dev.cairn.server.grpc.BackupService;
 import dev.cairn.server.grpc.CallerNames;
 import dev.cairn.server.grpc.CompactHandler;
@@ -63,7 +62,6 @@ final class GrpcComponent implements AutoCloseable {
   private final GrpcServer server;
   private final GrpcMetrics metrics;
   private final TenantLimiter tenants;
-  private final FunctionRuntime functions;
   private final Teardown teardown;
 
   /// What the services use from other components.
@@ -107,9 +105,7 @@ final class GrpcComponent implements AutoCloseable {
       metrics = new GrpcMetrics(context.metrics(), env.clock(), openTracing(context, opened));
       var reads = readExecutor(context, dependencies, readPool);
       tenants = tenantLimiter(context);
-      functions = openFunctions(context, dependencies);
-      opened.push("functions", functions::close);
-      var tikv = tikvService(context, dependencies, reads, metrics, tenants, functions);
+      var tikv = tikvService(context, dependencies, reads, metrics, tenants);
       var compactions =
           new CompactHandler(
               dependencies.engine(), env.loops().pool("compact", 1, 1, context.onFatal()));
@@ -159,28 +155,6 @@ final class GrpcComponent implements AutoCloseable {
     return tenants;
   }
 
-  FunctionRuntime functions() {
-    return functions;
-  }
-
-  private static FunctionRuntime openFunctions(ServerContext context, Dependencies dependencies) {
-    var rules =
-        ComponentConfigs.rawRules(context.config(), context.memory(), context.env().clock());
-    return new FunctionRuntime(
-        new FunctionRuntime.Dependencies(
-            context.unwatchedEnv(),
-            dependencies.kv(),
-            rules.format(),
-            rules.keyBytesMax(),
-            dependencies.txn().handlerDependencies().format(),
-            CallerNames::current,
-            context.onRequestFailure(),
-            context.onFatal()),
-        context.config().readpool().maxThreadCount(),
-        context.memory().heap(),
-        context.metrics());
-  }
-
   private static TenantLimiter tenantLimiter(ServerContext context) {
     var clock = context.env().clock();
     var waiting =
@@ -225,8 +199,7 @@ final class GrpcComponent implements AutoCloseable {
       Dependencies dependencies,
       ReadExecutor reads,
       GrpcMetrics metrics,
-      TenantLimiter tenants,
-      FunctionRuntime functions) {
+      TenantLimiter tenants) {
     var clock = context.env().clock();
     var config = context.config();
     var memory = context.memory();
@@ -243,8 +216,7 @@ final class GrpcComponent implements AutoCloseable {
             new RawRpcs(
                 reads,
                 ComponentConfigs.rawRules(config, memory, clock),
-                dependencies.txn().maxTsLimit()::estimate,
-                functions),
+                dependencies.txn().maxTsLimit()::estimate),
             new TxnRpcs(reads, txn, txnRules, context.env().random(), memory.coprocessorRequest()),
             new RegionRpcs(
                 gate,

@@ -64,8 +64,7 @@ final class RaftKv {
     var delegate = services.regions().get(context.region());
     var error = validate(context, delegate);
     if (error == null
-        && (command instanceof WriteCommand.CompareAndSwap
-            || command instanceof WriteCommand.Guarded)
+        && command instanceof WriteCommand.CompareAndSwap
         && damaged.isDamaged(validated(delegate).region())) {
       // It reads when it is applied, and the peer would stop if that failed.
       error =

@@ -14,7 +14,6 @@ import dev.cairn.store.load.LoadSplitLimits;
 import dev.cairn.store.maintenance.RaftLogCollector;
 import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.pd.PeerReport;
-import dev.cairn.store.region.StoredReceipts;
 import dev.cairn.store.split.LoadSplitter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,8 +25,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs a store's periodic tasks: disk space checks, flow control updates, Raft log GC, load-based
-/// splits and the expiry of receipts.
+/// Runs a store's periodic tasks: disk space checks, flow control updates, Raft log GC and
+/// load-based splits.
 ///
 /// Thread: its own loop.
 final class StoreTicker implements AutoCloseable {
@@ -82,10 +81,6 @@ final class StoreTicker implements AutoCloseable {
     loop.execute(() -> runPeriodically(RAFT_LOG_LIMIT_INTERVAL, this::limitRaftLog));
     loop.execute(() -> runPeriodically(RECLAIM_INTERVAL, this::reclaim));
     loop.execute(() -> runPeriodically(LoadSplitLimits.INTERVAL, deps.loadSplitter::check));
-    loop.schedule(
-        StoredReceipts.ROTATION_INTERVAL,
-        () ->
-            runPeriodically(StoredReceipts.ROTATION_INTERVAL, () -> StoredReceipts.rotate(engine)));
   }
 
   private void runPeriodically(Duration interval, Runnable task) {

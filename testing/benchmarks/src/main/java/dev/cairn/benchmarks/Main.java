@@ -1,7 +1,6 @@
 package dev.cairn.benchmarks;
 
 import dev.cairn.benchmarks.client.ClientBenchmark;
-import dev.cairn.benchmarks.client.FunctionBenchmark;
 import dev.cairn.benchmarks.engine.DeletesBenchmark;
 import dev.cairn.benchmarks.operations.BackupBenchmark;
 import dev.cairn.benchmarks.operations.ElectionBenchmark;
@@ -38,7 +37,6 @@ import picocli.CommandLine.Option;
       OverloadBenchmark.class,
       QuotaBenchmark.class,
       FeedBenchmark.class,
-      FunctionBenchmark.class,
       SqlBenchmark.class,
       ClientBenchmark.class,
       ManyRegionsBenchmark.class,

@@ -98,13 +98,7 @@ public final class ScanCursor {
     return reverse ? low : high;
   }
 
-  /// The lower bound of the part that lies in this Region.
-  public ByteString lowWithin(RegionLocation location) {
-    var start = location.range().start();
-    return start.compareTo(codec.toStored(low)) <= 0 ? low : codec.firstFrom(start);
-  }
-
-  /// The upper bound of the part that lies in this Region.
+  /// The upper bound of the part that lies in this Region. For forward cursors.
   public ByteString highWithin(RegionLocation location) {
     var end = location.range().end();
     boolean isLast = end.isEmpty() || (!high.isEmpty() && end.compareTo(storedHigh) >= 0);

@@ -23,7 +23,6 @@ import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.server.admission.MemoryQuota;
-import dev.cairn.server.function.FunctionRuntime;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.importer.SstImporter;
 import dev.cairn.server.raw.RawImportFormat;
@@ -114,7 +113,6 @@ final class GrpcTestServer implements AutoCloseable {
 
   private @Nullable Path imports;
   private final Loop timers;
-  private final FunctionRuntime functions;
   private final Loops.Pool readPool;
   private final ChannelPool channels;
 
@@ -146,20 +144,6 @@ final class GrpcTestServer implements AutoCloseable {
     var txn =
         new TxnRpcs.Dependencies(transactions, memoryLocks, readPool, limit, () -> formatLevel);
     var rules = new TxnRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX);
-    functions =
-        new FunctionRuntime(
-            new FunctionRuntime.Dependencies(
-                env,
-                kv,
-                format,
-                KEY_BYTES_MAX,
-                () -> formatLevel,
-                () -> "",
-                unexpected::add,
-                fatal -> unexpected.add(new IllegalStateException(fatal))),
-            1,
-            0,
-            new PrometheusRegistry());
     var service =
         new TikvService(
             CLUSTER,
@@ -167,8 +151,7 @@ final class GrpcTestServer implements AutoCloseable {
                 new RawRpcs(
                     reading,
                     new RawRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX, clock),
-                    () -> Timestamps.ofMillis(clock.wallMillis() - clockAheadMillis),
-                    functions),
+                    () -> Timestamps.ofMillis(clock.wallMillis() - clockAheadMillis)),
                 new TxnRpcs(reading, txn, rules, env.random(), QUERY_BYTES_MAX),
                 new RegionRpcs(splitting, destroyer, format, () -> safeTimestamp, feedback)),
             new NoRaft(),
@@ -267,7 +250,6 @@ final class GrpcTestServer implements AutoCloseable {
     channels.close();
     front.close();
     readPool.close();
-    functions.close();
     timers.close();
     eventLoops.close();
     try {

@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 /// handler changes no data, lock, setting or schedule.
 final class ReviewedReads {
   /// CheckTxnStatus, CheckSecondaryLocks and ResolveLock lose their effects; `RolesIT` tests that.
-  /// RawCoprocessor becomes read-only; `AllFeaturesIT` tests that.
   static final List<String> STORE =
       Stream.of(
               names("grpc.health.v1.Health/", "Check Watch"),
@@ -20,8 +19,7 @@ final class ReviewedReads {
                   "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus CheckSecondaryLocks"
                       + " ResolveLock"),
               names("cdcpb.ChangeData/", "EventFeed EventFeedV2"),
-              names(
-                  "tikvpb.Tikv/Raw", "Get BatchGet GetKeyTTL Scan BatchScan Checksum Coprocessor"),
+              names("tikvpb.Tikv/Raw", "Get BatchGet GetKeyTTL Scan BatchScan Checksum"),
               names("GET /", "status livez ready metrics"))
           .flatMap(List::stream)
           .toList();
@@ -30,7 +28,7 @@ final class ReviewedReads {
       names(
           "",
           "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus CheckSecondaryLocks ResolveLock"
-              + " RawGet RawBatchGet RawScan RawBatchScan GetHealthFeedback Empty Coprocessor RawCoprocessor");
+              + " RawGet RawBatchGet RawScan RawBatchScan GetHealthFeedback Empty Coprocessor");
 
   /// Tso advances the timestamp, and the first load of a keyspace splits Regions at its bounds.
   /// Every reader needs both.

@@ -39,7 +39,6 @@ final class AllFeaturesIT {
   private final long seed = Long.getLong("it.seed", System.nanoTime());
   private final Duration length = Duration.ofMinutes(Long.getLong("it.combined.minutes", 0));
   private final Settings settings = new Settings(seed);
-  private String finalCount;
   private final Progress progress = new Progress();
   private final Map<Keyspace, History> histories =
       Map.of(Keyspace.SHARED, new History(), Keyspace.TENANT, new History());
@@ -84,12 +83,6 @@ final class AllFeaturesIT {
     }
     RealCluster.awaiting("the Regions are split").until(cluster::split);
     backups.startLog();
-    cluster.cairnUntilDone(
-        "function",
-        "deploy",
-        "--allow=reader",
-        "pop",
-        Path.of("../../clients/examples/functions/pop.wat").toAbsolutePath().toString());
   }
 
   private void runLoad(Network network, SecuredCluster cluster, Backups backups)
@@ -123,7 +116,6 @@ final class AllFeaturesIT {
 
       nemesis.await("quotas are charged", cluster::hasChargedQuotas, charged -> charged);
       load.stop();
-      finalCount = load.functionCounter().settle(shared);
       // These reads also remove the abandoned locks, which would delay the flush.
       for (var keyspace : Keyspace.values()) {
         long from = History.now();
@@ -175,11 +167,9 @@ final class AllFeaturesIT {
     cluster.replace();
     var atEnd = restore(cluster, backups, restorePoints.getLast(), "");
     BulkImport.assertPresent(cluster);
-    assertThat(atEnd.get(Keyspace.SHARED).raw()).containsEntry(FunctionCounter.KEY, finalCount);
     assertThat(cluster.cairn("ctl", "quota"))
-        .containsPattern("tenant +- +3000")
-        .containsPattern("reader +- +- +100");
-    assertThat(cluster.cairn("function", "list")).containsPattern("pop .* reader");
+        .containsPattern("tenant +3000")
+        .containsPattern("reader +- +100");
     var inPast = restore(cluster, backups, restorePoints.getFirst(), PAST);
     assertThat(cluster.servers().members()).allMatch(member -> member.process().isAlive());
     assertConsistent();

@@ -52,9 +52,7 @@ record User(
       var name =
           pair.keyString().contains(LockedCounter.PREFIX)
               ? HexFormat.of().formatHex(pair.value())
-              : pair.keyString().endsWith(FunctionCounter.KEY)
-                  ? pair.valueString()
-                  : Values.name(pair.valueString());
+              : Values.name(pair.valueString());
       if (names.put(pair.keyString(), name) != null) {
         throw new AssertionError("a scan returned " + pair.keyString() + " twice");
       }

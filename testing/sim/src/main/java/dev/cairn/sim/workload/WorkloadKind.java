@@ -16,9 +16,7 @@ public enum WorkloadKind {
   /// Transactions, and watches whose changes are replayed.
   FEED,
   /// A counter under a lock whose holders stall.
-  LOCK,
-  /// Counters whose `add` calls are retried and repeated.
-  FUNCTION;
+  LOCK;
 
   /// The value of `--workload`, such as `txn`.
   public String label() {

@@ -44,7 +44,6 @@ final class LibraryBoundaryTest {
                 "coprocessor..",
                 "client..",
                 "cdc..",
-                "functions..",
                 "backup..",
                 "server..",
                 "tools..",

@@ -14,8 +14,6 @@ import kvproto.kvrpcpb.RawBatchPutRequest;
 import kvproto.kvrpcpb.RawBatchPutResponse;
 import kvproto.kvrpcpb.RawCASRequest;
 import kvproto.kvrpcpb.RawCASResponse;
-import kvproto.kvrpcpb.RawCoprocessorRequest;
-import kvproto.kvrpcpb.RawCoprocessorResponse;
 import kvproto.kvrpcpb.RawDeleteRangeRequest;
 import kvproto.kvrpcpb.RawDeleteRangeResponse;
 import kvproto.kvrpcpb.RawDeleteRequest;
@@ -113,15 +111,6 @@ public record RawRpc<Q, R>(
           RawDeleteRangeResponse::hasRegionError,
           RawDeleteRangeResponse::getRegionError,
           RawDeleteRangeResponse::getError);
-
-  static RawRpc<RawCoprocessorRequest, RawCoprocessorResponse> function(boolean isWrite) {
-    return new RawRpc<>(
-        TikvGrpc.getRawCoprocessorMethod(),
-        isWrite,
-        RawCoprocessorResponse::hasRegionError,
-        RawCoprocessorResponse::getRegionError,
-        RawCoprocessorResponse::getError);
-  }
 
   private static String errorIn(List<KvPair> pairs) {
     for (var pair : pairs) {
