@@ -23,10 +23,12 @@ public final class Decimal implements Comparable<Decimal> {
   private final byte width;
   private final byte scale;
   private final byte resultScale;
-  private final boolean hasHiddenDigits;
+
+  /// The sign of a product whose digits all lie beyond its scale; otherwise 0.
+  private final byte hiddenSign;
 
   private Decimal(long unscaled, @Nullable BigDecimal wide, int width, int scale, int resultScale) {
-    this(unscaled, wide, width, scale, resultScale, false);
+    this(unscaled, wide, width, scale, resultScale, 0);
   }
 
   private Decimal(
@@ -35,8 +37,8 @@ public final class Decimal implements Comparable<Decimal> {
       int width,
       int scale,
       int resultScale,
-      boolean hasHiddenDigits) {
-    this.hasHiddenDigits = hasHiddenDigits;
+      int hiddenSign) {
+    this.hiddenSign = (byte) hiddenSign;
     this.unscaled = unscaled;
     this.wide = wide;
     this.width = (byte) width;
@@ -139,22 +141,22 @@ public final class Decimal implements Comparable<Decimal> {
   }
 
   /// Whether the value is false as a condition. TiDB also looks at the digits of a product that lie
-  /// beyond its scale, which nothing else sees.
+  /// beyond its scale.
   public boolean isFalse() {
-    return signum() == 0 && !hasHiddenDigits;
+    return signum() == 0 && hiddenSign == 0;
   }
 
-  Decimal withHiddenDigits() {
-    return new Decimal(unscaled, wide, width, scale, resultScale, true);
+  Decimal withHiddenSign(int sign) {
+    return new Decimal(unscaled, wide, width, scale, resultScale, sign);
   }
 
   public Decimal negate() {
     return new Decimal(
-        -unscaled, wide == null ? null : wide.negate(), width, scale, resultScale, hasHiddenDigits);
+        -unscaled, wide == null ? null : wide.negate(), width, scale, resultScale, -hiddenSign);
   }
 
   public Decimal abs() {
-    return signum() < 0 ? negate() : this;
+    return signum() < 0 || hiddenSign < 0 ? negate() : this;
   }
 
   /// Throws [dev.cairn.coprocessor.context.SqlException] if the sum has too many digits.
@@ -259,6 +261,9 @@ public final class Decimal implements Comparable<Decimal> {
 
   @Override
   public int compareTo(Decimal other) {
+    if (hiddenSign != other.hiddenSign && signum() == 0 && other.signum() == 0) {
+      return Boolean.compare(hiddenSign >= 0, other.hiddenSign >= 0);
+    }
     if (wide == null && other.wide == null) {
       int common = Math.max(scale, other.scale);
       long left = Words.scaleUp(unscaled, common - scale);
@@ -282,7 +287,7 @@ public final class Decimal implements Comparable<Decimal> {
 
   /// The text with [#scale] fractional digits, as a cast to a string gives it.
   public String toFullString() {
-    return value().setScale(scale, RoundingMode.DOWN).toPlainString();
+    return (hiddenSign < 0 ? "-" : "") + value().setScale(scale, RoundingMode.DOWN).toPlainString();
   }
 
   /// The text with [#resultScale] fractional digits, as a client sees it.

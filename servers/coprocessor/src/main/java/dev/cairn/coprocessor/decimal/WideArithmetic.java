@@ -59,7 +59,7 @@ final class WideArithmetic {
     int words = Math.min(reserved, Math.max(1, Words.of(Words.integerDigits(product))));
     var kept =
         Decimal.create(keepWords(product, Words.of(scale)), words * Words.DIGITS, scale, shown);
-    return kept.signum() == product.signum() ? kept : kept.withHiddenDigits();
+    return kept.signum() == product.signum() ? kept : kept.withHiddenSign(product.signum());
   }
 
   /// The quotient is cut, not rounded, after a whole number of words.

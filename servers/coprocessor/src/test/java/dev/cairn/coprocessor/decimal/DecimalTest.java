@@ -82,4 +82,17 @@ class DecimalTest {
     assertThat(DecimalParser.parse("-1e999999999".getBytes(StandardCharsets.UTF_8)))
         .isEqualTo(new Inexact(Decimal.max(81, 0).negate(), Inexact.Loss.OVERFLOW));
   }
+
+  @Test
+  void aProductBelowItsScaleKeepsItsSign() {
+    var product =
+        Decimal.parse("-0." + "0".repeat(29) + "1").multiply(Decimal.parse("0.000000001"));
+    assertThat(product.toFullString()).isEqualTo("-0." + "0".repeat(31));
+    assertThat(product)
+        .isLessThan(Decimal.of(0))
+        .isGreaterThan(Decimal.of(-1))
+        .hasToString("0." + "0".repeat(30));
+    assertThat(product.negate()).isEqualByComparingTo(Decimal.of(0));
+    assertThat(product.abs().toFullString()).startsWith("0.");
+  }
 }
