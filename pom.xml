@@ -18,6 +18,7 @@
     <module>servers/mvcc</module>
     <module>servers/coprocessor</module>
     <module>servers/cdc</module>
+    <module>servers/functions</module>
     <module>clients/client</module>
     <module>clients/client-shaded</module>
     <module>clients/spring-boot-starter</module>
@@ -65,6 +66,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
     <re2j.version>1.8</re2j.version>
+    <chicory.version>1.7.5</chicory.version>
     <protobuf.version>4.36.2</protobuf.version>
     <grpc.version>1.85.1</grpc.version>
     <guava.version>33.6.0-jre</guava.version>
@@ -144,6 +146,10 @@
         <exclusions><exclusion><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
+      <dependency><groupId>com.dylibso.chicory</groupId><artifactId>wasm</artifactId><version>${chicory.version}</version></dependency>
+      <dependency><groupId>com.dylibso.chicory</groupId><artifactId>runtime</artifactId><version>${chicory.version}</version></dependency>
+      <dependency><groupId>com.dylibso.chicory</groupId><artifactId>compiler</artifactId><version>${chicory.version}</version></dependency>
+      <dependency><groupId>com.dylibso.chicory</groupId><artifactId>wabt</artifactId><version>${chicory.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
@@ -159,6 +165,7 @@
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-mvcc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-coprocessor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-cdc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.cairn</groupId><artifactId>cairn-functions</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId><version>${project.version}</version></dependency>

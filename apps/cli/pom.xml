@@ -9,6 +9,8 @@
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-tools</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-embedded</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-functions</artifactId></dependency>
+    <dependency><groupId>com.dylibso.chicory</groupId><artifactId>wabt</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-dashboard</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId></dependency>

@@ -9,6 +9,7 @@
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-store</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-coprocessor</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-cdc</artifactId></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-functions</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-mvcc</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-multiraft</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-raft</artifactId></dependency>

@@ -8,6 +8,7 @@
   <dependencies>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-cdc</artifactId></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-functions</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId></dependency>

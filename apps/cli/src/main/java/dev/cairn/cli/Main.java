@@ -10,6 +10,7 @@ import dev.cairn.cli.ctl.CtlFlags;
 import dev.cairn.cli.drill.DrillCommand;
 import dev.cairn.cli.feed.ReplicateCommand;
 import dev.cairn.cli.feed.WatchCommand;
+import dev.cairn.cli.function.FunctionCommand;
 import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.playground.PlaygroundCommand;
 import dev.cairn.cli.raw.ClusterFlags;
@@ -74,6 +75,7 @@ public final class Main implements Runnable {
           new Subcommand("store", StoreCommand.class),
           new Subcommand("raw", RawCommand.class),
           new Subcommand("txn", TxnCommand.class),
+          new Subcommand("function", FunctionCommand.class),
           new Subcommand("export", ExportCommand.class),
           new Subcommand("import", ImportCommand.class),
           new Subcommand("watch", WatchCommand.class),

@@ -8,6 +8,7 @@ import dev.cairn.client.internal.AsyncCalls;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.internal.TxnContext;
+import dev.cairn.client.internal.raw.FunctionCommands;
 import dev.cairn.client.internal.raw.RawCommands;
 import dev.cairn.client.internal.raw.RawExecutor;
 import dev.cairn.client.internal.raw.RawOptions;
@@ -41,6 +42,7 @@ public final class CairnClient implements AutoCloseable {
   private final AsyncCalls calls;
   private final RetryPolicy retryPolicy;
   private final RawKv raw;
+  private final Functions functions;
   private final Transactions transactions;
   private final AtomicInteger watches = new AtomicInteger();
 
@@ -59,6 +61,13 @@ public final class CairnClient implements AutoCloseable {
     var executor = new RawExecutor(router, new RawOptions(timeout, router.attemptTimeout(), false));
     this.raw =
         new RawKv(new RawCommands(connection, keyspace.raw()), keyspace.raw(), executor, calls);
+    this.functions =
+        new Functions(
+            new FunctionCommands(connection, keyspace.raw(), timeout),
+            keyspace.raw(),
+            calls,
+            null,
+            0);
     var txnClient = new TxnClient(txnCluster, router, keyspace.txn(), config, tracer);
     this.transactions =
         new Transactions(
@@ -82,6 +91,11 @@ public final class CairnClient implements AutoCloseable {
   /// The operations on raw keys.
   public RawKv raw() {
     return raw;
+  }
+
+  /// Counters and other functions that the stores run on raw keys.
+  public Functions functions() {
+    return functions;
   }
 
   /// Transactions and snapshots.

@@ -49,6 +49,20 @@ public final class Range {
     return new Range(Bytes.of(start, "start"), null);
   }
 
+  /// One key.
+  public static Range key(byte[] key) {
+    return key(Bytes.of(key, "key"));
+  }
+
+  /// Like [#key(byte[])], in UTF-8.
+  public static Range key(String key) {
+    return key(Bytes.of(key, "key"));
+  }
+
+  static Range key(ByteString key) {
+    return new Range(key, key.concat(ByteString.copyFrom(new byte[1])));
+  }
+
   /// The keys that begin with `prefix`.
   public static Range prefix(byte[] prefix) {
     return prefix(Bytes.of(prefix, "prefix"));

@@ -165,7 +165,7 @@ final class RawRequests {
     return keys.stream().map(codec::toWire).toList();
   }
 
-  private static long seconds(Duration ttl) {
+  static long seconds(Duration ttl) {
     Objects.requireNonNull(ttl, "ttl is null");
     if (ttl.isNegative() || ttl.isZero() || ttl.compareTo(TTL_MAX) > 0) {
       throw new IllegalArgumentException(

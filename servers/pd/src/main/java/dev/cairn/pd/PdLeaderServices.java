@@ -10,6 +10,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.pd.api.admission.MethodLimitRegistry;
 import dev.cairn.pd.api.grpc.ClientPort;
 import dev.cairn.pd.api.grpc.DefinitionsService;
+import dev.cairn.pd.api.grpc.FunctionCatalogService;
 import dev.cairn.pd.api.grpc.KeyspaceService;
 import dev.cairn.pd.api.grpc.LogBackupTaskService;
 import dev.cairn.pd.api.grpc.MemberInfoFetcher;
@@ -272,6 +273,7 @@ final class PdLeaderServices implements LeadershipListener {
     var control = ResourceControl.open(etcd.store(), env.clock());
     var extraServices = new ArrayList<>(openEtcdServices(etcd, membershipService, control).all());
     extraServices.add(new DefinitionsService(components, threads, dependencies.onFatal()));
+    extraServices.add(new FunctionCatalogService(components, threads, dependencies.onFatal()));
     extraServices.add(openLogTaskService(logTasks, driver, threads));
     extraServices.add(
         new KeyspaceService(

@@ -15,6 +15,7 @@ import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.config.ComponentConfigs;
+import dev.cairn.server.function.FunctionRuntime;
 import dev.cairn.server.grpc.BackupService;
 import dev.cairn.server.grpc.CallerNames;
 import dev.cairn.server.grpc.CompactHandler;
@@ -62,6 +63,7 @@ final class GrpcComponent implements AutoCloseable {
   private final GrpcServer server;
   private final GrpcMetrics metrics;
   private final TenantLimiter tenants;
+  private final FunctionRuntime functions;
   private final Teardown teardown;
 
   /// What the services use from other components.
@@ -105,7 +107,9 @@ final class GrpcComponent implements AutoCloseable {
       metrics = new GrpcMetrics(context.metrics(), env.clock(), openTracing(context, opened));
       var reads = readExecutor(context, dependencies, readPool);
       tenants = tenantLimiter(context);
-      var tikv = tikvService(context, dependencies, reads, metrics, tenants);
+      functions = openFunctions(context, dependencies);
+      opened.push("functions", functions::close);
+      var tikv = tikvService(context, dependencies, reads, metrics, tenants, functions);
       var compactions =
           new CompactHandler(
               dependencies.engine(), env.loops().pool("compact", 1, 1, context.onFatal()));
@@ -155,6 +159,28 @@ final class GrpcComponent implements AutoCloseable {
     return tenants;
   }
 
+  FunctionRuntime functions() {
+    return functions;
+  }
+
+  private static FunctionRuntime openFunctions(ServerContext context, Dependencies dependencies) {
+    var rules =
+        ComponentConfigs.rawRules(context.config(), context.memory(), context.env().clock());
+    return new FunctionRuntime(
+        new FunctionRuntime.Dependencies(
+            context.unwatchedEnv(),
+            dependencies.kv(),
+            rules.format(),
+            rules.keyBytesMax(),
+            dependencies.txn().handlerDependencies().format(),
+            CallerNames::current,
+            context.onRequestFailure(),
+            context.onFatal()),
+        context.config().readpool().maxThreadCount(),
+        context.memory().heap(),
+        context.metrics());
+  }
+
   private static TenantLimiter tenantLimiter(ServerContext context) {
     var clock = context.env().clock();
     var waiting =
@@ -199,7 +225,8 @@ final class GrpcComponent implements AutoCloseable {
       Dependencies dependencies,
       ReadExecutor reads,
       GrpcMetrics metrics,
-      TenantLimiter tenants) {
+      TenantLimiter tenants,
+      FunctionRuntime functions) {
     var clock = context.env().clock();
     var config = context.config();
     var memory = context.memory();
@@ -216,7 +243,8 @@ final class GrpcComponent implements AutoCloseable {
             new RawRpcs(
                 reads,
                 ComponentConfigs.rawRules(config, memory, clock),
-                dependencies.txn().maxTsLimit()::estimate),
+                dependencies.txn().maxTsLimit()::estimate,
+                functions),
             new TxnRpcs(reads, txn, txnRules, context.env().random(), memory.coprocessorRequest()),
             new RegionRpcs(
                 gate,

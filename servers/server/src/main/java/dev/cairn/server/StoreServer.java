@@ -294,6 +294,7 @@ public final class StoreServer implements AutoCloseable {
     startWorkers(
         new BackgroundWorkers.Dependencies(
             store, storage.engine(), pd, txn, formatLevel, grpc.tenants()));
+    grpc.functions().start(storeId, pd);
     feeds.start(store, handles.clusterId, txn, grpc);
     teardown.push("change feeds", feeds::close);
     var logBackup =

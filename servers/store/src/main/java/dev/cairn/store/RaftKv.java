@@ -64,7 +64,8 @@ final class RaftKv {
     var delegate = services.regions().get(context.region());
     var error = validate(context, delegate);
     if (error == null
-        && command instanceof WriteCommand.CompareAndSwap
+        && (command instanceof WriteCommand.CompareAndSwap
+            || command instanceof WriteCommand.Guarded)
         && damaged.isDamaged(validated(delegate).region())) {
       // It reads when it is applied, and the peer would stop if that failed.
       error =

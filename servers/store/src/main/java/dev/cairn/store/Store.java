@@ -251,6 +251,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
             followerFlow,
             loadSplitter,
             maintenance::reclaimSpace,
+            maintenance::rotateReceipts,
             maintenance::compactLogs);
     return new StoreTicker(
         deps, config, tasks, deps.env().loops().open("store-" + id + "-ticker", this::fail));

@@ -14,6 +14,7 @@ import dev.cairn.store.load.LoadSplitLimits;
 import dev.cairn.store.maintenance.RaftLogCollector;
 import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.pd.PeerReport;
+import dev.cairn.store.region.StoredReceipts;
 import dev.cairn.store.split.LoadSplitter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,8 +26,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs a store's periodic tasks: disk space checks, flow control updates, Raft log GC and
-/// load-based splits.
+/// Runs a store's periodic tasks: disk space checks, flow control updates, Raft log GC, load-based
+/// splits and the expiry of receipts.
 ///
 /// Thread: its own loop.
 final class StoreTicker implements AutoCloseable {
@@ -58,6 +59,7 @@ final class StoreTicker implements AutoCloseable {
       FollowerFlowControl followerFlow,
       LoadSplitter loadSplitter,
       Runnable reclaim,
+      Consumer<Runnable> rotateReceipts,
       Consumer<Set<Long>> compactLogs) {}
 
   StoreTicker(Store.Dependencies storeDeps, StoreConfig config, Dependencies deps, Loop loop) {
@@ -81,6 +83,14 @@ final class StoreTicker implements AutoCloseable {
     loop.execute(() -> runPeriodically(RAFT_LOG_LIMIT_INTERVAL, this::limitRaftLog));
     loop.execute(() -> runPeriodically(RECLAIM_INTERVAL, this::reclaim));
     loop.execute(() -> runPeriodically(LoadSplitLimits.INTERVAL, deps.loadSplitter::check));
+    scheduleReceiptRotation();
+  }
+
+  /// The interval counts from the end of the last rotation, which may have waited for the engine.
+  private void scheduleReceiptRotation() {
+    loop.schedule(
+        StoredReceipts.ROTATION_INTERVAL,
+        () -> deps.rotateReceipts.accept(this::scheduleReceiptRotation));
   }
 
   private void runPeriodically(Duration interval, Runnable task) {

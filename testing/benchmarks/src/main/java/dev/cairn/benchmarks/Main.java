@@ -1,6 +1,7 @@
 package dev.cairn.benchmarks;
 
 import dev.cairn.benchmarks.client.ClientBenchmark;
+import dev.cairn.benchmarks.client.FunctionBenchmark;
 import dev.cairn.benchmarks.engine.DeletesBenchmark;
 import dev.cairn.benchmarks.operations.BackupBenchmark;
 import dev.cairn.benchmarks.operations.ElectionBenchmark;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Option;
       OverloadBenchmark.class,
       QuotaBenchmark.class,
       FeedBenchmark.class,
+      FunctionBenchmark.class,
       SqlBenchmark.class,
       ClientBenchmark.class,
       ManyRegionsBenchmark.class,

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Shows the rate limits that the stores enforce, and their use.",
       "",
-      "A quota applies to a client certificate or a keyspace, across all stores. One request unit (RU) pays for 8 reads, 64 KiB read, 3 ms of a query, one write or 1 KiB written.",
+      "A quota applies to a client certificate, a keyspace or a function, across all stores. One request unit (RU) pays for 8 reads, 64 KiB read, 3 ms of a query or a function, one write or 1 KiB written.",
       ""
     },
     footer = {
@@ -29,6 +29,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  cairn ctl quota set --keyspace shop 5000",
       "  cairn ctl quota set --name reports 200",
+      "  cairn ctl quota set --function reserve --name shop 100",
       "  cairn ctl quota",
       "  cairn ctl quota delete --name reports"
     },
@@ -45,11 +46,12 @@ final class QuotaCtl implements Callable<Integer> {
   @Override
   public Integer call() {
     var response = flags.http().get("/quotas");
-    var table = new TextTable("NAME", "KEYSPACE", "RU/S", "USED RU/S", "THROTTLED");
+    var table = new TextTable("NAME", "KEYSPACE", "FUNCTION", "RU/S", "USED RU/S", "THROTTLED");
     for (var quota : response) {
       table.row(
           quota.path("name").asText("-"),
           quota.path("keyspace").asText("-"),
+          quota.path("function").asText("-"),
           quota.path("ru_per_sec").asLong(),
           Math.round(quota.path("used_ru_per_sec").asDouble()),
           quota.path("throttled").asBoolean() ? "yes" : "no");
@@ -69,8 +71,18 @@ final class QuotaCtl implements Callable<Integer> {
     @Option(names = "--keyspace", paramLabel = "NAME", description = "A keyspace of API V2.")
     private @Nullable String keyspace;
 
+    @Option(
+        names = "--function",
+        paramLabel = "NAME",
+        description = "The calls of a function: by anyone, or by --name.")
+    private @Nullable String function;
+
     ObjectNode toJson() {
-      return JsonNodeFactory.instance.objectNode().put("name", name).put("keyspace", keyspace);
+      return JsonNodeFactory.instance
+          .objectNode()
+          .put("name", name)
+          .put("keyspace", keyspace)
+          .put("function", function);
     }
   }
 
@@ -78,7 +90,7 @@ final class QuotaCtl implements Callable<Integer> {
   @Command(
       name = "set",
       mixinStandardHelpOptions = true,
-      description = "Sets the quota of a certificate name or a keyspace.")
+      description = "Sets the quota of a certificate name, a keyspace or a function.")
   static final class SetQuota extends PdChangeCommand {
     @Mixin private final TenantFlags tenant = new TenantFlags();
 
@@ -99,7 +111,7 @@ final class QuotaCtl implements Callable<Integer> {
   @Command(
       name = "delete",
       mixinStandardHelpOptions = true,
-      description = "Removes the quota of a certificate name or a keyspace.")
+      description = "Removes the quota of a certificate name, a keyspace or a function.")
   static final class Delete extends PdChangeCommand {
     @Mixin private final TenantFlags tenant = new TenantFlags();
 

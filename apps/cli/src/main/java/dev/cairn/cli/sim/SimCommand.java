@@ -119,7 +119,7 @@ public final class SimCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description =
           "Client workload: raw, txn (transactions), backup (both, with a log backup that is"
-              + " restored), saga (sagas and TCC with crashing coordinators), feed (replayed watches) or lock (a counter under a lock). Default: raw.")
+              + " restored), saga (sagas and TCC with crashing coordinators), feed (replayed watches), lock (a counter under a lock) or function (counters with retried calls). Default: raw.")
   private String workload = WorkloadKind.RAW.label();
 
   @Option(

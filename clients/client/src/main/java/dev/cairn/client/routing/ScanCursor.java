@@ -98,7 +98,13 @@ public final class ScanCursor {
     return reverse ? low : high;
   }
 
-  /// The upper bound of the part that lies in this Region. For forward cursors.
+  /// The lower bound of the part that lies in this Region.
+  public ByteString lowWithin(RegionLocation location) {
+    var start = location.range().start();
+    return start.compareTo(codec.toStored(low)) <= 0 ? low : codec.firstFrom(start);
+  }
+
+  /// The upper bound of the part that lies in this Region.
   public ByteString highWithin(RegionLocation location) {
     var end = location.range().end();
     boolean isLast = end.isEmpty() || (!high.isEmpty() && end.compareTo(storedHigh) >= 0);

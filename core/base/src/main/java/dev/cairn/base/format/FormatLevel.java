@@ -14,7 +14,7 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
   public static final FormatLevel LEVEL_2 = new FormatLevel(2);
 
   /// Lets a store's Raft log hold Regions whose split is not flushed to its engine yet, and entries
-  /// that ingest files, and lets its engine write blob files.
+  /// that ingest files or hold the writes of functions. Adds blob files and receipts to its engine.
   public static final FormatLevel LEVEL_3 = new FormatLevel(3);
 
   /// The highest level that this binary can read and write.

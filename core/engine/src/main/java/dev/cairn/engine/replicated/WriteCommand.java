@@ -92,4 +92,17 @@ public sealed interface WriteCommand {
       return false;
     }
   }
+
+  /// Applies `changes` and stores `receipts` if the data of `reads` is unchanged at apply time. The
+  /// outcome is [WriteOutcome.Swapped], without a previous value. Needs format level 3.
+  record Guarded(ReadSet reads, Mutate changes, List<Receipt> receipts) implements WriteCommand {
+    public Guarded {
+      receipts = List.copyOf(receipts);
+    }
+
+    @Override
+    public boolean addsData() {
+      return changes.addsData();
+    }
+  }
 }

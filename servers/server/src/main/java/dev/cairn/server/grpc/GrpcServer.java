@@ -15,6 +15,7 @@ import dev.cairn.server.grpc.access.RequestAuthorizer;
 import dev.cairn.server.grpc.access.RouteAuthorizer;
 import io.grpc.Attributes;
 import io.grpc.BindableService;
+import io.grpc.Context;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -189,7 +190,8 @@ public final class GrpcServer implements AutoCloseable {
   /// Runs `task` after a delay on the calling thread, which must be serving a call.
   public static void scheduleOnEventLoop(Duration delay, Runnable task) {
     var eventLoop = Invariant.present(ThreadExecutorMap.currentExecutor(), "event loop of a call");
-    var _ = eventLoop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    // The context holds the caller's name.
+    var _ = eventLoop.schedule(Context.current().wrap(task), delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /// Closes the connection of a call. Ending only the call would wait for its client to read.

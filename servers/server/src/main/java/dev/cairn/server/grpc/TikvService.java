@@ -18,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
-import kvproto.kvrpcpb.RawCoprocessorRequest;
-import kvproto.kvrpcpb.RawCoprocessorResponse;
 import kvproto.raft_serverpb.Done;
 import kvproto.raft_serverpb.RaftMessage;
 import kvproto.raft_serverpb.SnapshotChunk;
@@ -130,15 +128,6 @@ public final class TikvService implements TikvGrpc.AsyncService, BindableService
         };
     return ((ServerMethodDefinition<Q, R>) method)
         .withServerCallHandler(ServerCalls.asyncUnaryCall(call));
-  }
-
-  /// Responds like a TiKV without coprocessor plugins.
-  @Override
-  public void rawCoprocessor(
-      RawCoprocessorRequest request, StreamObserver<RawCoprocessorResponse> observer) {
-    observer.onNext(
-        RawCoprocessorResponse.newBuilder().setError("Coprocessor plugin is disabled!").build());
-    observer.onCompleted();
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.cairn.server.grpc;
 import dev.cairn.mvcc.command.KeyErrors;
 import kvproto.kvrpcpb.GCResponse;
 import kvproto.kvrpcpb.ImportResponse;
-import kvproto.kvrpcpb.RawCoprocessorResponse;
 import kvproto.tikvpb.BatchCommandsRequest.Request.CmdCase;
 import kvproto.tikvpb.BatchCommandsResponse.Response;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +16,6 @@ final class UnservedCommands {
   static @Nullable Response response(CmdCase command) {
     var response = Response.newBuilder();
     switch (command) {
-      case RAWCOPROCESSOR ->
-          response.setRawCoprocessor(
-              RawCoprocessorResponse.newBuilder().setError(message("RawCoprocessor")));
       case IMPORT -> response.setImport(ImportResponse.newBuilder().setError(message("KvImport")));
       case GC -> response.setGC(GCResponse.newBuilder().setError(KeyErrors.abort(message("KvGC"))));
       default -> {

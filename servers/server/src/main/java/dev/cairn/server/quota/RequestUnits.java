@@ -1,7 +1,12 @@
 package dev.cairn.server.quota;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.server.handler.Rpc;
+import kvproto.cairnpb.FunctionResult;
 import kvproto.coprocessor.Response;
 import kvproto.kvrpcpb.BatchRollbackRequest;
 import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
@@ -10,6 +15,7 @@ import kvproto.kvrpcpb.CleanupRequest;
 import kvproto.kvrpcpb.CommitRequest;
 import kvproto.kvrpcpb.PessimisticRollbackRequest;
 import kvproto.kvrpcpb.RawChecksumResponse;
+import kvproto.kvrpcpb.RawCoprocessorResponse;
 import kvproto.kvrpcpb.ResolveLockRequest;
 import kvproto.kvrpcpb.TxnHeartBeatRequest;
 
@@ -37,9 +43,21 @@ final class RequestUnits {
         yield details.getScanDetailV2().getProcessedVersionsSize() / READ_BYTES_PER_UNIT
             + details.getTimeDetailV2().getProcessWallTimeNs() / QUERY_NANOS_PER_UNIT;
       }
+      case RawCoprocessorResponse call -> ofFunction(call.getData());
       case RawChecksumResponse checksum -> checksum.getTotalBytes() / READ_BYTES_PER_UNIT;
       default -> response.getSerializedSize() / READ_BYTES_PER_UNIT;
     };
+  }
+
+  private static double ofFunction(ByteString result) {
+    try {
+      var costs = FunctionResult.parseFrom(result);
+      return costs.getCpuNanos() / QUERY_NANOS_PER_UNIT
+          + costs.getReadBytes() / READ_BYTES_PER_UNIT
+          + costs.getWrittenBytes() / WRITTEN_BYTES_PER_UNIT;
+    } catch (InvalidProtocolBufferException e) {
+      throw new CairnException(ErrorCode.BUG, "a function's response holds no FunctionResult", e);
+    }
   }
 
   /// Whether the response sends the client to another store or Region, which costs nothing.

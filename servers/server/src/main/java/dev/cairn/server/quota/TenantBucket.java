@@ -49,6 +49,11 @@ final class TenantBucket {
 
   /// Names the tenant in errors and metrics.
   String label() {
+    if (!tenant.getFunction().isEmpty()) {
+      return "function "
+          + tenant.getFunction()
+          + (tenant.hasName() ? " for certificate " + tenant.getName() : "");
+    }
     return tenant.hasName()
         ? "certificate " + tenant.getName()
         : "keyspace " + tenant.getKeyspace();

@@ -21,9 +21,10 @@ import java.util.function.Supplier;
 import kvproto.cairnpb.Tenant;
 import kvproto.cairnpb.TenantShare;
 import kvproto.cairnpb.TenantUsage;
+import kvproto.kvrpcpb.RawCoprocessorRequest;
 
-/// Charges reads and writes to the quotas of their caller and their keyspace. A request beyond a
-/// quota waits for its turn, or gets ServerIsBusy if that is too far off. Thread-safe.
+/// Charges reads and writes to the quotas of their caller, keyspace and function. A request beyond
+/// a quota waits for its turn, or gets ServerIsBusy if that is too far off. Thread-safe.
 public final class TenantLimiter {
   /// The debt up to which a request that settles locks passes at once.
   private static final long SETTLING_NANOS_MAX = 60_000_000_000L;
@@ -123,6 +124,11 @@ public final class TenantLimiter {
   private List<TenantBucket> bucketsOf(Rpc<?, ?, ?> rpc, Message request) {
     var found = new ArrayList<TenantBucket>(2);
     addBucket(Tenant.newBuilder().setName(dependencies.callerName.get()), found);
+    if (request instanceof RawCoprocessorRequest call && !call.getCoprName().isEmpty()) {
+      var function = Tenant.newBuilder().setFunction(call.getCoprName());
+      addBucket(function, found);
+      addBucket(function.setName(dependencies.callerName.get()), found);
+    }
     if (dependencies.format == RawFormat.V2) {
       rpc.firstKeyspace(request)
           .ifPresent(id -> addBucket(Tenant.newBuilder().setKeyspace(id), found));

@@ -3,6 +3,7 @@ package dev.cairn.server.raw;
 import com.google.protobuf.Message;
 import dev.cairn.server.admission.WriteQueueLimit;
 import dev.cairn.server.error.Refusals;
+import dev.cairn.server.function.FunctionRuntime;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.Rpc;
@@ -55,20 +56,29 @@ public final class RawRpcs {
               .writes((scope, delete) -> scope.range(delete.getStartKey(), delete.getEndKey()))
               .batched(Request::getRawDeleteRange, Response.Builder::setRawDeleteRange),
           rpc("RawCompareAndSwap", raw -> new RawCompareAndSwap(raw.writer))
-              .writes((scope, swap) -> scope.key(swap.getKey())));
+              .writes((scope, swap) -> scope.key(swap.getKey())),
+          // RequestPolicy makes the call read-only unless the caller may also write its ranges.
+          rpc("RawCoprocessor", raw -> new RawCoprocessor(raw.writer, raw.functions, raw.remover))
+              .reads((scope, call) -> scope.ranges(call.getRangesList(), false))
+              .withKind(Rpc.Kind.WRITE)
+              .batched(Request::getRawCoprocessor, Response.Builder::setRawCoprocessor));
 
   private final ReadExecutor reads;
   private final RawRules rules;
   private final RawWriteExecutor writer;
   private final ExpiredPairRemover remover;
+  private final FunctionRuntime functions;
 
   /// Writes share the Regions and the memory quota of `reads`. `pdTimestamp` estimates PD's current
   /// timestamp without blocking, or supplies 0.
-  public RawRpcs(ReadExecutor reads, RawRules rules, LongSupplier pdTimestamp) {
+  public RawRpcs(
+      ReadExecutor reads, RawRules rules, LongSupplier pdTimestamp, FunctionRuntime functions) {
     var queue = new WriteQueueLimit(reads.clock());
     this.reads = reads;
     this.rules = rules;
-    this.writer = new RawWriteExecutor(reads.kv(), reads.quota(), queue, rules);
+    this.writer =
+        new RawWriteExecutor(reads.kv(), reads.quota(), queue, rules, functions.heldWrites());
+    this.functions = functions;
     this.remover = new ExpiredPairRemover(writer, pdTimestamp);
   }
 

@@ -23,6 +23,7 @@ import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.function.FunctionRuntime;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.importer.SstImporter;
 import dev.cairn.server.raw.RawImportFormat;
@@ -113,6 +114,7 @@ final class GrpcTestServer implements AutoCloseable {
 
   private @Nullable Path imports;
   private final Loop timers;
+  private final FunctionRuntime functions;
   private final Loops.Pool readPool;
   private final ChannelPool channels;
 
@@ -144,6 +146,20 @@ final class GrpcTestServer implements AutoCloseable {
     var txn =
         new TxnRpcs.Dependencies(transactions, memoryLocks, readPool, limit, () -> formatLevel);
     var rules = new TxnRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX);
+    functions =
+        new FunctionRuntime(
+            new FunctionRuntime.Dependencies(
+                env,
+                kv,
+                format,
+                KEY_BYTES_MAX,
+                () -> formatLevel,
+                () -> "",
+                unexpected::add,
+                fatal -> unexpected.add(new IllegalStateException(fatal))),
+            1,
+            0,
+            new PrometheusRegistry());
     var service =
         new TikvService(
             CLUSTER,
@@ -151,7 +167,8 @@ final class GrpcTestServer implements AutoCloseable {
                 new RawRpcs(
                     reading,
                     new RawRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX, clock),
-                    () -> Timestamps.ofMillis(clock.wallMillis() - clockAheadMillis)),
+                    () -> Timestamps.ofMillis(clock.wallMillis() - clockAheadMillis),
+                    functions),
                 new TxnRpcs(reading, txn, rules, env.random(), QUERY_BYTES_MAX),
                 new RegionRpcs(splitting, destroyer, format, () -> safeTimestamp, feedback)),
             new NoRaft(),
@@ -250,6 +267,7 @@ final class GrpcTestServer implements AutoCloseable {
     channels.close();
     front.close();
     readPool.close();
+    functions.close();
     timers.close();
     eventLoops.close();
     try {

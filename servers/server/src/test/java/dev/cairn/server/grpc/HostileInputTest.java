@@ -49,8 +49,7 @@ final class HostileInputTest {
 
   static Stream<MethodDescriptor<?, ?>> rawMethods() {
     return TikvGrpc.getServiceDescriptor().getMethods().stream()
-        .filter(method -> String.valueOf(method.getBareMethodName()).startsWith("Raw"))
-        .filter(method -> !List.of("RawCoprocessor").contains(method.getBareMethodName()));
+        .filter(method -> String.valueOf(method.getBareMethodName()).startsWith("Raw"));
   }
 
   @ParameterizedTest

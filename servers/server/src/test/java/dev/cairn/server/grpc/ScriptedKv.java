@@ -18,6 +18,7 @@ import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.ReadFrom;
 import dev.cairn.engine.replicated.ReadOutcome;
+import dev.cairn.engine.replicated.Receipt;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
@@ -210,6 +211,7 @@ final class ScriptedKv implements ReplicatedKv {
       case WriteCommand.CompareAndSwap swap -> List.of(swap.key());
       case WriteCommand.DeleteExpired delete -> delete.keys();
       case WriteCommand.Flashback _ -> List.of();
+      case WriteCommand.Guarded guarded -> keys(guarded.changes());
       case WriteCommand.CollectGarbage gc -> keys(gc.deletions());
       case WriteCommand.Mutate(var mutations, _) ->
           mutations.stream()
@@ -240,6 +242,21 @@ final class ScriptedKv implements ReplicatedKv {
           }
           engine.write(batch);
           return WriteOutcome.Applied.INSTANCE;
+        }
+        case WriteCommand.Guarded guarded -> {
+          boolean isUnchanged = guarded.reads().isUnchangedIn(engine);
+          if (isUnchanged) {
+            guarded
+                .receipts()
+                .forEach(receipt ->
+                    batch.put(
+                        ColumnFamily.RAFT,
+                        Receipt.inSlot(0, receipt.key()).bytes(),
+                        receipt.value()));
+            engine.write(batch);
+            var _ = apply(guarded.changes());
+          }
+          return new WriteOutcome.Swapped(isUnchanged, null);
         }
         case WriteCommand.CollectGarbage gc -> {
           safePoints = gc.safePoints();

@@ -7,6 +7,8 @@ import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.apply.ApplyContext;
 import dev.cairn.store.command.WriteCodec.ConditionalWrite;
 import dev.cairn.store.region.DataKeys;
+import dev.cairn.store.region.DataReads;
+import dev.cairn.store.region.StoredReceipts;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +30,7 @@ public final class ApplyWrites {
     return switch (WriteCodec.decodeConditional(write)) {
       case ConditionalWrite.Swap swap -> compareAndSwap(swap, context);
       case ConditionalWrite.Expire expire -> expire(expire, context);
+      case ConditionalWrite.Guarded guarded -> applyGuarded(guarded, context);
     };
   }
 
@@ -37,11 +40,24 @@ public final class ApplyWrites {
     if (!WriteCodec.isConditional(write)) {
       return WriteCodec.decodeMutations(write);
     }
-    return outcome instanceof WriteOutcome.Swapped(var swapped, _)
-            && swapped
-            && WriteCodec.decodeConditional(write) instanceof ConditionalWrite.Swap swap
-        ? List.of(new Mutation.Put(swap.family(), DataKeys.decode(swap.key()), swap.value()))
-        : List.of();
+    if (!(outcome instanceof WriteOutcome.Swapped(var swapped, _) && swapped)) {
+      return List.of();
+    }
+    return switch (WriteCodec.decodeConditional(write)) {
+      case ConditionalWrite.Swap swap ->
+          List.of(new Mutation.Put(swap.family(), DataKeys.decode(swap.key()), swap.value()));
+      case ConditionalWrite.Guarded guarded -> WriteCodec.decodeMutations(guarded.changes());
+      case ConditionalWrite.Expire _ -> List.of();
+    };
+  }
+
+  private static WriteOutcome applyGuarded(ConditionalWrite.Guarded write, ApplyContext context) {
+    boolean isUnchanged = write.reads().isUnchangedIn(new DataReads(context.engine()));
+    if (isUnchanged) {
+      StoredReceipts.stage(write.receipts(), context.engine(), context.batch());
+      WriteCodec.applyMutations(write.changes(), context.batch());
+    }
+    return new WriteOutcome.Swapped(isUnchanged, null);
   }
 
   private static WriteOutcome compareAndSwap(ConditionalWrite.Swap swap, ApplyContext context) {

@@ -9,6 +9,8 @@ import dev.cairn.engine.WriteBatch;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.engine.replicated.ReadSet;
+import dev.cairn.engine.replicated.Receipt;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.store.region.DataKeys;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///          | 0x05 flashback(8) count(4) mutation{count} like 0x01, as part of a flashback
 ///          | 0x06 flashback(8) begins(1)                a flashback begins (1) or ends (0)
 ///          | 0x07 bytes write                           GC (level 2): safe points, then a 0x01
+///          | 0x08 timed guard write                     level 3: see GuardCodec, then a 0x01
 /// mutation = 0x01 family(1) bytes bytes                 put: key, value
 ///          | 0x02 family(1) bytes                       delete: key
 ///          | 0x03 family(1) bytes bytes                 delete range: start, end
@@ -46,6 +49,7 @@ public final class WriteCodec {
   private static final byte MUTATE_IN_FLASHBACK = 5;
   private static final byte FLASHBACK = 6;
   private static final byte COLLECT_GARBAGE = 7;
+  private static final byte GUARDED = 8;
   private static final int TTL_HEADER_BYTES = 1 + 8;
 
   /// A key or mutation has at least a length.
@@ -74,6 +78,7 @@ public final class WriteCodec {
         yield null;
       }
       case WriteCommand.Flashback _ -> null;
+      case WriteCommand.Guarded guarded -> firstKeyOutside(guarded.changes(), region);
       case WriteCommand.CollectGarbage gc -> firstKeyOutside(gc.deletions(), region);
       case WriteCommand.CompareAndSwap swap ->
           region.range().contains(Key.of(swap.key())) ? null : swap.key();
@@ -121,6 +126,14 @@ public final class WriteCodec {
         yield buffer.put(deletions).array();
       }
       case WriteCommand.CompareAndSwap swap -> encode(swap);
+      case WriteCommand.Guarded guarded -> {
+        byte[] changes = encode(guarded.changes(), region);
+        var buffer =
+            ByteBuffer.allocate(1 + TTL_HEADER_BYTES + GuardCodec.size(guarded) + changes.length);
+        putTtlHeader(buffer.put(GUARDED), guarded.reads().format(), guarded.reads().nowSeconds());
+        GuardCodec.put(buffer, guarded);
+        yield buffer.put(changes).array();
+      }
       case WriteCommand.DeleteExpired delete -> encode(delete);
     };
   }
@@ -230,7 +243,7 @@ public final class WriteCodec {
     buffer.putInt(key.length + 1).put(DataKeys.PREFIX).put(key);
   }
 
-  private static void putBytes(ByteBuffer buffer, byte[] bytes) {
+  static void putBytes(ByteBuffer buffer, byte[] bytes) {
     buffer.putInt(bytes.length).put(bytes);
   }
 
@@ -245,6 +258,10 @@ public final class WriteCodec {
         byte[] value,
         RawFormat format,
         long nowSeconds)
+        implements ConditionalWrite {}
+
+    /// Applies the encoded write `changes` if `reads`, which has client keys, is unchanged.
+    record Guarded(ReadSet reads, List<Receipt> receipts, ByteBuffer changes)
         implements ConditionalWrite {}
 
     /// Deletes the keys whose values have expired.
@@ -296,6 +313,11 @@ public final class WriteCodec {
     return switch (kind) {
       case SWAP -> decodeSwap(in, RawFormat.V1, 0);
       case SWAP_WITH_TTL -> decodeSwap(in, readFormat(in), in.readLong());
+      case GUARDED ->
+          new ConditionalWrite.Guarded(
+              GuardCodec.readReadSet(in, readFormat(in), in.readLong()),
+              GuardCodec.readReceipts(in),
+              in.readRestAsSlice());
       case DELETE_EXPIRED -> decodeExpire(in, readFormat(in), in.readLong());
       default -> throw new UnknownFormatException("write of unknown kind " + kind);
     };

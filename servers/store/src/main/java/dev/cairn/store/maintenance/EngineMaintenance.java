@@ -5,6 +5,7 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.store.message.LogMessage;
 import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.peer.PeerServices;
+import dev.cairn.store.region.StoredReceipts;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -43,6 +44,17 @@ public final class EngineMaintenance {
   /// Compacts deleted data away, unless that is already in progress.
   public void reclaimSpace() {
     runUnlessRunning(reclaiming, background, services.engine()::reclaim);
+  }
+
+  /// Expires old receipts. Runs `done` afterwards, also if the pool was full.
+  public void rotateReceipts(Runnable done) {
+    if (!background.test(
+        () -> {
+          StoredReceipts.rotate(services.engine());
+          done.run();
+        })) {
+      done.run();
+    }
   }
 
   /// Flushes the engine so that Raft logs can be truncated, unless that is already in progress.

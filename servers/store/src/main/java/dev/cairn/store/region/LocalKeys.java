@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 /// store ident   = 0x01 0x01
 /// probe         = 0x01 0x04
 /// GC safe point = 0x01 0x05
+/// receipt slot  = 0x01 0x06
 /// region state  = 0x01 0x03 region(8, big-endian) 0x01
 /// apply state   = 0x01 0x03 region(8, big-endian) 0x02
 /// restored at   = 0x01 0x03 region(8, big-endian) 0x03
@@ -31,6 +32,9 @@ public final class LocalKeys {
 
   /// See [StoreSafePoints].
   static final byte[] GC_SAFE_POINTS = {LOCAL, 0x05};
+
+  /// See [StoredReceipts].
+  static final byte[] RECEIPT_SLOT = {LOCAL, 0x06};
 
   /// The range of all per-Region keys.
   public static final KeyRange REGIONS =

@@ -6,6 +6,7 @@ import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.SstWriter;
+import dev.cairn.engine.replicated.Receipt;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
@@ -16,6 +17,7 @@ import dev.cairn.store.region.LocalStateStorage;
 import dev.cairn.store.region.RaftConfigurationMapper;
 import dev.cairn.store.region.RegionCursors;
 import dev.cairn.store.region.StoreSafePoints;
+import dev.cairn.store.region.StoredReceipts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -61,7 +63,7 @@ public final class SnapshotBuilder {
           return Optional.empty();
         }
         disk.createDirectories(directory);
-        return Optional.of(build(state.get(), applied, cursors, directory));
+        return Optional.of(build(state.get(), applied, snapshot, cursors, directory));
       }
     }
   }
@@ -78,12 +80,22 @@ public final class SnapshotBuilder {
   }
 
   private Built build(
-      LocalPeerState state, ApplyState applied, RegionCursors cursors, Path directory)
+      LocalPeerState state,
+      ApplyState applied,
+      Snapshot snapshot,
+      RegionCursors cursors,
+      Path directory)
       throws IOException {
     var region = state.region();
     var files = new ArrayList<SnapshotHeader.FileInfo>();
     for (var family : RegionCursors.FAMILIES) {
       writeFamily(family, cursors.of(family), directory, files);
+    }
+    for (int slot = 0; slot < Receipt.SLOTS; slot++) {
+      try (var receipts =
+          snapshot.cursor(ColumnFamily.RAFT, StoredReceipts.range(slot, region.range()))) {
+        writeFamily(ColumnFamily.RAFT, receipts, directory, files);
+      }
     }
     var header =
         new SnapshotHeader(region, state.mergedSources(), files, StoreSafePoints.read(engine));

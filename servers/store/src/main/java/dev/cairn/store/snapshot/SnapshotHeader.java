@@ -26,7 +26,7 @@ public record SnapshotHeader(
     Region region, List<Long> absorbed, List<FileInfo> files, GcSafePoints gcSafePoints) {
   private static final ByteString GC_SAFE_POINTS = ByteString.copyFromUtf8("gc_safe_points");
 
-  /// One SST file of a column family.
+  /// One SST file of a column family. Those of `raft` hold receipts, from format level 3.
   public record FileInfo(ColumnFamily family, long sizeBytes, int crc32c) {}
 
   public SnapshotHeader {
@@ -76,7 +76,10 @@ public record SnapshotHeader(
       }
       var files = new ArrayList<FileInfo>();
       for (var file : proto.getMeta().getCfFilesList()) {
-        var family = ColumnFamily.ofData(file.getCf());
+        var family =
+            file.getCf().equals(ColumnFamily.RAFT.familyName())
+                ? ColumnFamily.RAFT
+                : ColumnFamily.ofData(file.getCf());
         if (family == null) {
           throw new CairnException(
               ErrorCode.REQUEST_FAILED, "snapshot file has unknown column family " + file.getCf());

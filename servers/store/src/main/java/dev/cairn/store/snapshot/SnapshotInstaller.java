@@ -17,6 +17,7 @@ import dev.cairn.store.region.ApplyState;
 import dev.cairn.store.region.DataKeys;
 import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.LocalStateStorage;
+import dev.cairn.store.region.StoredReceipts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -154,6 +155,11 @@ public final class SnapshotInstaller {
       }
       if (!files.isEmpty()) {
         engine.ingest(family, files);
+      }
+    }
+    for (int fileIndex = 0; fileIndex < header.files().size(); fileIndex++) {
+      if (header.files().get(fileIndex).family() == ColumnFamily.RAFT) {
+        StoredReceipts.install(engine, ReceivedSnapshot.fileIn(regionDir, fileIndex));
       }
     }
     try (var batch = engine.batch()) {

@@ -13,16 +13,19 @@ import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.GcSafePoints;
+import dev.cairn.engine.replicated.Receipt;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.store.lifecycle.PeerRemoval;
 import dev.cairn.store.region.DataKeys;
+import dev.cairn.store.region.DataReads;
 import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.LocalPeerState.Phase;
 import dev.cairn.store.region.LocalStateStorage;
 import dev.cairn.store.region.RaftConfigurationMapper;
+import dev.cairn.store.region.StoredReceipts;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -362,7 +365,7 @@ final class SnapshotTest {
     var raft =
         RaftSnapshotData.newBuilder()
             .setMeta(
-                SnapshotMeta.newBuilder().addCfFiles(SnapshotCFFile.newBuilder().setCf("raft")))
+                SnapshotMeta.newBuilder().addCfFiles(SnapshotCFFile.newBuilder().setCf("other")))
             .build();
     for (byte[] bytes : new byte[][] {{1, 2, 3}, raft.toByteArray()}) {
       assertThatThrownBy(() -> SnapshotHeader.decode(bytes))
@@ -375,5 +378,34 @@ final class SnapshotTest {
   void aNewerFormatIsRejectedWithItsVersion() {
     byte[] header = RaftSnapshotData.newBuilder().setVersion(99).build().toByteArray();
     assertThatThrownBy(() -> SnapshotHeader.decode(header)).hasMessageContaining("format level 99");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Kind.class)
+  void receiptsMoveWithTheirRegionAndOutliveOneRotation(Kind kind) throws IOException {
+    try (var source = open(kind, "source");
+        var target = open(kind, "target")) {
+      var inside = Receipt.keyOf(SnapshotFixture.NEW.range().start(), new byte[] {-1});
+      var outside = Receipt.keyOf(SnapshotFixture.NEW.range().end(), new byte[] {0});
+      try (var batch = source.batch()) {
+        LocalStateStorage.putPeer(
+            batch, new LocalPeerState(Phase.NORMAL, SnapshotFixture.NEW, SnapshotFixture.PEER));
+        LocalStateStorage.putApplied(batch, 1, SnapshotFixture.AFTER);
+        StoredReceipts.stage(List.of(new Receipt(outside, new byte[0])), source, batch);
+        source.write(batch);
+        // The source now writes to the slot that the target clears next.
+        StoredReceipts.rotate(source);
+        StoredReceipts.stage(List.of(new Receipt(inside, new byte[] {7})), source, batch);
+        source.write(batch);
+      }
+      var sent = directory.resolve("sent");
+      install(target, SnapshotHeader.decode(build(source, sent).files().header()), sent);
+      var data = new DataReads(target);
+      assertThat(Receipt.find(data, outside)).isNull();
+      StoredReceipts.rotate(target);
+      assertThat(Receipt.find(data, inside)).containsExactly(7);
+      StoredReceipts.rotate(target);
+      assertThat(Receipt.find(data, inside)).isNull();
+    }
   }
 }

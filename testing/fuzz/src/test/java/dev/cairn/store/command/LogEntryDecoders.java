@@ -1,10 +1,13 @@
 package dev.cairn.store.command;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.engine.replicated.ReadSet;
+import dev.cairn.engine.replicated.Receipt;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.fuzz.Decoder;
@@ -49,6 +52,10 @@ public final class LogEntryDecoders {
                 Samples.SAFE_POINTS, new WriteCommand.Mutate(mutations)),
             new WriteCommand.CompareAndSwap(family, key, null, value),
             new WriteCommand.CompareAndSwap(family, key, value, value, RawFormat.V2, 1_000),
+            new WriteCommand.Guarded(
+                new ReadSet(List.of(KeyRange.ALL), RawFormat.V2, 1_000, key),
+                new WriteCommand.Mutate(List.of(new Mutation.Put(family, key, key))),
+                List.of(new Receipt(Key.of(key), key))),
             new WriteCommand.DeleteExpired(family, List.of(key), RawFormat.V1TTL, 1_000))
         .map(command -> WriteCodec.encode(command, Samples.REGION))
         .toList();

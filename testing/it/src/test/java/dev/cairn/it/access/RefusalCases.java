@@ -102,7 +102,7 @@ abstract class RefusalCases {
   @ValueSource(booleans = {false, true})
   void everyClientSeesTheRefusalOfAnInvalidRequest(boolean forwarded) {
     var channel = cluster().storeChannel("admin", forwarded);
-    var unsupported = "(GC|Import|RawCoprocessor)Request";
+    var unsupported = "(GC|Import)Request";
     var commands =
         commands().stream()
             .filter(command -> !command.getDescriptorForType().getName().matches(unsupported))

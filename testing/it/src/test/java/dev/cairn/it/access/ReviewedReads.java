@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 /// handler changes no data, lock, setting or schedule.
 final class ReviewedReads {
   /// CheckTxnStatus, CheckSecondaryLocks and ResolveLock lose their effects; `RolesIT` tests that.
+  /// RawCoprocessor becomes read-only; `AllFeaturesIT` tests that.
   static final List<String> STORE =
       Stream.of(
               names("grpc.health.v1.Health/", "Check Watch"),
@@ -19,7 +20,8 @@ final class ReviewedReads {
                   "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus CheckSecondaryLocks"
                       + " ResolveLock"),
               names("cdcpb.ChangeData/", "EventFeed EventFeedV2"),
-              names("tikvpb.Tikv/Raw", "Get BatchGet GetKeyTTL Scan BatchScan Checksum"),
+              names(
+                  "tikvpb.Tikv/Raw", "Get BatchGet GetKeyTTL Scan BatchScan Checksum Coprocessor"),
               names("GET /", "status livez ready metrics"))
           .flatMap(List::stream)
           .toList();
@@ -28,7 +30,7 @@ final class ReviewedReads {
       names(
           "",
           "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus CheckSecondaryLocks ResolveLock"
-              + " RawGet RawBatchGet RawScan RawBatchScan GetHealthFeedback Empty Coprocessor");
+              + " RawGet RawBatchGet RawScan RawBatchScan GetHealthFeedback Empty Coprocessor RawCoprocessor");
 
   /// Tso advances the timestamp, and the first load of a keyspace splits Regions at its bounds.
   /// Every reader needs both.

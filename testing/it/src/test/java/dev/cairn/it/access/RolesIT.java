@@ -163,6 +163,29 @@ final class RolesIT extends RefusalCases {
         .until(() -> busyReason("two", 2, forwarded), String::isEmpty);
   }
 
+  @Test
+  void aCallThatAQuotaDelaysKeepsItsCaller() {
+    var module = Path.of("../../clients/examples/functions/pop.wat").toAbsolutePath().toString();
+    assertThat(cluster.cairn("admin", "function", "deploy", "--allow=two", "pop", module))
+        .startsWith("0 ");
+    assertThat(cluster.cairn("admin", "function", "deploy", "pop", module))
+        .contains("repeat --allow");
+    assertThat(cluster.cairn("admin", "ctl", "quota", "set", "--function", "pop", "10"))
+        .startsWith("0 ");
+    try (var client = cluster.client("two", "two")) {
+      RealCluster.awaiting("throttling")
+          .until(() -> {
+            for (int i = 0; i < 20; i++) {
+              client.raw().put("item", "v");
+              assertThat(client.functions().call("pop", "item", "")).isEqualTo("v");
+            }
+            return cluster.cairn("admin", "ctl", "quota").contains("yes");
+          });
+    } finally {
+      cluster.cairn("admin", "ctl", "quota", "delete", "--function", "pop");
+    }
+  }
+
   /// Sends a write that costs hundreds of request units and changes nothing.
   private static String busyReason(String name, int keyspace, boolean forwarded) {
     var key = RolesCluster.key('r', keyspace, "absent".repeat(1000));

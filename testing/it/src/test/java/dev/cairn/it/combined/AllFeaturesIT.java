@@ -39,6 +39,7 @@ final class AllFeaturesIT {
   private final long seed = Long.getLong("it.seed", System.nanoTime());
   private final Duration length = Duration.ofMinutes(Long.getLong("it.combined.minutes", 0));
   private final Settings settings = new Settings(seed);
+  private String finalCount;
   private final Progress progress = new Progress();
   private final Map<Keyspace, History> histories =
       Map.of(Keyspace.SHARED, new History(), Keyspace.TENANT, new History());
@@ -83,6 +84,12 @@ final class AllFeaturesIT {
     }
     RealCluster.awaiting("the Regions are split").until(cluster::split);
     backups.startLog();
+    cluster.cairnUntilDone(
+        "function",
+        "deploy",
+        "--allow=reader",
+        "pop",
+        Path.of("../../clients/examples/functions/pop.wat").toAbsolutePath().toString());
   }
 
   private void runLoad(Network network, SecuredCluster cluster, Backups backups)
@@ -116,6 +123,7 @@ final class AllFeaturesIT {
 
       nemesis.await("quotas are charged", cluster::hasChargedQuotas, charged -> charged);
       load.stop();
+      finalCount = load.functionCounter().settle(shared);
       // These reads also remove the abandoned locks, which would delay the flush.
       for (var keyspace : Keyspace.values()) {
         long from = History.now();
@@ -167,9 +175,11 @@ final class AllFeaturesIT {
     cluster.replace();
     var atEnd = restore(cluster, backups, restorePoints.getLast(), "");
     BulkImport.assertPresent(cluster);
+    assertThat(atEnd.get(Keyspace.SHARED).raw()).containsEntry(FunctionCounter.KEY, finalCount);
     assertThat(cluster.cairn("ctl", "quota"))
-        .containsPattern("tenant +3000")
-        .containsPattern("reader +- +100");
+        .containsPattern("tenant +- +3000")
+        .containsPattern("reader +- +- +100");
+    assertThat(cluster.cairn("function", "list")).containsPattern("pop .* reader");
     var inPast = restore(cluster, backups, restorePoints.getFirst(), PAST);
     assertThat(cluster.servers().members()).allMatch(member -> member.process().isAlive());
     assertConsistent();

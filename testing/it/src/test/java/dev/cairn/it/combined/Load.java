@@ -30,6 +30,7 @@ final class Load implements AutoCloseable {
   private final Progress progress;
   private final SplittableRandom random;
   private final Map<ClientKey, CairnClient> clients = new HashMap<>();
+  private final FunctionCounter functionCounter = new FunctionCounter();
   private final Pacer pacer = new Pacer();
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -58,6 +59,9 @@ final class Load implements AutoCloseable {
 
     var raw = addWorkloads(Keyspace.SHARED, List.of(Role.WRITER, Role.ADMIN, Role.READER));
     addWorkloads(Keyspace.TENANT, List.of(Role.TENANT));
+    add(Role.WRITER, Keyspace.SHARED, RAW_PAUSE, functionCounter::increments);
+    add(Role.READER, Keyspace.SHARED, PAUSE.multipliedBy(3), FunctionCounter::reads);
+    add(Role.TENANT, Keyspace.SHARED, PAUSE.multipliedBy(3), FunctionCounter::denials);
     var counter = new LockedCounter();
     add(Role.WRITER, Keyspace.SHARED, PAUSE, counter::workload);
     add(Role.ADMIN, Keyspace.SHARED, PAUSE, counter::workload);
@@ -154,6 +158,10 @@ final class Load implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", e);
     }
+  }
+
+  FunctionCounter functionCounter() {
+    return functionCounter;
   }
 
   /// Fails if a thread has failed.

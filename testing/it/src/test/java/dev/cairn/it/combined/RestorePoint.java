@@ -71,6 +71,7 @@ record RestorePoint(
     assertThat(restored.transactional())
         .as("the transactional data of %s, restored to %d", keyspace, ts)
         .containsExactlyInAnyOrderEntriesOf(transactional.get(keyspace));
-    assertThat(restored.raw().keySet()).allMatch(key -> key.startsWith(Registers.RAW));
+    assertThat(restored.raw().keySet())
+        .allMatch(key -> key.startsWith(Registers.RAW) || key.equals(FunctionCounter.KEY));
   }
 }

@@ -52,7 +52,9 @@ record User(
       var name =
           pair.keyString().contains(LockedCounter.PREFIX)
               ? HexFormat.of().formatHex(pair.value())
-              : Values.name(pair.valueString());
+              : pair.keyString().endsWith(FunctionCounter.KEY)
+                  ? pair.valueString()
+                  : Values.name(pair.valueString());
       if (names.put(pair.keyString(), name) != null) {
         throw new AssertionError("a scan returned " + pair.keyString() + " twice");
       }

@@ -1,6 +1,7 @@
 package dev.cairn.it.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.client.Range;
@@ -65,6 +66,7 @@ abstract class RollingUpgradeScenario {
       ctl("format-level hold " + release.level());
       assertWatchedAcross(() -> upgrade(stores.get(2), load));
       assertReleasedLevel();
+      assertThatThrownBy(this::increment).hasMessageContaining("need format level 3");
       var pd = cluster.pdLeader();
       downgrade(stores.get(0), load);
       downgrade(pd, load);
@@ -77,6 +79,7 @@ abstract class RollingUpgradeScenario {
           .until(() -> ctl("format-level").contains("active " + FormatLevel.SUPPORTED));
       awaitGcRounds();
       load.awaitProgress();
+      assertThat(increment()).isEqualTo(1);
       load.stop();
       load.verify(cluster);
       afterLoad(load);
@@ -108,6 +111,12 @@ abstract class RollingUpgradeScenario {
           .hasToString("[watched=1]");
     }
     ctl("config set gc-life-time 30s");
+  }
+
+  private long increment() {
+    try (var client = CairnClients.patient(cluster.pdAddresses()).connect()) {
+      return client.functions().add("counter", 1);
+    }
   }
 
   /// Starts features that only this release has.

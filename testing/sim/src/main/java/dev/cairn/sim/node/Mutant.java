@@ -63,7 +63,9 @@ public enum Mutant {
   FEED_VALUE_LOST("a change feed loses the long value of a prewrite that overlaps its scan"),
   FEED_RESOLVED_EARLY("a change feed's resolved ts ignores max_ts and in-memory locks"),
   FEED_ROLLBACK_LOST("a change feed omits a rollback at another transaction's commit ts"),
-  LOCK_NOT_GUARDED("a lock holder checks its lease by its own clock only");
+  LOCK_NOT_GUARDED("a lock holder checks its lease by its own clock only"),
+  RECEIPT_LOST("a function call is applied without its receipt"),
+  READS_UNCHECKED("a function call is applied although what it read has changed");
 
   private final String description;
   private final boolean needsTransactions;

@@ -18,6 +18,8 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.ReplicatedKv;
+import dev.cairn.functions.run.FunctionScheduler;
+import dev.cairn.functions.run.KeyFormat;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.Transport;
@@ -78,6 +80,7 @@ public final class StoreNode implements RaftEndpoint {
     private @Nullable SimTxnService txnService;
     private @Nullable StoreBackup backup;
     private @Nullable FeedWorker feeds;
+    private @Nullable FunctionScheduler functions;
 
     Incarnation(SimProcess process, KeyIndexes indexes) {
       this.process = process;
@@ -260,6 +263,8 @@ public final class StoreNode implements RaftEndpoint {
           FEED_RESOLVED_EARLY,
           FEED_ROLLBACK_LOST,
           LOCK_NOT_GUARDED,
+          RECEIPT_LOST,
+          READS_UNCHECKED,
           NO_INITIAL_SCAN ->
           store;
     };
@@ -282,6 +287,22 @@ public final class StoreNode implements RaftEndpoint {
       current.net.execute(() -> work.accept(kv));
     }
     return true;
+  }
+
+  /// The function scheduler, which is created on first use. Call it within [#serve].
+  public FunctionScheduler functions(ReplicatedKv kv) {
+    var current = Objects.requireNonNull(incarnation);
+    if (current.functions == null) {
+      var env = current.process.env();
+      current.functions =
+          new FunctionScheduler(
+              new GuardMutant(kv, cluster.mutant()),
+              env.loops().pool("function", 2, 1_000, this::onFatal),
+              new KeyFormat(RawFormat.V1, Integer.MAX_VALUE),
+              env.clock(),
+              this::onFatal);
+    }
+    return current.functions;
   }
 
   /// Like [#serve], with the transaction service, which is created on first use.

@@ -58,6 +58,7 @@ public final class SimulationReport {
               "%,d register operations (%d with unknown outcome)",
               stats.operations(),
               stats.unknown());
+      case FUNCTION -> String.format(Locale.ROOT, "%,d increments", stats.transactions());
       case TXN, FEED, LOCK -> String.format(Locale.ROOT, "%,d transactions", stats.transactions());
       case SAGA ->
           String.format(Locale.ROOT, "%,d sagas and TCC transactions", stats.transactions());

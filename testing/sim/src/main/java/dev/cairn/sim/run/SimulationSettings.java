@@ -61,6 +61,9 @@ public record SimulationSettings(
     if (other == Mutant.LOCK_NOT_GUARDED) {
       return WorkloadKind.LOCK;
     }
+    if (other == Mutant.RECEIPT_LOST || other == Mutant.READS_UNCHECKED) {
+      return WorkloadKind.FUNCTION;
+    }
     if (other.needsFeeds()) {
       return WorkloadKind.FEED;
     }

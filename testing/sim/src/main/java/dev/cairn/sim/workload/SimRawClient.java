@@ -19,6 +19,8 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.functions.run.Call;
+import dev.cairn.functions.run.CallOutcome;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.sim.history.RegisterCall;
@@ -95,12 +97,20 @@ public final class SimRawClient {
     return retry(deadline -> attemptDeleteRange(range, deadline), false);
   }
 
+  /// Calls a function, and repeats that after an unknown outcome too. Empty after the timeout.
+  Optional<String> call(Call call) {
+    return retry(deadline -> attemptCall(call, deadline), true)
+            instanceof RegisterOutcome.Read(var result)
+        ? result
+        : Optional.empty();
+  }
+
   /// Who served the last successful operation.
   Server lastServer() {
     return lastServer;
   }
 
-  private RegisterOutcome retry(Function<CallDeadline, Attempt> attempt, boolean isRead) {
+  private RegisterOutcome retry(Function<CallDeadline, Attempt> attempt, boolean isRepeatable) {
     var deadline = router.deadlineIn(OPERATION_TIMEOUT);
     while (!deadline.expired()) {
       switch (attempt.apply(deadline)) {
@@ -108,7 +118,7 @@ public final class SimRawClient {
           return outcome;
         }
         case Attempt.Undetermined _ -> {
-          if (!isRead) {
+          if (!isRepeatable) {
             return new RegisterOutcome.Unknown();
           }
         }
@@ -162,6 +172,24 @@ public final class SimRawClient {
     var deletion =
         new Mutation.DeleteRange(ColumnFamily.DEFAULT, range.start().bytes(), end.bytes());
     return write(router.leader(cached), deadline, new WriteCommand.Mutate(List.of(deletion)));
+  }
+
+  private Attempt attemptCall(Call call, CallDeadline deadline) {
+    var key = call.ranges().getFirst().start();
+    var cached = router.cached(key);
+    if (cached == null) {
+      return lookUp(key);
+    }
+    var target = router.replica(cached, ReadMode.LEADER, deadline);
+    var node = cluster.nodeOf(target.store());
+    return send(
+        target,
+        deadline,
+        (kv, done) ->
+            Objects.requireNonNull(node)
+                .functions(kv)
+                .submit(
+                    context(target), call, () -> false, outcome -> done.accept(reply(outcome))));
   }
 
   private Attempt lookUp(Key key) {
@@ -222,6 +250,15 @@ public final class SimRawClient {
         target,
         deadline,
         (kv, done) -> kv.write(context(target), command, outcome -> done.accept(reply(outcome))));
+  }
+
+  private static Reply reply(CallOutcome outcome) {
+    return switch (outcome) {
+      case CallOutcome.Returned(var result) ->
+          new Reply.Success(new RegisterOutcome.Read(text(result.getValue().toByteArray())));
+      case CallOutcome.Failed(var reason, _) -> throw new IllegalStateException(reason);
+      case CallOutcome.Refused(var error) -> new Reply.Failure(error);
+    };
   }
 
   private static Reply reply(WriteOutcome outcome) {

@@ -16,7 +16,9 @@ public enum WorkloadKind {
   /// Transactions, and watches whose changes are replayed.
   FEED,
   /// A counter under a lock whose holders stall.
-  LOCK;
+  LOCK,
+  /// Counters whose `add` calls are retried and repeated.
+  FUNCTION;
 
   /// The value of `--workload`, such as `txn`.
   public String label() {

@@ -42,6 +42,7 @@ public final class WorkloadRunner {
   private final RunHistory histories;
   private final List<String> keys = new ArrayList<>();
   private final NavigableMap<Long, Long> lockedIncrements = new TreeMap<>();
+  private final FunctionCounters functionCounters = new FunctionCounters();
   private int nextClientNumber;
   private int running;
   private final Workload.Control control = new RunnerControl();
@@ -80,6 +81,8 @@ public final class WorkloadRunner {
           startFeeds(random.logUniform(THINK_MIN_BACKUP_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
       case LOCK ->
           startLocks(random.logUniform(THINK_MIN_SAGA_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
+      case FUNCTION ->
+          startFunctions(random.logUniform(THINK_MIN_NANOS, THINK_MAX_NANOS) * slowdown);
       case SAGA ->
           startSagas(random.logUniform(THINK_MIN_SAGA_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
     }
@@ -103,6 +106,17 @@ public final class WorkloadRunner {
   /// The watches of a run of [WorkloadKind#FEED].
   public Optional<FeedScenario> feeds() {
     return feeds;
+  }
+
+  private void startFunctions(long think) {
+    for (var machine : cluster.clients()) {
+      spawn(
+          machine.start(cluster::reportException),
+          new FunctionWorkload(
+              client(machine, think),
+              keys.stream().map(key -> key + "/counter").toList(),
+              functionCounters));
+    }
   }
 
   private void startLocks(long think) {
@@ -273,6 +287,7 @@ public final class WorkloadRunner {
         + backup.map(BackupScenario::commits).orElse(0)
         + feeds.map(FeedScenario::commits).orElse(0)
         + lockedIncrements.size()
+        + functionCounters.increments()
         + sagas.map(SagaScenario::runs).orElse(0);
   }
 
@@ -285,6 +300,7 @@ public final class WorkloadRunner {
   public void checkHistories(boolean isGraceful) {
     histories
         .findAnomaly(isGraceful)
+        .or(functionCounters::findAnomaly)
         .or(() -> sagas.flatMap(SagaScenario::findAnomaly))
         .ifPresent(found ->
             cluster.reportViolation(

@@ -95,7 +95,7 @@ final class MutantsTest {
       case NO_INITIAL_SCAN -> new Bound(20, Set.of(FaultKind.TRANSFER, FaultKind.KILL));
       case SAGA_NOT_FENCED, EARLY_CANCEL_FORGOTTEN, SAGA_WITHOUT_BARRIER -> new Bound(5, Set.of());
       case FEED_VALUE_LOST, FEED_RESOLVED_EARLY, FEED_ROLLBACK_LOST -> new Bound(20, Set.of());
-      case LOCK_NOT_GUARDED -> new Bound(5, Set.of());
+      case LOCK_NOT_GUARDED, RECEIPT_LOST, READS_UNCHECKED -> new Bound(5, Set.of());
       case ROLLBACK_LOST -> new Bound(30, Set.of(FaultKind.LOSS, FaultKind.PAUSE));
     };
   }

@@ -44,6 +44,7 @@ final class LibraryBoundaryTest {
                 "coprocessor..",
                 "client..",
                 "cdc..",
+                "functions..",
                 "backup..",
                 "server..",
                 "tools..",

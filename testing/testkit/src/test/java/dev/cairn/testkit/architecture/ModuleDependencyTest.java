@@ -20,7 +20,17 @@ import org.junit.jupiter.api.Test;
 /// Checks that each module uses only the modules that the table allows.
 final class ModuleDependencyTest {
   private static final String[] SERVER = {
-    "base", "raft", "engine", "net", "multiraft", "mvcc", "store", "coprocessor", "cdc", "backup"
+    "base",
+    "raft",
+    "engine",
+    "net",
+    "multiraft",
+    "mvcc",
+    "store",
+    "coprocessor",
+    "cdc",
+    "functions",
+    "backup"
   };
 
   /// The modules that each module may use. Generated code is covered by [LibraryBoundaryTest].
@@ -39,6 +49,7 @@ final class ModuleDependencyTest {
     table.put("dashboard", Set.of("pd", "engine", "net", "base"));
     table.put("coprocessor", Set.of("mvcc", "engine", "base"));
     table.put("client", Set.of("net", "base"));
+    table.put("functions", Set.of("engine", "base"));
     table.put("cdc", Set.of("store", "mvcc", "engine", "base"));
     table.put("backup", Set.of("store", "mvcc", "client", "engine", "net", "base"));
     table.put("server", Set.of(SERVER));

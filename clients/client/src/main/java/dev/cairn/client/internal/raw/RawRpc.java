@@ -14,6 +14,8 @@ import kvproto.kvrpcpb.RawBatchPutRequest;
 import kvproto.kvrpcpb.RawBatchPutResponse;
 import kvproto.kvrpcpb.RawCASRequest;
 import kvproto.kvrpcpb.RawCASResponse;
+import kvproto.kvrpcpb.RawCoprocessorRequest;
+import kvproto.kvrpcpb.RawCoprocessorResponse;
 import kvproto.kvrpcpb.RawDeleteRangeRequest;
 import kvproto.kvrpcpb.RawDeleteRangeResponse;
 import kvproto.kvrpcpb.RawDeleteRequest;
@@ -111,6 +113,15 @@ public record RawRpc<Q, R>(
           RawDeleteRangeResponse::hasRegionError,
           RawDeleteRangeResponse::getRegionError,
           RawDeleteRangeResponse::getError);
+
+  static RawRpc<RawCoprocessorRequest, RawCoprocessorResponse> function(boolean isWrite) {
+    return new RawRpc<>(
+        TikvGrpc.getRawCoprocessorMethod(),
+        isWrite,
+        RawCoprocessorResponse::hasRegionError,
+        RawCoprocessorResponse::getRegionError,
+        RawCoprocessorResponse::getError);
+  }
 
   private static String errorIn(List<KvPair> pairs) {
     for (var pair : pairs) {

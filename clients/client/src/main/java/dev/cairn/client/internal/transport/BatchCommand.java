@@ -64,6 +64,10 @@ record BatchCommand<Q, R>(
               Request.Builder::setRawBatchGet,
               Response::getRawBatchGet),
           raw(TikvGrpc.getRawScanMethod(), Request.Builder::setRawScan, Response::getRawScan),
+          raw(
+              TikvGrpc.getRawCoprocessorMethod(),
+              Request.Builder::setRawCoprocessor,
+              Response::getRawCoprocessor),
           raw(TikvGrpc.getRawPutMethod(), Request.Builder::setRawPut, Response::getRawPut),
           raw(
               TikvGrpc.getRawBatchPutMethod(),

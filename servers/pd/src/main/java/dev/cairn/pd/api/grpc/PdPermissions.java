@@ -101,6 +101,8 @@ final class PdPermissions {
           .with(Permission.INSPECT, "cairnpb.Definitions/", "GetDefinitions")
           .with(Permission.INSPECT, "diagnosticspb.Diagnostics/", "server_info")
           .with(Permission.MEMBER, "cairnpb.Quota/", "QuotaHeartbeat")
+          .with(Permission.INSPECT, "cairnpb.FunctionCatalog/", "ListFunctions")
+          .with(Permission.MEMBER, "cairnpb.FunctionCatalog/", "FunctionHeartbeat")
           .with(Permission.MEMBER, "cairnpb.LogBackupTask/", "LogTaskHeartbeat");
 
   /// The routes of the peer port.

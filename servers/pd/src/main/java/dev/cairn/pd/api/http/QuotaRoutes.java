@@ -7,6 +7,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.service.function.FunctionCatalog;
 import dev.cairn.pd.service.keyspace.KeyspaceException;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.resourcegroup.ResourceControl;
@@ -21,6 +22,8 @@ import kvproto.cairnpb.Tenant;
 /// POST /quotas          {"name" or "keyspace": "shop", "ru_per_sec": 1000}
 /// POST /quotas/delete   {"name" or "keyspace": "shop"}
 /// ```
+///
+/// `"function"` limits the calls of one function, alone or together with `"name"`.
 record QuotaRoutes(ResourceControl control, KeyspaceManager keyspaces, PlacementDriver driver) {
   void register(JsonRouter router) {
     router.get("/quotas", _ -> list());
@@ -35,13 +38,17 @@ record QuotaRoutes(ResourceControl control, KeyspaceManager keyspaces, Placement
     for (var quota : TenantQuota.decode(control.etcd().list(TenantQuota.DIRECTORY))) {
       var tenant = quota.tenant();
       var usage = control.quotas().usage(tenant);
-      var entry =
-          tenant.hasName()
-              ? out.addObject().put("name", tenant.getName())
-              : out.addObject()
-                  .put(
-                      "keyspace",
-                      names.getOrDefault(tenant.getKeyspace(), "id " + tenant.getKeyspace()));
+      var entry = out.addObject();
+      if (tenant.hasName()) {
+        entry.put("name", tenant.getName());
+      }
+      if (tenant.hasKeyspace()) {
+        entry.put(
+            "keyspace", names.getOrDefault(tenant.getKeyspace(), "id " + tenant.getKeyspace()));
+      }
+      if (!tenant.getFunction().isEmpty()) {
+        entry.put("function", tenant.getFunction());
+      }
       entry
           .put("ru_per_sec", quota.unitsPerSecond())
           .put("used_ru_per_sec", usage.getUnitsPerSecond())
@@ -77,7 +84,21 @@ record QuotaRoutes(ResourceControl control, KeyspaceManager keyspaces, Placement
         : HttpApi.error(HttpStatus.NOT_FOUND, "there is no such quota");
   }
 
+  private static Tenant functionTenant(JsonNode body) {
+    var tenant = Tenant.newBuilder().setFunction(body.path("function").asText());
+    if (!tenant.getFunction().matches(FunctionCatalog.NAME) || body.path("keyspace").isTextual()) {
+      throw new IllegalArgumentException(
+          "a quota for a function needs its valid name, and takes a certificate name but no keyspace");
+    }
+    return body.path("name").isTextual()
+        ? tenant.setName(body.path("name").asText()).build()
+        : tenant.build();
+  }
+
   private Tenant tenant(JsonNode body) {
+    if (body.path("function").isTextual()) {
+      return functionTenant(body);
+    }
     if (body.path("name").isTextual() == body.path("keyspace").isTextual()) {
       throw new IllegalArgumentException("give either a certificate name or a keyspace");
     }

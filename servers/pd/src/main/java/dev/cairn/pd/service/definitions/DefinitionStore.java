@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.label.LabelJson;
@@ -14,6 +15,7 @@ import dev.cairn.pd.schedule.rule.PlacementRule;
 import dev.cairn.pd.schedule.rule.RuleBundle;
 import dev.cairn.pd.schedule.rule.RuleSet;
 import dev.cairn.pd.service.etcd.BlockingEtcd;
+import dev.cairn.pd.service.function.FunctionCatalog;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.resourcegroup.ResourceGroups;
 import dev.cairn.pd.service.resourcegroup.TenantQuota;
@@ -21,6 +23,7 @@ import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
 import kvproto.cairnpb.Definition;
+import kvproto.cairnpb.FunctionDefinition;
 import kvproto.cairnpb.GetDefinitionsResponse;
 import kvproto.keyspacepb.KeyspaceMeta;
 import kvproto.mvccpb.KeyValue;
@@ -33,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | `resource group` | [ResourceGroups#label] | the protobuf message, in Base64 |
 /// | `quota` | [TenantQuota#id] | request units per second |
+/// | `function` | its name | the `FunctionDefinition`, in Base64 |
 /// | `placement rule group` | the group | a [RuleBundle] as JSON |
 /// | `Region label rule` | the rule | see [LabelJson] |
 ///
@@ -41,11 +45,13 @@ import org.jspecify.annotations.Nullable;
 public final class DefinitionStore {
   private static final String RESOURCE_GROUP = "resource group";
   private static final String QUOTA = "quota";
+  private static final String FUNCTION = "function";
   private static final String RULE_GROUP = "placement rule group";
   private static final String LABEL_RULE = "Region label rule";
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final BlockingEtcd etcd;
+  private final FunctionCatalog functions;
   private final PlacementDriver driver;
   private final KeyspaceManager keyspaces;
   private volatile @Nullable Encoded latest;
@@ -54,6 +60,7 @@ public final class DefinitionStore {
       List<KeyspaceMeta> keyspaces,
       List<KeyValue> groups,
       List<KeyValue> quotas,
+      List<FunctionDefinition> functions,
       RuleSet rules,
       List<LabelRule> labels) {}
 
@@ -62,6 +69,7 @@ public final class DefinitionStore {
 
   public DefinitionStore(BlockingEtcd etcd, PlacementDriver driver, KeyspaceManager keyspaces) {
     this.etcd = etcd;
+    this.functions = new FunctionCatalog(etcd);
     this.driver = driver;
     this.keyspaces = keyspaces;
   }
@@ -73,6 +81,7 @@ public final class DefinitionStore {
             keyspaces.listFrom(0),
             etcd.list(ResourceGroups.DIRECTORY),
             etcd.list(TenantQuota.DIRECTORY),
+            functions.list(),
             driver.inspect(scheduling -> scheduling.rules().effectiveRules()),
             driver.inspect(scheduling -> scheduling.labels().rules()));
     var known = latest;
@@ -94,6 +103,13 @@ public final class DefinitionStore {
                 Base64.getEncoder().encodeToString(group.toByteArray())));
     for (var quota : TenantQuota.decode(sources.quotas)) {
       add(out, QUOTA, TenantQuota.id(quota.tenant()), Long.toString(quota.unitsPerSecond()));
+    }
+    for (var function : sources.functions) {
+      add(
+          out,
+          FUNCTION,
+          function.getName(),
+          Base64.getEncoder().encodeToString(function.toByteArray()));
     }
     // The default rule's group comes last: it can be empty only once others cover all keys.
     var groups = new LinkedHashSet<>(RuleBundle.groupNames(sources.rules));
@@ -143,6 +159,7 @@ public final class DefinitionStore {
       case RESOURCE_GROUP ->
           putGroup(ResourceGroups.decode(ByteString.copyFrom(Base64.getDecoder().decode(value))));
       case QUOTA -> TenantQuota.parse(definition.getId(), value).save(etcd);
+      case FUNCTION -> putFunction(Base64.getDecoder().decode(value));
       case RULE_GROUP -> putBundle(RuleBundle.parse(definition.getId(), parse(value)));
       case LABEL_RULE -> putLabelRule(parse(value));
       default -> throw new IllegalArgumentException("this release does not know its kind");
@@ -157,6 +174,14 @@ public final class DefinitionStore {
     etcd.put(
         ByteString.copyFromUtf8(ResourceGroups.key(group.getKeyspaceId(), group.getName())),
         group.toByteString());
+  }
+
+  private void putFunction(byte[] definition) {
+    try {
+      var _ = functions.deploy(FunctionDefinition.parseFrom(definition));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalArgumentException("it is not a valid definition", e);
+    }
   }
 
   private void putBundle(RuleBundle bundle) {

@@ -2,8 +2,10 @@ package dev.cairn.pd.service.resourcegroup;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.pd.service.etcd.BlockingEtcd;
+import dev.cairn.pd.service.function.FunctionCatalog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import kvproto.cairnpb.Tenant;
 import kvproto.mvccpb.KeyValue;
@@ -13,12 +15,16 @@ import kvproto.mvccpb.KeyValue;
 /// ```
 /// /cairn/quota/name/COMMON_NAME
 /// /cairn/quota/keyspace/ID
+/// /cairn/quota/function/NAME[/name/COMMON_NAME]
 /// ```
 public record TenantQuota(Tenant tenant, long unitsPerSecond) {
   public static final String DIRECTORY = "/cairn/quota/";
 
   private static final Pattern ID =
-      Pattern.compile("name/(\\P{Cc}{1,256})|keyspace/(0|[1-9][0-9]{0,7})");
+      Pattern.compile(
+          "name/(\\P{Cc}{1,256})|keyspace/(0|[1-9][0-9]{0,7})|function/("
+              + FunctionCatalog.NAME
+              + ")(?:/name/(\\P{Cc}{1,256}))?");
   private static final Pattern RATE = Pattern.compile("[1-9][0-9]{0,11}");
 
   /// Throws [IllegalArgumentException] if the [#id] or the rate is invalid.
@@ -26,16 +32,17 @@ public record TenantQuota(Tenant tenant, long unitsPerSecond) {
     var parts = ID.matcher(id);
     if (!parts.matches()) {
       throw new IllegalArgumentException(
-          "a quota needs a keyspace, or a certificate name of 1 to 256 printable characters");
+          "a quota needs a keyspace, a function's name, or a certificate name of 1 to 256 printable characters");
     }
     if (!RATE.matcher(rate).matches()) {
       throw new IllegalArgumentException(
           "the request units per second must be a whole number from 1 to 999999999999");
     }
-    var tenant =
-        parts.group(1) == null
-            ? Tenant.newBuilder().setKeyspace(Integer.parseInt(parts.group(2)))
-            : Tenant.newBuilder().setName(parts.group(1));
+    var tenant = Tenant.newBuilder();
+    Optional.ofNullable(parts.group(1)).ifPresent(tenant::setName);
+    Optional.ofNullable(parts.group(2)).map(Integer::valueOf).ifPresent(tenant::setKeyspace);
+    Optional.ofNullable(parts.group(3)).ifPresent(tenant::setFunction);
+    Optional.ofNullable(parts.group(4)).ifPresent(tenant::setName);
     return new TenantQuota(tenant.build(), Long.parseLong(rate));
   }
 
@@ -54,6 +61,11 @@ public record TenantQuota(Tenant tenant, long unitsPerSecond) {
 
   /// The tenant's key within the [#DIRECTORY].
   public static String id(Tenant tenant) {
+    if (!tenant.getFunction().isEmpty()) {
+      return "function/"
+          + tenant.getFunction()
+          + (tenant.hasName() ? "/name/" + tenant.getName() : "");
+    }
     return tenant.hasName() ? "name/" + tenant.getName() : "keyspace/" + tenant.getKeyspace();
   }
 

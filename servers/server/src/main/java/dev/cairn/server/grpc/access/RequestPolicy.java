@@ -1,5 +1,6 @@
 package dev.cairn.server.grpc.access;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.Region;
@@ -11,12 +12,14 @@ import dev.cairn.server.rpc.RpcTable;
 import dev.cairn.server.txn.StatusQueries;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import kvproto.cairnpb.FunctionCall;
 import kvproto.errorpb.Error;
 import kvproto.errorpb.RegionNotFound;
 import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
 import kvproto.kvrpcpb.CheckTxnStatusRequest;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.PessimisticRollbackRequest;
+import kvproto.kvrpcpb.RawCoprocessorRequest;
 import kvproto.kvrpcpb.ResolveLockRequest;
 import kvproto.kvrpcpb.ResolveLockResponse;
 
@@ -103,7 +106,17 @@ public record RequestPolicy(RawFormat format, LongFunction<Optional<Region>> led
       case CheckTxnStatusRequest check -> new Verdict.Serve(StatusQueries.of(check));
       case CheckSecondaryLocksRequest check -> new Verdict.Serve(StatusQueries.of(check));
       case ResolveLockRequest _ -> IGNORE_RESOLVE;
+      case RawCoprocessorRequest call -> readOnly(call);
       default -> new Verdict.Serve(request);
     };
+  }
+
+  private static Verdict readOnly(RawCoprocessorRequest call) {
+    try {
+      var input = FunctionCall.newBuilder().mergeFrom(call.getData()).setReadOnly(true).build();
+      return new Verdict.Serve(call.toBuilder().setData(input.toByteString()).build());
+    } catch (InvalidProtocolBufferException _) {
+      return new Verdict.Deny();
+    }
   }
 }

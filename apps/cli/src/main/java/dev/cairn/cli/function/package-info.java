@@ -1,0 +1,5 @@
+/// `cairn function`.
+@NullMarked
+package dev.cairn.cli.function;
+
+import org.jspecify.annotations.NullMarked;

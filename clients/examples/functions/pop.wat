@@ -1,0 +1,22 @@
+;; Deletes the first pair of the call's range, and returns its value.
+(module
+  (import "cairn" "key" (func $key (param i32 i32 i32) (result i32)))
+  (import "cairn" "seek" (func $seek (param i32 i32 i32 i32) (result i32)))
+  (import "cairn" "get" (func $get (param i32 i32 i32 i32) (result i32)))
+  (import "cairn" "delete" (func $delete (param i32 i32)))
+  (import "cairn" "result" (func $result (param i32 i32)))
+  (import "cairn" "fail" (func $fail (param i32 i32)))
+  ;; The key is at 1024, and the value at 16384.
+  (memory 1)
+  (data (i32.const 0) "the queue is empty")
+  (data (i32.const 32) "the item is too large")
+  (func (export "call") (local $keyLength i32) (local $valueLength i32)
+    (local.set $keyLength (call $key (i32.const 0) (i32.const 1024) (i32.const 8192)))
+    (local.set $keyLength (call $seek (i32.const 1024) (local.get $keyLength) (i32.const 1024) (i32.const 8192)))
+    (if (i32.lt_s (local.get $keyLength) (i32.const 0))
+      (then (call $fail (i32.const 0) (i32.const 18))))
+    (local.set $valueLength (call $get (i32.const 1024) (local.get $keyLength) (i32.const 16384) (i32.const 32768)))
+    (if (i32.gt_u (local.get $valueLength) (i32.const 32768))
+      (then (call $fail (i32.const 32) (i32.const 21))))
+    (call $delete (i32.const 1024) (local.get $keyLength))
+    (call $result (i32.const 16384) (local.get $valueLength))))

@@ -1,0 +1,22 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>dev.cairn</groupId><artifactId>cairn</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>cairn-functions</artifactId>
+  <dependencies>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-engine</artifactId></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-proto</artifactId></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-base</artifactId></dependency>
+    <dependency><groupId>com.dylibso.chicory</groupId><artifactId>wasm</artifactId></dependency>
+    <dependency><groupId>com.dylibso.chicory</groupId><artifactId>runtime</artifactId></dependency>
+    <dependency><groupId>com.dylibso.chicory</groupId><artifactId>compiler</artifactId></dependency>
+    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-base</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.dylibso.chicory</groupId><artifactId>wabt</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,47 @@
+package dev.cairn.functions.run;
+
+import com.google.common.hash.Hashing;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.functions.StoreFunction;
+import java.util.List;
+import java.util.function.Consumer;
+import kvproto.cairnpb.FunctionCall;
+
+/// A request to run a function.
+///
+/// @param ranges the keys that it may use, as in the request: at least one, all in one keyspace
+/// @param caller the name in the caller's certificate; empty without one
+/// @param onExpired gets the stored key of each expired pair that the call passes
+public record Call(
+    String name,
+    StoreFunction function,
+    List<KeyRange> ranges,
+    FunctionCall input,
+    String caller,
+    Consumer<Key> onExpired) {
+  public Call {
+    ranges = List.copyOf(ranges);
+  }
+
+  boolean needsReceipt() {
+    return !input.getReadOnly() && !input.getRequestId().isEmpty();
+  }
+
+  /// Tells a repeat of this call from another call with the same request id.
+  long fingerprint() {
+    var hasher =
+        Hashing.murmur3_128()
+            .newHasher()
+            .putInt(name.length())
+            .putUnencodedChars(name)
+            .putInt(caller.length())
+            .putUnencodedChars(caller)
+            .putInt(ranges.size());
+    for (var range : ranges) {
+      hasher.putInt(range.start().length()).putBytes(range.start().bytes());
+      hasher.putInt(range.end().length()).putBytes(range.end().bytes());
+    }
+    return hasher.putBytes(input.getArgument().asReadOnlyByteBuffer()).hash().asLong();
+  }
+}
