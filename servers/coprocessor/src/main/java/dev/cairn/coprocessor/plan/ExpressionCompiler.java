@@ -7,6 +7,7 @@ import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.ColumnReference;
 import dev.cairn.coprocessor.expression.Constant;
 import dev.cairn.coprocessor.expression.Expression;
+import dev.cairn.coprocessor.expression.FailsAsNull;
 import dev.cairn.coprocessor.expression.RetriedArgument;
 import dev.cairn.coprocessor.function.Functions;
 import dev.cairn.coprocessor.function.Truth;
@@ -38,6 +39,8 @@ public final class ExpressionCompiler {
   /// After an error in their argument, TiDB evaluates it with its row code for the whole batch.
   private static final Set<ScalarFuncSig> TIME_FIELDS =
       signatures("Hour|Minute|Second|MicroSecond|UnixTimestamp(Int|Dec)");
+
+  private static final Set<ScalarFuncSig> UNIX_TIMES = signatures("UnixTimestamp(Int|Dec)");
 
   /// Each level can double the work. Deeper conditional functions start with the row code.
   private static final int RETRY_DEPTH_MAX = 3;
@@ -215,10 +218,11 @@ public final class ExpressionCompiler {
         if (rowByRow && child.getTp() == ExprType.ScalarFunc) {
           argument = DateArgument.of(expr.getSig(), argument, context);
         }
+        if (TIME_FIELDS.contains(expr.getSig()) && !(neverVectorized && rowByRow)) {
+          argument = new RetriedArgument(argument, () -> compileRowByRow(child));
+        }
         arguments.add(
-            TIME_FIELDS.contains(expr.getSig()) && !(neverVectorized && rowByRow)
-                ? new RetriedArgument(argument, () -> compileRowByRow(child))
-                : argument);
+            UNIX_TIMES.contains(expr.getSig()) ? FailsAsNull.mark(argument, child) : argument);
       } else if (arguments.isEmpty()) {
         throw RequestException.malformed("a value list is the first argument of " + expr.getSig());
       } else if (child.getVal().isEmpty()) {

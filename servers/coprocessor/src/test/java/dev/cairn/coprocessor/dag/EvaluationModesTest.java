@@ -55,6 +55,32 @@ class EvaluationModesTest {
   }
 
   @Test
+  void theUnixTimeIsNullIfAFunctionInBetweenFailsAsNull() {
+    var date =
+        typed(DATETIME, ScalarFuncSig.MakeDate, call(ScalarFuncSig.AbsInt, column(1)), integer(1));
+    assertThat(
+            values(
+                new Table(BIGINT).add("" + Long.MIN_VALUE),
+                BIGINT,
+                call(ScalarFuncSig.UnixTimestampInt, date)))
+        .containsExactly("NULL");
+  }
+
+  @Test
+  void vectorizedEltEvaluatesAChosenStringForTheWholeBatch() {
+    var elt =
+        typed(
+            TEXT,
+            ScalarFuncSig.Elt,
+            column(1),
+            typed(TEXT, ScalarFuncSig.CastIntAsString, call(ScalarFuncSig.AbsInt, column(1))));
+    assertThat(values(new Table(BIGINT).add("" + Long.MIN_VALUE), TEXT, elt))
+        .containsExactly("NULL");
+    var both = new Table(BIGINT).add("" + Long.MIN_VALUE).add("1").query(Plans.projection(elt));
+    assertThat(both.returning(TEXT).response().getError().getCode()).isEqualTo(1690);
+  }
+
+  @Test
   void theUnixTimeOfAnOverflowingDecimalDateIsNull() {
     var day = Plans.constant(ExprType.String, TEXT, new byte[] {'D', 'A', 'Y'});
     var date = typed(TEXT, ScalarFuncSig.SubDateDecimalInt, column(1), integer(1), day);

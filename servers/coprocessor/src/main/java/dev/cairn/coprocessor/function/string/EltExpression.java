@@ -10,7 +10,8 @@ import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.type.SqlType;
 
-/// ELT, which evaluates for each row only the string that its first argument chooses.
+/// ELT, which evaluates only the strings that its first argument chooses. TiDB's vectorized code
+/// evaluates such a string for all rows, so any of them can fail.
 final class EltExpression implements Expression {
   private final Call call;
   private final Column result = new Column(STRING);
@@ -41,7 +42,7 @@ final class EltExpression implements Expression {
       int choice = (int) choices.getLong(remaining.get(0));
       chosen.setFiltered(remaining, row -> choices.getLong(row) == choice);
       remaining.setFiltered(remaining, row -> choices.getLong(row) != choice);
-      var values = call.argument(choice).evaluate(batch, chosen);
+      var values = call.argument(choice).evaluate(batch, call.rowByRow() ? chosen : rows);
       for (int i = 0; i < chosen.size(); i++) {
         result.copy(chosen.get(i), values, chosen.get(i));
       }

@@ -6,6 +6,7 @@ import dev.cairn.coprocessor.column.Rows;
 import dev.cairn.coprocessor.context.SqlException;
 import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.Expression;
+import dev.cairn.coprocessor.expression.FailsAsNull;
 import dev.cairn.coprocessor.expression.RetriedArgument;
 import dev.cairn.coprocessor.type.SqlType;
 import java.util.List;
@@ -26,7 +27,7 @@ final class LenientArgument implements Expression {
   }
 
   private LenientArgument(Expression argument, Substitute substitute) {
-    this.argument = argument;
+    this.argument = argument instanceof FailsAsNull(var inner) ? inner : argument;
     this.substitute = substitute;
     this.result = new Column(argument.type().evalType());
   }

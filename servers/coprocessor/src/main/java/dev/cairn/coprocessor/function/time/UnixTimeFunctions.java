@@ -4,6 +4,7 @@ import dev.cairn.coprocessor.context.SqlException;
 import dev.cairn.coprocessor.decimal.Decimal;
 import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.Expression;
+import dev.cairn.coprocessor.expression.FailsAsNull;
 import dev.cairn.coprocessor.expression.FunctionTable;
 import dev.cairn.coprocessor.expression.Row;
 import dev.cairn.coprocessor.time.DateTime;
@@ -58,7 +59,8 @@ final class UnixTimeFunctions {
 
   /// A time that daylight saving time skips counts as the end of the gap.
   private static Expression toInteger(Call call) {
-    var zeroIfInvalid = zeroIf(error -> error.code() == TimeErrors.WRONG_VALUE || givesZero(error));
+    var zeroIfInvalid =
+        zeroIf(error -> error.code() == TimeErrors.WRONG_VALUE || givesZero(call, error));
     return LenientArgument.wrap(call.expect(EvalType.INT, EvalType.DATETIME), zeroIfInvalid)
         .strict(row -> {
           var instant = TimeZones.instantOrTransition(row.dateTime(0), call.context().zone());
@@ -70,7 +72,8 @@ final class UnixTimeFunctions {
   private static Expression toDecimal(Call call) {
     int scale = fsp(call);
     return LenientArgument.wrap(
-            call.expect(EvalType.DECIMAL, EvalType.DATETIME), zeroIf(UnixTimeFunctions::givesZero))
+            call.expect(EvalType.DECIMAL, EvalType.DATETIME),
+            zeroIf(error -> givesZero(call, error)))
         .strict(row -> {
           var instant = row.dateTime(0).toInstant(call.context().zone());
           if (instant == null || !isInRange(instant)) {
@@ -92,7 +95,10 @@ final class UnixTimeFunctions {
   }
 
   /// TiDB ignores the error of the argument. With these errors, it does not mark the value as NULL.
-  private static boolean givesZero(SqlException error) {
+  private static boolean givesZero(Call call, SqlException error) {
+    if (call.argument(0) instanceof FailsAsNull) {
+      return false;
+    }
     return UNCONVERTIBLE_TEXT.contains(error.code())
         || NEGATION_OVERFLOW.matcher(String.valueOf(error.getMessage())).matches();
   }
