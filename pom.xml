@@ -30,6 +30,8 @@
     <module>clients/embedded</module>
     <module>testing/sim</module>
     <module>apps/tools</module>
+    <module>apps/cluster</module>
+    <module>apps/operator</module>
     <module>testing/testkit</module>
     <module>testing/fuzz</module>
     <module>apps/cli</module>
@@ -104,6 +106,10 @@
     <jazzer.version>0.30.0</jazzer.version>
     <tikv.client.version>3.3.5</tikv.client.version>
     <mariadb.version>3.5.11</mariadb.version>
+    <sshd.version>2.20.1</sshd.version>
+    <operator-sdk.version>5.3.2</operator-sdk.version>
+    <fabric8.version>7.6.1</fabric8.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
   </properties>
 
   <dependencyManagement>
@@ -202,6 +208,16 @@
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version></dependency>
       <dependency><groupId>org.tikv</groupId><artifactId>tikv-client-java</artifactId><version>${tikv.client.version}</version></dependency>
       <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>${mariadb.version}</version></dependency>
+      <dependency>
+        <groupId>dev.cairn</groupId>
+        <artifactId>cairn-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.sshd</groupId>
+        <artifactId>sshd-core</artifactId>
+        <version>${sshd.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

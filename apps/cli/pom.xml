@@ -4,9 +4,23 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.cairn</groupId><artifactId>cairn</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>cairn-cli</artifactId>
+
+  <properties>
+    <!-- Libraries that no server loads. The launcher adds them for the commands that manage a cluster. -->
+    <control.groups>org.apache.sshd,org.bouncycastle,io.javaoperatorsdk,io.fabric8,org.yaml,org.snakeyaml,com.fasterxml.jackson.dataformat,io.github.java-diff-utils</control.groups>
+  </properties>
   <dependencies>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-sim</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-tools</artifactId></dependency>
+    <dependency>
+      <groupId>dev.cairn</groupId>
+      <artifactId>cairn-cluster</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.cairn</groupId>
+      <artifactId>cairn-operator</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-embedded</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-functions</artifactId></dependency>
@@ -88,7 +102,20 @@
                 <configuration>
                   <outputDirectory>${project.basedir}/target/cairn/lib</outputDirectory>
                   <includeScope>runtime</includeScope>
+                  <excludeGroupIds>${control.groups}</excludeGroupIds>
                   <overWriteSnapshots>true</overWriteSnapshots>
+                </configuration>
+              </execution>
+              <execution>
+                <id>control</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>copy-dependencies</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.basedir}/target/cairn/lib/control</outputDirectory>
+                  <includeScope>runtime</includeScope>
+                  <includeGroupIds>${control.groups}</includeGroupIds>
                 </configuration>
               </execution>
             </executions>

@@ -78,7 +78,7 @@ spec:
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "2379"}
     spec:
       terminationGracePeriodSeconds: 60
-      securityContext: {fsGroup: 1000}
+      securityContext: {fsGroup: 1000, runAsNonRoot: true, runAsUser: 1000, seccompProfile: {type: RuntimeDefault}}
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -87,6 +87,7 @@ spec:
         - name: pd
           image: cairn:0.1.0-SNAPSHOT
           imagePullPolicy: IfNotPresent
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
@@ -124,7 +125,7 @@ spec:
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "20180"}
     spec:
       terminationGracePeriodSeconds: 120 # time to transfer leaders
-      securityContext: {fsGroup: 1000}
+      securityContext: {fsGroup: 1000, runAsNonRoot: true, runAsUser: 1000, seccompProfile: {type: RuntimeDefault}}
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -133,6 +134,7 @@ spec:
         - name: store
           image: cairn:0.1.0-SNAPSHOT
           imagePullPolicy: IfNotPresent
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}

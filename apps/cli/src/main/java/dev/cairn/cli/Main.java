@@ -5,6 +5,9 @@ import dev.cairn.cli.backup.BackupCommand;
 import dev.cairn.cli.backup.LogBackupCommand;
 import dev.cairn.cli.backup.RestoreCommand;
 import dev.cairn.cli.bench.BenchCommand;
+import dev.cairn.cli.cluster.CertCommand;
+import dev.cairn.cli.cluster.ClusterCommand;
+import dev.cairn.cli.cluster.OperatorCommand;
 import dev.cairn.cli.ctl.CtlCommand;
 import dev.cairn.cli.ctl.CtlFlags;
 import dev.cairn.cli.drill.DrillCommand;
@@ -73,6 +76,9 @@ public final class Main implements Runnable {
           new Subcommand("playground", PlaygroundCommand.class),
           new Subcommand("pd", PdCommand.class),
           new Subcommand("store", StoreCommand.class),
+          new Subcommand("cluster", ClusterCommand.class),
+          new Subcommand("cert", CertCommand.class),
+          new Subcommand("operator", OperatorCommand.class),
           new Subcommand("raw", RawCommand.class),
           new Subcommand("txn", TxnCommand.class),
           new Subcommand("function", FunctionCommand.class),

@@ -59,6 +59,11 @@ public final class AccessControl implements AutoCloseable {
     }
   }
 
+  /// Validates the text of a roles file. Throws [CairnException] (CONFIG_INVALID).
+  public static void checkRoles(String name, String text) {
+    var _ = RolesFile.parse(name, text);
+  }
+
   /// Loads the roles, or returns null if `rolesPath` is empty. Throws [CairnException]
   /// (CONFIG_INVALID).
   ///

@@ -38,7 +38,7 @@ public final class CertificateNames {
 
   /// The subject's common name. Empty unless there is exactly one, so that a certificate cannot
   /// have two roles.
-  static String commonName(X509Certificate certificate) {
+  public static String commonName(X509Certificate certificate) {
     try {
       var names =
           new LdapName(certificate.getSubjectX500Principal().getName())

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /// The jars of a release.
-final class ReleasedBuild {
+public final class ReleasedBuild {
   private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(30);
 
   private final String commit;
@@ -19,7 +19,7 @@ final class ReleasedBuild {
   private final String property;
   private String classPath = "";
 
-  ReleasedBuild(String commit, FormatLevel level) {
+  public ReleasedBuild(String commit, FormatLevel level) {
     this.commit = commit;
     this.level = level;
     this.property = "cairn.released." + commit;
@@ -32,7 +32,7 @@ final class ReleasedBuild {
 
   /// The class path of the built checkout that `-Dcairn.released.COMMIT` names. Without that
   /// property the release is built from git history, in `target`.
-  synchronized String classPath() {
+  public synchronized String classPath() {
     try {
       if (classPath.isEmpty()) {
         classPath = locate();

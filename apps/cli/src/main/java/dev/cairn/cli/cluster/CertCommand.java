@@ -1,0 +1,198 @@
+package dev.cairn.cli.cluster;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.cluster.cert.CertificateDirectory;
+import dev.cairn.net.access.CertificateNames;
+import dev.cairn.tools.io.TextTable;
+import java.nio.file.Path;
+import java.security.cert.CertificateParsingException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `cairn cert`.
+@SuppressWarnings("FieldCanBeFinal") // picocli sets them
+@Command(
+    name = "cert",
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND",
+    description = "Creates and renews a CA and certificates for mutual TLS.",
+    footer = {
+      "",
+      "Examples:",
+      "  cairn cert ca",
+      "  cairn cert issue node1 --common-name cairn --host 10.0.1.1",
+      "  cairn cert issue app",
+      "  cairn cert renew node1 app"
+    },
+    subcommands = {
+      CertCommand.Authority.class,
+      CertCommand.Issue.class,
+      CertCommand.Renew.class,
+      CertCommand.Listing.class
+    })
+public final class CertCommand {
+  private CertCommand() {}
+
+  /// Prints the certificates that a subcommand returns.
+  abstract static class Base implements Callable<Integer> {
+    private final Console console;
+
+    @Option(
+        names = "--dir",
+        paramLabel = "DIR",
+        description = "Directory of the CA and its certificates. Default: certs.")
+    private Path path = Path.of("certs");
+
+    Base(Console console) {
+      this.console = console;
+    }
+
+    abstract List<String> run(CertificateDirectory directory);
+
+    @Override
+    public Integer call() throws CertificateParsingException {
+      var directory = new CertificateDirectory(path);
+      var table = new TextTable("FILE", "COMMON NAME", "EXPIRES", "HOSTS");
+      for (var name : run(directory)) {
+        var certificate = directory.certificate(name);
+        var hosts = certificate.getSubjectAlternativeNames();
+        table.row(
+            path.resolve(name + ".pem"),
+            CertificateNames.commonName(certificate),
+            certificate.getNotAfter().toInstant(),
+            hosts == null
+                ? ""
+                : hosts.stream().map(host -> String.valueOf(host.get(1))).collect(joining(", ")));
+      }
+      table.lines().forEach(console::say);
+      return Exit.OK;
+    }
+  }
+
+  /// The flag `--days`.
+  static final class Validity {
+    @Option(
+        names = "--days",
+        paramLabel = "N",
+        description = "Days until it expires. Default: 365, and 3650 for the CA.")
+    private @Nullable Integer days;
+
+    Duration of(String name) {
+      if (days == null) {
+        return name.equals(CertificateDirectory.CA)
+            ? CertificateDirectory.CA_VALIDITY
+            : CertificateDirectory.VALIDITY;
+      }
+      if (days < 1 || days > 36_500) {
+        throw new CairnException(ErrorCode.CONFIG_INVALID, "--days must be from 1 to 36500");
+      }
+      return Duration.ofDays(days);
+    }
+  }
+
+  /// `cairn cert ca`.
+  @Command(
+      name = "ca",
+      mixinStandardHelpOptions = true,
+      description = "Creates the CA. Keep ca.key off the servers.")
+  static final class Authority extends Base {
+    @Mixin private final Validity validity = new Validity();
+
+    Authority(Console console) {
+      super(console);
+    }
+
+    @Override
+    List<String> run(CertificateDirectory directory) {
+      directory.createAuthority(validity.of(CertificateDirectory.CA));
+      return List.of(CertificateDirectory.CA);
+    }
+  }
+
+  /// `cairn cert issue`.
+  @Command(
+      name = "issue",
+      mixinStandardHelpOptions = true,
+      description =
+          "Creates NAME.pem and NAME.key: for a server with --host, otherwise for a client.")
+  static final class Issue extends Base {
+    @Mixin private final Validity validity = new Validity();
+
+    @Parameters(paramLabel = "NAME", description = "Name of the files.")
+    private String name = "";
+
+    @Option(
+        names = "--common-name",
+        paramLabel = "NAME",
+        description = "The name that roles refer to. Default: NAME.")
+    private String commonName = "";
+
+    @Option(
+        names = "--host",
+        paramLabel = "HOST",
+        split = ",",
+        description = "A name or address by which the server is reached. Repeatable.")
+    private List<String> hosts = new ArrayList<>();
+
+    Issue(Console console) {
+      super(console);
+    }
+
+    @Override
+    List<String> run(CertificateDirectory directory) {
+      directory.issue(name, commonName.isEmpty() ? name : commonName, hosts, validity.of(name));
+      return List.of(name);
+    }
+  }
+
+  /// `cairn cert renew`.
+  @Command(
+      name = "renew",
+      mixinStandardHelpOptions = true,
+      description = "Extends certificates. Their keys and names stay.")
+  static final class Renew extends Base {
+    @Mixin private final Validity validity = new Validity();
+
+    @Parameters(paramLabel = "NAME", arity = "1..*", description = "A certificate, or ca.")
+    private List<String> names = new ArrayList<>();
+
+    Renew(Console console) {
+      super(console);
+    }
+
+    @Override
+    List<String> run(CertificateDirectory directory) {
+      names.forEach(name -> directory.renew(name, validity.of(name)));
+      return names;
+    }
+  }
+
+  /// `cairn cert list`.
+  @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "Lists the certificates with their expiry.")
+  static final class Listing extends Base {
+
+    Listing(Console console) {
+      super(console);
+    }
+
+    @Override
+    List<String> run(CertificateDirectory directory) {
+      return directory.names();
+    }
+  }
+}

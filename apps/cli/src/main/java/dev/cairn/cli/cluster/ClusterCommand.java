@@ -1,0 +1,99 @@
+package dev.cairn.cli.cluster;
+
+import dev.cairn.cli.terminal.Console;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+
+/// `cairn cluster`.
+@Command(
+    name = "cluster",
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND",
+    description = {
+      "Deploys and changes the cluster of a topology file, over SSH.",
+      "",
+      "Each change shows its plan first. Repeat an interrupted command to continue it.",
+      ""
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  cairn cluster deploy topology.toml",
+      "  cairn cluster apply --dry-run topology.toml"
+    },
+    subcommands = {
+      ClusterCommand.Deploy.class,
+      ClusterCommand.Apply.class,
+      ClusterCommand.Upgrade.class,
+      ClusterStatusCommand.class,
+      ClusterCommand.Stop.class
+    })
+public final class ClusterCommand {
+  private ClusterCommand() {}
+
+  /// `cairn cluster deploy`.
+  @Command(
+      name = "deploy",
+      mixinStandardHelpOptions = true,
+      description = "Creates a cluster, and its CA if there is none.")
+  static final class Deploy extends TopologyCommand {
+    Deploy(Console console) {
+      super(console);
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+      return converge(Goal.DEPLOY);
+    }
+  }
+
+  /// `cairn cluster apply`.
+  @Command(
+      name = "apply",
+      mixinStandardHelpOptions = true,
+      description =
+          "Adds, starts, reconfigures and removes servers until the cluster matches the file.")
+  static final class Apply extends TopologyCommand {
+    Apply(Console console) {
+      super(console);
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+      return converge(Goal.APPLY);
+    }
+  }
+
+  /// `cairn cluster upgrade`.
+  @Command(
+      name = "upgrade",
+      mixinStandardHelpOptions = true,
+      description = "Like apply, but also changes the release, one server at a time.")
+  static final class Upgrade extends TopologyCommand {
+    Upgrade(Console console) {
+      super(console);
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+      return converge(Goal.UPGRADE);
+    }
+  }
+
+  /// `cairn cluster stop`.
+  @Command(
+      name = "stop",
+      mixinStandardHelpOptions = true,
+      description =
+          "Flushes the log backup and stops all servers. Their data stays, and apply starts them again.")
+  static final class Stop extends TopologyCommand {
+    Stop(Console console) {
+      super(console);
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+      return stopAll();
+    }
+  }
+}

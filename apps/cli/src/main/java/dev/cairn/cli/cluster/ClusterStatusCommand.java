@@ -1,0 +1,53 @@
+package dev.cairn.cli.cluster;
+
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.cluster.control.Controller;
+import dev.cairn.cluster.plan.Planner;
+import dev.cairn.cluster.plan.Step;
+import dev.cairn.cluster.ssh.SshPlatform;
+import dev.cairn.tools.io.TextTable;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// `cairn cluster status`.
+@Command(
+    name = "status",
+    mixinStandardHelpOptions = true,
+    description =
+        "Shows each server and the next step. Exits with 1 unless all are up to date and ready.")
+final class ClusterStatusCommand implements Callable<Integer> {
+  private final Console console;
+  @Mixin private final TopologyArgument topology = new TopologyArgument();
+
+  ClusterStatusCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    var file = topology.read(false);
+    try (var platform = new SshPlatform(file, false);
+        var controller = new Controller(file.topology(), platform)) {
+      var seen = controller.observe();
+      var table = new TextTable("NAME", "KIND", "ADDRESS", "LEADERS", "STATE");
+      for (var server : Stream.concat(seen.wanted().stream(), seen.surplus().stream()).toList()) {
+        var problem = seen.problem(server);
+        table.row(
+            server.name(),
+            server.kind().name().toLowerCase(Locale.ROOT),
+            server.address(),
+            seen.cluster().find(server).map(known -> "" + known.leaders()).orElse("-"),
+            problem.isEmpty() ? "ready" : problem);
+      }
+      table.lines().forEach(console::say);
+      var step = Planner.next(seen);
+      console.say((step instanceof Step.Done ? "" : "next: ") + step.text());
+      return step instanceof Step.Done ? Exit.OK : Exit.FAILED;
+    }
+  }
+}

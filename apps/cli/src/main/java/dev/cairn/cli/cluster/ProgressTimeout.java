@@ -1,0 +1,41 @@
+package dev.cairn.cli.cluster;
+
+import dev.cairn.base.env.Clock;
+import dev.cairn.cluster.plan.Observation;
+import dev.cairn.cluster.plan.Step;
+import dev.cairn.net.channel.Deadline;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+
+/// Expires when nothing new has happened for a time: no new step, and no new state of a drain or an
+/// eviction. A server that keeps crashing is no progress.
+final class ProgressTimeout {
+  private final Duration timeout;
+  private final Clock clock;
+  private final Set<String> reached = new HashSet<>();
+  private Deadline deadline;
+
+  ProgressTimeout(Duration timeout, Clock clock) {
+    this.timeout = timeout;
+    this.clock = clock;
+    this.deadline = Deadline.in(timeout, clock);
+  }
+
+  boolean hasExpired(Step step, Observation seen) {
+    boolean isNew = !(step instanceof Step.Wait) && reached.add(step.text());
+    for (var server : seen.cluster().servers()) {
+      isNew |=
+          reached.add(
+              server.key()
+                  + " "
+                  + server.removal()
+                  + " "
+                  + (server.isEvicted() ? server.leaders() : 0));
+    }
+    if (isNew) {
+      deadline = Deadline.in(timeout, clock);
+    }
+    return deadline.expired();
+  }
+}

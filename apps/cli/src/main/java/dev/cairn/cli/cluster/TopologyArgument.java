@@ -1,0 +1,26 @@
+package dev.cairn.cli.cluster;
+
+import dev.cairn.base.config.ConfigSource;
+import dev.cairn.cli.server.ConfigSourceBuilder;
+import dev.cairn.cluster.ssh.TopologyFile;
+import java.nio.file.Path;
+import java.util.Objects;
+import picocli.CommandLine.Parameters;
+
+/// The topology file of a command.
+final class TopologyArgument {
+  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
+  @Parameters(paramLabel = "FILE", description = "The topology file.")
+  private Path path = Path.of("");
+
+  /// Also issues the certificates that are missing or expire soon.
+  TopologyFile read(boolean mayCreateCa) {
+    var document =
+        (ConfigSource.Document) ConfigSourceBuilder.read(path, "the topology file").getFirst();
+    var file =
+        TopologyFile.of(
+            document, Objects.requireNonNull(path.toAbsolutePath().getParent()), mayCreateCa);
+    file.topology().prepareCredentials();
+    return file;
+  }
+}

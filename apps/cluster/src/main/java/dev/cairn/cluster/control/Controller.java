@@ -1,0 +1,168 @@
+package dev.cairn.cluster.control;
+
+import static java.util.stream.Collectors.joining;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.cairn.backup.cluster.ClusterLogFlush;
+import dev.cairn.backup.cluster.LogTaskAdmin;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.cluster.plan.ClusterState;
+import dev.cairn.cluster.plan.Observation;
+import dev.cairn.cluster.plan.Planner;
+import dev.cairn.cluster.plan.Registration;
+import dev.cairn.cluster.plan.Server;
+import dev.cairn.cluster.plan.Step;
+import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.tls.Tls;
+import dev.cairn.tools.io.PdHttpClient;
+import java.time.Duration;
+
+/// Observes one cluster and executes steps. Only one may change a cluster at a time. Not
+/// thread-safe; methods block.
+public final class Controller implements AutoCloseable {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration FLUSH_TIMEOUT = Duration.ofMinutes(1);
+
+  private final Topology topology;
+  private final Platform platform;
+  private final Tls tls;
+  private final JsonHttpClient http;
+  private final PdHttpClient pd;
+
+  public Controller(Topology topology, Platform platform) {
+    this.topology = topology;
+    this.platform = platform;
+    this.tls = Tls.once(topology.adminTls());
+    this.http = new JsonHttpClient(CONNECT_TIMEOUT, TIMEOUT, tls);
+    this.pd = new PdHttpClient(topology.pdAddresses(), http);
+  }
+
+  public Observation observe() {
+    var cluster = new ClusterReader(pd, http).read();
+    return new Observation(topology.servers(), platform.inspect(cluster), cluster);
+  }
+
+  /// Executes the step that the planner chose for `seen`. Throws [CairnException]; trying again can
+  /// help unless its code is CONFIG_INVALID.
+  public void execute(Step step, Observation seen) {
+    switch (step) {
+      case Step.Act act -> act(act, seen.cluster());
+      case Step.SetEdgeReplicas(var count) -> setEdgeReplicas(count);
+      case Step.Blocked(var reason) -> throw new CairnException(ErrorCode.CONFIG_INVALID, reason);
+      case Step.Wait _, Step.Done _ -> {}
+    }
+  }
+
+  private void act(Step.Act step, ClusterState cluster) {
+    var server = step.server();
+    var id = cluster.find(server).map(Registration::id).orElse("");
+    switch (step.action()) {
+      case FOUND ->
+          platform.start(
+              server,
+              topology.servers().stream()
+                  .filter(Server::isPd)
+                  .map(member -> member.name() + "=" + topology.url(member.secondAddress()))
+                  .collect(joining(",", "--initial-cluster=", "")));
+      case JOIN ->
+          platform.start(
+              server,
+              cluster.servers().stream()
+                  .filter(member -> member.kind() == Server.Kind.PD)
+                  .map(member -> topology.url(member.address()))
+                  .collect(joining(",", "--join=", "")));
+      case START -> platform.start(server, "");
+      case DISTRIBUTE -> platform.distribute(server);
+      case MOVE_LEADERS -> moveLeaders(server, id);
+      case STOP -> stop(step);
+      case STOP_FAILING -> platform.stop(server);
+      case ALLOW_LEADERS -> allowLeaders(server, cluster.find(server).orElseThrow());
+      case REMOVE -> pd.send("DELETE", (server.isPd() ? "/members/id/" : "/store/") + id, null);
+      case CANCEL_REMOVAL -> pd.send("POST", "/store/" + id + "/state?state=Up", null);
+      case RETIRE -> platform.retire(server);
+    }
+  }
+
+  private void moveLeaders(Server server, String id) {
+    platform.prepare(server);
+    if (server.isPd()) {
+      pd.send("POST", "/leader/resign", null);
+      return;
+    }
+    platform.setEvicting(server, true);
+    pd.send(
+        "POST",
+        "/schedulers",
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("name", ClusterReader.EVICTION)
+            .put("store_id", Long.parseLong(id)));
+  }
+
+  private void allowLeaders(Server server, Registration store) {
+    if (store.isEvicted()) {
+      pd.send(
+          "DELETE", "/scheduler-config/" + ClusterReader.EVICTION + "/delete/" + store.id(), null);
+    }
+    platform.setEvicting(server, false);
+  }
+
+  private void stop(Step.Act step) {
+    platform.prepare(step.server());
+    flushLogBackup();
+    // Both can take minutes, in which another server may have failed.
+    if (Planner.next(observe()).equals(step)) {
+      platform.stop(step.server());
+    }
+  }
+
+  /// Waits until a running log backup has all earlier writes.
+  public void flushLogBackup() {
+    try (var connection = ClusterConnection.connect(topology.pdAddresses(), TIMEOUT, 1, tls)) {
+      var status = new LogTaskAdmin(connection.pd()).status();
+      if (!status.hasTask() || status.getTask().getPaused()) {
+        return;
+      }
+      var flush = ClusterLogFlush.run(connection, SystemEnv.create().clock(), FLUSH_TIMEOUT);
+      if (!flush.complete()) {
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED,
+            "the log backup did not flush "
+                + flush.problems()
+                + "; see 'cairn log status', or go on without it after 'cairn log pause'");
+      }
+    }
+  }
+
+  private void setEdgeReplicas(int count) {
+    if (count == 0) {
+      pd.send("DELETE", "/config/rule/" + ClusterReader.RULE_GROUP + "/learners", null);
+      return;
+    }
+    var rule =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("group_id", ClusterReader.RULE_GROUP)
+            .put("id", "learners")
+            .put("start_key", "")
+            .put("end_key", "")
+            .put("role", "learner")
+            .put("count", count);
+    rule.putArray("label_constraints")
+        .addObject()
+        .put("key", Topology.EDGE_LABEL)
+        .put("op", "in")
+        .putArray("values")
+        .add(Topology.EDGE_VALUE);
+    pd.send("POST", "/config/rule", rule);
+  }
+
+  @Override
+  public void close() {
+    http.close();
+  }
+}

@@ -1,0 +1,37 @@
+package dev.cairn.cluster.control;
+
+import dev.cairn.cluster.plan.ClusterState;
+import dev.cairn.cluster.plan.Instance;
+import dev.cairn.cluster.plan.Server;
+import java.util.List;
+
+/// Where the servers run. Methods block, can be repeated after an interruption at any point, and
+/// throw [CairnException].
+public interface Platform {
+  /// The installed servers. Only wanted ones can be outdated or have stale files.
+  ///
+  /// @param cluster helps to find servers that are no longer wanted
+  List<Instance> inspect(ClusterState cluster);
+
+  /// Does what can fail before a running server is stopped, such as checking its new configuration.
+  void prepare(Server server);
+
+  /// Starts a wanted server as specified, installing it if need be, and any other as it last ran.
+  ///
+  /// @param bootstrap the flag with which a new PD member finds the others; empty keeps the earlier
+  ///   one
+  void start(Server server, String bootstrap);
+
+  /// Begins a graceful stop. From now on, the server must not be reported as running.
+  void stop(Server server);
+
+  /// Replaces the files that need no restart.
+  void distribute(Server server);
+
+  /// Durably records [Instance#isEvicting].
+  void setEvicting(Server server, boolean isEvicting);
+
+  /// Stops the server and no longer reports it. Its data is kept, and never used for another
+  /// server.
+  void retire(Server server);
+}

@@ -1,0 +1,191 @@
+package dev.cairn.cluster.control;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cluster.cert.CertificateDirectory;
+import dev.cairn.cluster.plan.Server;
+import dev.cairn.net.access.AccessControl;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.tls.TlsConfig;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.tomlj.TomlTable;
+
+/// The wanted cluster, and the files that its servers get. Paths are relative to a server's working
+/// directory.
+///
+/// @param settings of each server, from [TomlText#flatten]
+/// @param roles besides those of the servers and the administrator
+/// @param certificates null without TLS
+public record Topology(
+    Map<Server, Map<String, String>> settings,
+    TomlTable roles,
+    @Nullable CertificateDirectory certificates) {
+  /// The name of the administrator's certificate.
+  public static final String ADMIN = "admin";
+
+  /// PD puts replicas on a store with this label only if a rule names the label.
+  static final String EDGE_LABEL = "exclusive";
+
+  static final String EDGE_VALUE = "edge";
+  private static final String MEMBER = "cairn";
+  private static final Pattern RESERVED =
+      Pattern.compile(
+          "name|join|initial-cluster|force-new-cluster|(advertise-)?(client|peer)-urls|(storage.)?data-dir"
+              + "|pd.endpoints|server.(advertise-)?(status-)?addr|server.labels.exclusive|security.(ca|cacert|cert|key|roles)-path");
+
+  public Topology {
+    var used = new HashSet<String>();
+    settings.forEach((server, values) -> {
+      require(
+          server.name().matches("[a-z0-9][a-z0-9-]{0,62}"),
+          "the name '"
+              + server.name()
+              + "' must have 1 to 63 lowercase letters, digits and hyphens");
+      for (var unique :
+          List.of(server.name(), server.address().toString(), server.secondAddress().toString())) {
+        require(used.add(unique), unique + " is used twice");
+      }
+      values
+          .keySet()
+          .forEach(key ->
+              require(
+                  !RESERVED.matcher(key).matches(),
+                  server.name() + ": '" + key + "' follows from the topology and cannot be set"));
+    });
+    long members = count(settings.keySet(), Server.Kind.PD);
+    require(members == 1 || members >= 3, "a cluster needs one PD member, or at least three");
+    require(
+        count(settings.keySet(), Server.Kind.STORE) >= 3,
+        "a cluster needs at least three stores, besides edge nodes");
+    require(certificates != null || roles.isEmpty(), "roles need TLS");
+    require(
+        !roles.contains(MEMBER) && !roles.contains(ADMIN),
+        "the roles of 'cairn' and 'admin' cannot be changed");
+  }
+
+  public List<Server> servers() {
+    return settings.keySet().stream().sorted(Comparator.comparing(Server::name)).toList();
+  }
+
+  public List<String> pdAddresses() {
+    return servers().stream()
+        .filter(Server::isPd)
+        .map(server -> server.address().toString())
+        .toList();
+  }
+
+  /// Issues the certificates that are missing or expire soon, and checks the roles.
+  public void prepareCredentials() {
+    if (certificates == null) {
+      return;
+    }
+    certificates.ensure(ADMIN, ADMIN, List.of());
+    servers()
+        .forEach(server ->
+            certificates.ensure(fileName(server), MEMBER, List.of(server.address().host())));
+    AccessControl.checkRoles("roles", rolesFile());
+  }
+
+  /// The administrator's TLS settings.
+  public TlsConfig adminTls() {
+    return certificates == null ? TlsConfig.NONE : certificates.config(ADMIN);
+  }
+
+  /// The files for the server's directory `tls`, by name. It reloads them while it runs.
+  public SortedMap<String, String> credentials(Server server) {
+    return certificates == null
+        ? new TreeMap<>()
+        : new TreeMap<>(
+            Map.of(
+                "ca.pem",
+                certificates.read("ca.pem"),
+                "server.pem",
+                certificates.read(fileName(server) + ".pem"),
+                "server.key",
+                certificates.read(fileName(server) + ".key"),
+                "roles.toml",
+                rolesFile()));
+  }
+
+  /// The server's configuration file. PD's addresses are a flag instead, as they may change without
+  /// a restart.
+  public String config(Server server, String listenHost) {
+    var managed = new HashMap<String, String>();
+    var listen = new HostPort(listenHost, server.address().port());
+    var second = new HostPort(listenHost, server.secondPort());
+    if (server.isPd()) {
+      managed.put("name", server.name());
+      managed.put("data-dir", server.dataDir());
+      managed.put("client-urls", url(listen));
+      managed.put("peer-urls", url(second));
+      managed.put("advertise-client-urls", url(server.address()));
+      managed.put("advertise-peer-urls", url(server.secondAddress()));
+    } else {
+      managed.put("storage.data-dir", server.dataDir());
+      managed.put("server.addr", listen.toString());
+      managed.put("server.status-addr", second.toString());
+      managed.put("server.advertise-addr", server.address().toString());
+      managed.put("server.advertise-status-addr", server.secondAddress().toString());
+    }
+    if (server.kind() == Server.Kind.EDGE) {
+      managed.put("server.labels." + EDGE_LABEL, EDGE_VALUE);
+    }
+    if (certificates != null) {
+      managed.put(server.isPd() ? "security.cacert-path" : "security.ca-path", "tls/ca.pem");
+      managed.put("security.cert-path", "tls/server.pem");
+      managed.put("security.key-path", "tls/server.key");
+      managed.put("security.roles-path", "tls/roles.toml");
+    }
+    var values = new HashMap<>(settings.getOrDefault(server, Map.of()));
+    managed.forEach((key, text) -> values.put(key, TomlText.value(text)));
+    if (!server.isPd() && count(settings.keySet(), Server.Kind.EDGE) > 0) {
+      // A hibernated leader cannot advance the safe ts of a learner.
+      values.putIfAbsent("raftstore.hibernate-regions", "false");
+    }
+    return TomlText.lines(values);
+  }
+
+  /// A short hash, by which a platform notices changes.
+  public static String digest(String text) {
+    return Hashing.sha256().hashString(text, UTF_8).toString().substring(0, 16);
+  }
+
+  String url(HostPort address) {
+    return (certificates == null ? "http://" : "https://") + address;
+  }
+
+  private String rolesFile() {
+    var values = new HashMap<>(Map.of(MEMBER, "\"member\"", ADMIN, "\"admin\""));
+    roles
+        .entrySet()
+        .forEach(
+            role -> values.put(TomlText.value(role.getKey()), TomlText.value(role.getValue())));
+    return "[roles]\n" + TomlText.lines(values);
+  }
+
+  private static String fileName(Server server) {
+    return "server-" + server.name();
+  }
+
+  private static long count(Set<Server> servers, Server.Kind kind) {
+    return servers.stream().filter(server -> server.kind() == kind).count();
+  }
+
+  private static void require(boolean condition, String problem) {
+    if (!condition) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, problem);
+    }
+  }
+}

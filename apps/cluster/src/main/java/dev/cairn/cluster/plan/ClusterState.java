@@ -1,0 +1,30 @@
+package dev.cairn.cluster.plan;
+
+import dev.cairn.net.channel.HostPort;
+import java.util.List;
+import java.util.Optional;
+
+/// What PD says.
+///
+/// @param outage why PD did not answer, in which case the rest is empty
+/// @param underReplicated the Regions that lack a voter, or have fewer than three
+/// @param edgeReplicas the learners that each Region should have on edge nodes
+/// @param tombstones the addresses of removed stores
+public record ClusterState(
+    String outage,
+    List<Registration> servers,
+    int underReplicated,
+    int edgeReplicas,
+    List<HostPort> tombstones) {
+  public static ClusterState unknown(String outage) {
+    return new ClusterState(outage, List.of(), 0, 0, List.of());
+  }
+
+  public boolean isKnown() {
+    return outage.isEmpty();
+  }
+
+  public Optional<Registration> find(Server server) {
+    return servers.stream().filter(each -> each.key().equals(server.key())).findAny();
+  }
+}

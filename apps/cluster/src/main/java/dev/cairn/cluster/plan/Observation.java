@@ -1,0 +1,79 @@
+package dev.cairn.cluster.plan;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// The wanted servers, the installed ones, and PD's view.
+public record Observation(List<Server> wanted, List<Instance> instances, ClusterState cluster) {
+  public Observation {
+    var order = Comparator.comparing(Server::kind).thenComparing(Server::name);
+    wanted = wanted.stream().sorted(order).toList();
+    instances = instances.stream().sorted(Comparator.comparing(Instance::server, order)).toList();
+  }
+
+  public Optional<Instance> instance(Server server) {
+    return instances.stream().filter(each -> each.server().equals(server)).findAny();
+  }
+
+  /// The wanted servers that are not installed.
+  public List<Server> missing() {
+    return wanted.stream().filter(server -> instance(server).isEmpty()).toList();
+  }
+
+  /// The installed servers that are not wanted.
+  public List<Server> surplus() {
+    return instances.stream()
+        .map(Instance::server)
+        .filter(server -> !wanted.contains(server))
+        .toList();
+  }
+
+  /// Why the server is not fully ready; empty if it is.
+  public String problem(Server server) {
+    var instance = instance(server).orElse(null);
+    if (instance == null) {
+      return "not installed";
+    }
+    if (instance.state() != Instance.State.RUNNING) {
+      return instance.state().name().toLowerCase(Locale.ROOT)
+          + (instance.detail().isEmpty() ? "" : ": " + instance.detail());
+    }
+    return cluster
+        .find(server)
+        .map(Registration::problem)
+        .orElse(cluster.isKnown() ? "not registered with PD" : cluster.outage());
+  }
+
+  /// The differences from the wanted cluster, for a person to confirm.
+  public List<String> changes() {
+    var changes = new ArrayList<String>();
+    missing()
+        .forEach(server ->
+            changes.add("install and start " + server.name() + " at " + server.address()));
+    for (var instance : instances) {
+      var server = instance.server();
+      if (!wanted.contains(server)) {
+        continue;
+      }
+      if (cluster.find(server).filter(store -> !store.removal().isEmpty()).isPresent()) {
+        changes.add("cancel the removal of " + server.name());
+      }
+      if (instance.hasStaleFiles()) {
+        changes.add("send roles, certificates and PD addresses to " + server.name());
+      }
+      if (instance.state() == Instance.State.STOPPED
+          || instance.state() == Instance.State.STOPPING) {
+        changes.add("start " + server.name());
+      } else if (instance.isOutdated()) {
+        changes.add("restart " + server.name() + " with the new release or configuration");
+      }
+    }
+    surplus()
+        .forEach(server ->
+            changes.add("remove " + server.name() + " from the cluster, and keep its files"));
+    return changes;
+  }
+}

@@ -1,0 +1,249 @@
+package dev.cairn.cluster.plan;
+
+import dev.cairn.cluster.plan.Instance.State;
+import dev.cairn.cluster.plan.Server.Kind;
+import dev.cairn.cluster.plan.Step.Action;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// Chooses the next step: first what cannot reduce availability, then additions, removals and
+/// restarts.
+///
+/// - A running server is stopped only while all other PD members and stores are fully ready, and
+///   every Region has its voters.
+/// - A server is uninstalled only once PD no longer counts on it.
+/// - An empty server never takes the place of a registered one, and a new PD cluster is never
+///   created for existing stores.
+public final class Planner {
+  private final Observation seen;
+  private final ClusterState cluster;
+
+  private Planner(Observation seen) {
+    this.seen = seen;
+    this.cluster = seen.cluster();
+  }
+
+  public static Step next(Observation seen) {
+    var planner = new Planner(seen);
+    return planner
+        .conflict()
+        .or(() -> first(seen.instances(), planner::repair))
+        .or(planner::found)
+        .or(planner::awaitPd)
+        .or(() -> first(seen.instances(), planner::conclude))
+        .or(() -> first(seen.missing(), planner::add))
+        .or(planner::edgeRule)
+        .or(planner::remove)
+        .or(planner::restart)
+        .or(() -> first(seen.wanted(), planner::awaitReady))
+        .orElseGet(Step.Done::new);
+  }
+
+  private Optional<Step> conflict() {
+    for (var server : seen.missing()) {
+      for (var old : seen.surplus()) {
+        if (old.name().equals(server.name()) || old.address().equals(server.address())) {
+          return blocked(
+              "%s differs from the installed %s in its name, kind, address, data directory or CA, which cannot change; add a new server instead"
+                  .formatted(server.name(), old.name()));
+        }
+      }
+      if (cluster.find(server).isPresent() && !isNew()) {
+        return blocked(
+            "PD knows %s, but it is not installed. If its data is lost, remove it with 'cairn ctl %s delete' first"
+                .formatted(server.name(), server.isPd() ? "member" : "store"));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Whether no store has been installed yet. An unreachable host may have one.
+  private boolean isNew() {
+    return seen.instances().stream()
+            .allMatch(instance -> instance.server().isPd() && instance.state() != State.UNREACHABLE)
+        && cluster.servers().stream().allMatch(server -> server.kind() == Kind.PD);
+  }
+
+  /// These need no PD, which may be down because of them.
+  private Optional<Step> repair(Instance instance) {
+    var server = instance.server();
+    boolean isNeeded =
+        seen.wanted().contains(server)
+            || cluster.find(server).isPresent()
+            || (server.isPd() && !cluster.isKnown());
+    if (instance.state() == State.STOPPED && isNeeded) {
+      return act(Action.START, server);
+    }
+    if (instance.state() == State.FAILING && instance.isOutdated()) {
+      return act(Action.STOP_FAILING, server);
+    }
+    return instance.hasStaleFiles() ? act(Action.DISTRIBUTE, server) : Optional.empty();
+  }
+
+  private Optional<Step> found() {
+    return seen.missing().stream()
+        .filter(server ->
+            server.isPd() && isNew() && (!cluster.isKnown() || cluster.find(server).isPresent()))
+        .findFirst()
+        .flatMap(server -> act(Action.FOUND, server));
+  }
+
+  private Optional<Step> awaitPd() {
+    if (cluster.isKnown()) {
+      return Optional.empty();
+    }
+    return seen.instances().stream()
+        .filter(
+            instance -> instance.state() == State.FAILING || instance.state() == State.UNREACHABLE)
+        .findFirst()
+        .flatMap(instance -> awaitReady(instance.server()))
+        .or(() -> waitFor(cluster.outage()));
+  }
+
+  /// Ends a restart or a removal that is complete, or no longer wanted.
+  private Optional<Step> conclude(Instance instance) {
+    var server = instance.server();
+    var registered = cluster.find(server);
+    if (!seen.wanted().contains(server)) {
+      return registered.isEmpty() && instance.state() != State.UNREACHABLE
+          ? act(Action.RETIRE, server)
+          : Optional.empty();
+    }
+    if (registered.isPresent() && !registered.get().removal().isEmpty()) {
+      return act(Action.CANCEL_REMOVAL, server);
+    }
+    return instance.isEvicting() && !instance.isOutdated() && seen.problem(server).isEmpty()
+        ? act(Action.ALLOW_LEADERS, server)
+        : Optional.empty();
+  }
+
+  /// PD members join one at a time.
+  private Optional<Step> add(Server server) {
+    if (!server.isPd()) {
+      return act(Action.START, server);
+    }
+    var members =
+        seen.wanted().stream()
+            .filter(other -> other.isPd() && seen.instance(other).isPresent())
+            .toList();
+    return first(members, this::awaitReady).or(() -> act(Action.JOIN, server));
+  }
+
+  private Optional<Step> edgeRule() {
+    int count =
+        (int)
+            seen.wanted().stream()
+                .filter(server -> server.kind() == Kind.EDGE && cluster.find(server).isPresent())
+                .count();
+    return count == cluster.edgeReplicas()
+        ? Optional.empty()
+        : Optional.of(new Step.SetEdgeReplicas(count));
+  }
+
+  /// One at a time, and a dead server first, so that the quorum never depends on it.
+  private Optional<Step> remove() {
+    var leaving =
+        seen.surplus().stream()
+            .filter(server -> cluster.find(server).isPresent())
+            .sorted(Comparator.comparing(server -> seen.problem(server).isEmpty()))
+            .toList();
+    for (var server : leaving) {
+      var removal = cluster.find(server).orElseThrow().removal();
+      if (!removal.isEmpty()) {
+        return waitFor(server.name() + ": " + removal);
+      }
+    }
+    return first(
+        leaving,
+        server ->
+            first(
+                    seen.wanted().stream().filter(other -> other.kind() == server.kind()).toList(),
+                    this::awaitReady)
+                .or(() -> act(Action.REMOVE, server)));
+  }
+
+  /// Of each kind, an unready server comes first, since the change may be its remedy. The PD leader
+  /// comes last.
+  private Optional<Step> restart() {
+    return seen.instances().stream()
+        .filter(instance -> instance.isOutdated() && instance.state() == State.RUNNING)
+        .min(
+            Comparator.comparing((Instance instance) -> !instance.isEvicting())
+                .thenComparing(instance -> instance.server().kind())
+                .thenComparing(instance -> seen.problem(instance.server()).isEmpty())
+                .thenComparing(
+                    instance -> instance.server().isPd() && leaders(instance.server()) > 0))
+        .flatMap(instance ->
+            awaitOthers(instance.server())
+                .or(() -> moveLeaders(instance.server()))
+                .or(() -> act(Action.STOP, instance.server())));
+  }
+
+  /// Edge nodes do not vote, so they delay only each other.
+  private Optional<Step> awaitOthers(Server server) {
+    Predicate<Kind> counts = kind -> kind != Kind.EDGE || server.kind() == Kind.EDGE;
+    var unready =
+        first(
+            seen.wanted().stream()
+                .filter(other -> !other.equals(server) && counts.test(other.kind()))
+                .toList(),
+            this::awaitReady);
+    if (unready.isPresent()) {
+      return unready;
+    }
+    // These include servers that were started by other means.
+    for (var other : cluster.servers()) {
+      if (!other.key().equals(server.key())
+          && counts.test(other.kind())
+          && !other.problem().isEmpty()) {
+        return waitFor(other.key() + ": " + other.problem());
+      }
+    }
+    return cluster.underReplicated() == 0
+        ? Optional.empty()
+        : waitFor("Regions with too few replicas for a restart: " + cluster.underReplicated());
+  }
+
+  private Optional<Step> moveLeaders(Server server) {
+    if (server.isPd()) {
+      boolean isAlone =
+          cluster.servers().stream().filter(other -> other.kind() == Kind.PD).count() == 1;
+      return leaders(server) == 0 || isAlone ? Optional.empty() : act(Action.MOVE_LEADERS, server);
+    }
+    if (server.kind() == Kind.STORE
+        && cluster.find(server).filter(store -> !store.isEvicted()).isPresent()) {
+      return act(Action.MOVE_LEADERS, server);
+    }
+    return leaders(server) == 0
+        ? Optional.empty()
+        : waitFor(server.name() + ": leaders left: " + leaders(server));
+  }
+
+  private int leaders(Server server) {
+    return cluster.find(server).map(Registration::leaders).orElse(0);
+  }
+
+  private Optional<Step> awaitReady(Server server) {
+    var problem = seen.problem(server);
+    return problem.isEmpty() ? Optional.empty() : waitFor(server.name() + ": " + problem);
+  }
+
+  private static <T> Optional<Step> first(List<T> items, Function<T, Optional<Step>> rule) {
+    return items.stream().map(rule).flatMap(Optional::stream).findFirst();
+  }
+
+  private static Optional<Step> act(Action action, Server server) {
+    return Optional.of(new Step.Act(action, server));
+  }
+
+  private static Optional<Step> waitFor(String reason) {
+    return Optional.of(new Step.Wait(reason));
+  }
+
+  private static Optional<Step> blocked(String reason) {
+    return Optional.of(new Step.Blocked(reason));
+  }
+}

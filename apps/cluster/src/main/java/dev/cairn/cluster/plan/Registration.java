@@ -1,0 +1,20 @@
+package dev.cairn.cluster.plan;
+
+import dev.cairn.net.channel.HostPort;
+
+/// A PD member, or a store other than a tombstone, as PD knows it.
+///
+/// @param key see [Server#key]
+/// @param leaders the Regions that a store leads; 1 for the PD leader
+/// @param isEvicted whether PD keeps leaders off it on request
+/// @param problem why it is not fully ready or its replicas lag; empty otherwise
+/// @param removal the progress of its removal; empty unless it is being drained
+public record Registration(
+    Server.Kind kind,
+    String key,
+    HostPort address,
+    String id,
+    int leaders,
+    boolean isEvicted,
+    String problem,
+    String removal) {}

@@ -1,0 +1,54 @@
+package dev.cairn.cluster.plan;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.channel.HostPort;
+
+/// What cannot change about a server once it is installed.
+///
+/// @param secondPort a PD member's peer port, or a store's status port
+/// @param authority the fingerprint of the CA; empty without TLS
+public record Server(
+    Kind kind, String name, HostPort address, int secondPort, String dataDir, String authority) {
+  /// In the order in which they are started and upgraded.
+  public enum Kind {
+    PD,
+    STORE,
+    /// A store that holds only learners.
+    EDGE
+  }
+
+  public boolean isPd() {
+    return kind == Kind.PD;
+  }
+
+  public HostPort secondAddress() {
+    return new HostPort(address.host(), secondPort);
+  }
+
+  /// How PD identifies it: a member by its name, a store by its address.
+  public String key() {
+    return isPd() ? name : address.toString();
+  }
+
+  /// One line, which is kept with the server's data.
+  public String encode() {
+    return String.join(
+        " ", kind.name(), name, address.toString(), "" + secondPort, authority, dataDir);
+  }
+
+  public static Server decode(String line) {
+    var parts = line.split(" ", 6);
+    if (parts.length < 6) {
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID, "damaged record of an installed server: " + line);
+    }
+    return new Server(
+        Kind.valueOf(parts[0]),
+        parts[1],
+        HostPort.parse(parts[2], parts[1]),
+        Integer.parseInt(parts[3]),
+        parts[5],
+        parts[4]);
+  }
+}

@@ -1,0 +1,63 @@
+package dev.cairn.cluster.plan;
+
+/// What to do next. Every step can be repeated. None deletes files or forces a removal.
+public sealed interface Step {
+  /// The step in words.
+  String text();
+
+  /// What can be done to one server.
+  enum Action {
+    FOUND("start %s as a member of a new cluster"),
+    JOIN("start %s and join it to PD"),
+    START("start %s"),
+    DISTRIBUTE("send roles, certificates and PD addresses to %s"),
+    MOVE_LEADERS("move leaders off %s"),
+    STOP("stop %s for a restart"),
+    STOP_FAILING("stop %s, which is failing"),
+    ALLOW_LEADERS("allow leaders on %s"),
+    REMOVE("remove %s from the cluster"),
+    CANCEL_REMOVAL("cancel the removal of %s"),
+    RETIRE("uninstall %s, and keep its files");
+
+    private final String template;
+
+    Action(String template) {
+      this.template = template;
+    }
+  }
+
+  /// An action on one server.
+  record Act(Action action, Server server) implements Step {
+    @Override
+    public String text() {
+      return action.template.formatted(server.name());
+    }
+  }
+
+  /// Changes the placement rule of edge nodes.
+  record SetEdgeReplicas(int count) implements Step {
+    @Override
+    public String text() {
+      return "set the learners on edge nodes to " + count + " per Region";
+    }
+  }
+
+  /// Nothing is safe yet.
+  record Wait(String reason) implements Step {
+    @Override
+    public String text() {
+      return "wait: " + reason;
+    }
+  }
+
+  /// A person must decide.
+  record Blocked(String text) implements Step {}
+
+  /// All servers are as wanted, and ready.
+  record Done() implements Step {
+    @Override
+    public String text() {
+      return "all servers are up to date and ready";
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package dev.cairn.cluster.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import dev.cairn.cluster.plan.Server.Kind;
+import dev.cairn.cluster.plan.Step.Action;
+import java.util.EnumSet;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+final class PlannerTest {
+  private final ModelCluster cluster = deployed(new Random(0));
+
+  @Test
+  @Tag("seeded")
+  void everyStepIsSafeAndTheClusterConverges() {
+    var executed = EnumSet.noneOf(Action.class);
+    for (int i = 0; i < 200; i++) {
+      long seed = Long.getLong("cairn.seed", 1) + i;
+      assertThatCode(() -> executed.addAll(run(new Random(seed))))
+          .as("seed %d", seed)
+          .doesNotThrowAnyException();
+    }
+    assertThat(executed).containsAll(EnumSet.complementOf(EnumSet.of(Action.CANCEL_REMOVAL)));
+  }
+
+  @Test
+  void aWipedServerIsNotReplacedByAnEmptyOne() {
+    for (var node : cluster.nodes.values()) {
+      node.isInstalled = false;
+      assertThat(next().text()).contains("If its data is lost");
+      node.isInstalled = true;
+    }
+  }
+
+  @Test
+  void storesGetNoNewPd() {
+    cluster.wanted.stream()
+        .filter(Server::isPd)
+        .forEach(member -> cluster.nodes.put(member, new ModelCluster.Node()));
+    assertThat(next()).isInstanceOf(Step.Wait.class);
+    cluster.nodes.values().forEach(node -> node.isCutOff = true);
+    assertThat(next()).isInstanceOf(Step.Wait.class);
+  }
+
+  @Test
+  void aDataDirectoryCannotChange() {
+    var old = cluster.wanted.removeLast();
+    cluster.wanted.add(new Server(old.kind(), old.name(), old.address(), 2, "/other", ""));
+    assertThat(next().text()).contains("cannot change");
+  }
+
+  @Test
+  void aStoreThatIsWantedAgainStays() {
+    var store = cluster.wanted.getLast();
+    cluster.nodes.get(store).isDraining = true;
+    assertThat(next()).isEqualTo(new Step.Act(Action.CANCEL_REMOVAL, store));
+  }
+
+  @Test
+  void anAdministratorsEvictionOutlastsARestart() {
+    var node = cluster.nodes.get(cluster.wanted.getLast());
+    node.isEvicted = true;
+    cluster.revision++;
+    converge(cluster);
+    assertThat(node.isEvicted).isTrue();
+  }
+
+  @Test
+  void aForeignStoreIsKeptAndDelaysRestartsWhileItIsDown() {
+    var node = cluster.nodes.get(cluster.want(Kind.STORE));
+    cluster.wanted.removeLast();
+    node.isRegistered = true;
+    assertThat(next()).isInstanceOf(Step.Done.class);
+    cluster.revision++;
+    assertThat(next()).isEqualTo(new Step.Wait("n6:1: not ready"));
+  }
+
+  private Step next() {
+    return Planner.next(cluster.observe());
+  }
+
+  private static Set<Action> run(Random random) {
+    var model = deployed(random);
+    for (int round = 0; round < 300; round++) {
+      var kind = Kind.values()[random.nextInt(3)];
+      switch (random.nextInt(100)) {
+        case 0 -> model.revision++;
+        case 1 -> model.files++;
+        case 2, 3 -> model.want(kind);
+        case 4, 5, 6 -> {
+          var same = model.wanted.stream().filter(server -> server.kind() == kind).toList();
+          if (same.size() > (kind == Kind.EDGE ? 0 : 3)) {
+            model.wanted.remove(same.get(random.nextInt(same.size())));
+          }
+        }
+        case 7, 8, 9, 10 -> model.injectFault();
+        default -> model.passTime();
+      }
+      model.execute(Planner.next(model.observe()), random.nextInt(5) == 0);
+    }
+    converge(model);
+    model.nodes.forEach((server, node) -> {
+      assertThat(node.isRegistered).isEqualTo(model.wanted.contains(server));
+      assertThat(
+              !node.isRegistered
+                  || (node.isReady()
+                      && !node.isEvicted
+                      && node.revision == model.revision
+                      && node.files == model.files))
+          .isTrue();
+    });
+    assertThat(model.wanted)
+        .filteredOn(server -> server.kind() == Kind.EDGE)
+        .hasSize(model.edgeReplicas);
+    return model.executed;
+  }
+
+  private static ModelCluster deployed(Random random) {
+    var model = new ModelCluster(random);
+    for (int i = 0; i < 6; i++) {
+      model.want(i < 3 ? Kind.PD : Kind.STORE);
+    }
+    converge(model);
+    return model;
+  }
+
+  private static void converge(ModelCluster model) {
+    for (int round = 0; round < 2_000; round++) {
+      var step = Planner.next(model.observe());
+      if (step instanceof Step.Done) {
+        return;
+      }
+      model.execute(step, false);
+      model.passTime();
+    }
+    throw new AssertionError("stuck at " + Planner.next(model.observe()));
+  }
+}

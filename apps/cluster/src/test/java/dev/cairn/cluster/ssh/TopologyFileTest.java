@@ -1,0 +1,93 @@
+package dev.cairn.cluster.ssh;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.cairn.base.config.ConfigSource;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.cluster.control.Topology;
+import dev.cairn.cluster.plan.Server;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.tomlj.Toml;
+
+final class TopologyFileTest {
+  @TempDir Path directory;
+
+  @Test
+  void theExampleOfTheManualGivesEachServerItsSettings() throws IOException {
+    var topology = read(example());
+    var store = topology.servers().getLast();
+    assertThat(Server.decode(store.encode())).isEqualTo(store);
+    var config = Toml.parse(topology.config(store, "::"));
+    assertThat(config.errors()).isEmpty();
+    assertThat(
+            Stream.of("server.addr", "server.labels.zone", "memory-usage-limit")
+                .map(config::getString))
+        .containsExactly("[::]:20160", "c", "4GiB");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          [store.s3]         | [edge.s3]        | at least three stores
+          [store.s3]         | [store."a;b"]    | lowercase letters
+          [store.s3]         | [store.pd1]      | pd1 is used twice
+          10.0.1.3           | 10.0.1.2         | is used twice
+          10.0.1.3           | $(id)            | must be a host name
+          data-dir           | datadir          | did you mean 'data-dir'
+          memory-usage-limit | storage.data-dir | follows from the topology
+          read-write         | write            | the role of 'app'
+          /srv/cairn         | cairn            | absolute path
+          """)
+  void aMistakeIsNamed(String right, String wrong, String error) {
+    assertThatThrownBy(() -> read(example().replace(right, wrong)))
+        .isInstanceOf(CairnException.class)
+        .hasMessageContaining(error);
+  }
+
+  @Test
+  void certificatesThatExpireSoonAreRenewedWithTheirKeys()
+      throws IOException, GeneralSecurityException {
+    var topology = read(example());
+    var certificates = topology.certificates();
+    var store = topology.servers().getLast();
+    var before = topology.credentials(store);
+    assertThat(read(example()).credentials(store)).isEqualTo(before);
+    List.of("ca", "server-s3").forEach(name -> certificates.renew(name, Duration.ofDays(1)));
+    assertThat(read(example()).servers()).isEqualTo(topology.servers());
+    for (var name : List.of("ca", "server-s3")) {
+      assertThat(certificates.certificate(name).getNotAfter())
+          .isAfter(Instant.now().plus(Duration.ofDays(300)));
+    }
+    assertThat(topology.credentials(store)).containsEntry("server.key", before.get("server.key"));
+    certificates.certificate("admin").verify(certificates.certificate("ca").getPublicKey());
+    assertThatThrownBy(() -> certificates.createAuthority(Duration.ofDays(1)))
+        .hasMessageContaining("already has");
+  }
+
+  private Topology read(String text) {
+    var topology =
+        TopologyFile.of(
+                (ConfigSource.Document) ConfigSource.toml("topology.toml", text), directory, true)
+            .topology();
+    topology.prepareCredentials();
+    return topology;
+  }
+
+  private static String example() throws IOException {
+    return Files.readString(Path.of("../../docs/operate/cluster.md")).split("```(toml)?", -1)[1];
+  }
+}

@@ -1,0 +1,53 @@
+package dev.cairn.operator;
+
+import dev.cairn.cluster.plan.Server;
+import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.Namespaced;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.client.CustomResource;
+import io.fabric8.kubernetes.model.annotation.Group;
+import io.fabric8.kubernetes.model.annotation.Version;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The custom resource. The API server validates it and fills in the defaults; see
+/// deploy/operator/crd.yaml.
+@Group("cairn.dev")
+@Version("v1alpha1")
+public final class CairnCluster extends CustomResource<CairnCluster.Spec, CairnCluster.Status>
+    implements Namespaced {
+  /// The wanted cluster.
+  public record Spec(
+      String image,
+      boolean tls,
+      String roles,
+      String clusterDomain,
+      String serviceAccountName,
+      List<EnvVar> env,
+      boolean paused,
+      Servers pd,
+      Servers store,
+      Servers edge) {
+    Servers servers(Server.Kind kind) {
+      return switch (kind) {
+        case PD -> pd;
+        case STORE -> store;
+        case EDGE -> edge;
+      };
+    }
+  }
+
+  /// The servers of one kind.
+  public record Servers(
+      int replicas,
+      String storage,
+      @Nullable String storageClassName,
+      String config,
+      ResourceRequirements resources,
+      Map<String, String> nodeSelector) {}
+
+  /// The conditions Available, Ready and Blocked.
+  public record Status(List<Condition> conditions) {}
+}

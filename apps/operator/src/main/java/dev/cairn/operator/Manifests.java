@@ -1,0 +1,261 @@
+package dev.cairn.operator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.cairn.base.config.ConfigSource;
+import dev.cairn.cluster.cert.CertificateDirectory;
+import dev.cairn.cluster.control.TomlText;
+import dev.cairn.cluster.control.Topology;
+import dev.cairn.cluster.plan.Server;
+import dev.cairn.net.channel.HostPort;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodAffinityTermBuilder;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
+import io.fabric8.kubernetes.api.model.Probe;
+import io.fabric8.kubernetes.api.model.ProbeBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.tomlj.TomlTable;
+
+/// Builds the Kubernetes objects of one cluster.
+record Manifests(CairnCluster cluster) {
+  static final String CLUSTER = "cairn.dev/cluster";
+  private static final String KIND = "cairn.dev/kind";
+  private static final String HOME = "/cairn";
+  private static final long USER = 1000;
+
+  String name() {
+    return cluster.getMetadata().getName();
+  }
+
+  Topology topology(@Nullable CertificateDirectory certificates) {
+    var spec = cluster.getSpec();
+    var servers = new HashMap<Server, Map<String, String>>();
+    for (var kind : Server.Kind.values()) {
+      var settings =
+          TomlText.flatten(toml("spec." + label(kind) + ".config", spec.servers(kind).config()));
+      for (int i = 0; i < spec.servers(kind).replicas(); i++) {
+        var name = name() + "-" + label(kind) + "-" + i;
+        boolean isPd = kind == Server.Kind.PD;
+        var host =
+            String.join(
+                ".",
+                name,
+                name(),
+                cluster.getMetadata().getNamespace(),
+                "svc",
+                spec.clusterDomain());
+        // A subdirectory, because a volume may have lost+found.
+        servers.put(
+            new Server(
+                kind,
+                name,
+                new HostPort(host, isPd ? 2379 : 20_160),
+                isPd ? 2380 : 20_180,
+                "volume/data",
+                certificates == null ? "" : certificates.fingerprint()),
+            settings);
+      }
+    }
+    return new Topology(servers, toml("spec.roles", spec.roles()), certificates);
+  }
+
+  Service service() {
+    return new ServiceBuilder()
+        .withMetadata(owned(name()).build())
+        .withNewSpec()
+        .withClusterIP("None")
+        .withPublishNotReadyAddresses(true)
+        .addToSelector(CLUSTER, name())
+        .endSpec()
+        .build();
+  }
+
+  /// `maxUnavailable` does not work for Pods without a scalable owner.
+  PodDisruptionBudget budget(Server.Kind kind, int installed) {
+    return new PodDisruptionBudgetBuilder()
+        .withMetadata(owned(name() + "-" + label(kind)).build())
+        .withNewSpec()
+        .withMinAvailable(new IntOrString(Math.max(0, installed - 1)))
+        .withSelector(selector(kind))
+        .endSpec()
+        .build();
+  }
+
+  /// It has no owner, so it outlasts the resource.
+  PersistentVolumeClaim claim(Server server, Map<String, String> annotations) {
+    var servers = cluster.getSpec().servers(server.kind());
+    return new PersistentVolumeClaimBuilder()
+        .withMetadata(
+            unowned().withGenerateName(server.name() + "-").withAnnotations(annotations).build())
+        .withNewSpec()
+        .withAccessModes("ReadWriteOnce")
+        .withStorageClassName(servers.storageClassName())
+        .withNewResources()
+        .addToRequests("storage", new Quantity(servers.storage()))
+        .endResources()
+        .endSpec()
+        .build();
+  }
+
+  static Secret secret(ObjectMetaBuilder metadata, Map<String, String> files) {
+    var secret = new SecretBuilder().withMetadata(metadata.build());
+    files.forEach((name, text) ->
+        secret.addToData(name, Base64.getEncoder().encodeToString(text.getBytes(UTF_8))));
+    return secret.build();
+  }
+
+  ConfigMap config(Server server, String text) {
+    return new ConfigMapBuilder()
+        .withMetadata(owned(server.name()).build())
+        .addToData("config.toml", text)
+        .build();
+  }
+
+  Pod pod(Server server, String claim, String pdFlag) {
+    var spec = cluster.getSpec();
+    var pod =
+        new PodSpecBuilder()
+            .withHostname(server.name())
+            .withSubdomain(name())
+            .withServiceAccountName(spec.serviceAccountName())
+            .withAutomountServiceAccountToken(false)
+            .withTerminationGracePeriodSeconds(120L)
+            .withNodeSelector(spec.servers(server.kind()).nodeSelector())
+            .withContainers(container(server, pdFlag));
+    pod.withNewSecurityContext()
+        .withRunAsNonRoot(true)
+        .withRunAsUser(USER)
+        .withFsGroup(USER)
+        .withNewSeccompProfile()
+        .withType("RuntimeDefault")
+        .endSeccompProfile()
+        .endSecurityContext();
+    var sameNode =
+        new PodAffinityTermBuilder()
+            .withTopologyKey("kubernetes.io/hostname")
+            .withLabelSelector(selector(server.kind()))
+            .build();
+    pod.withNewAffinity()
+        .withNewPodAntiAffinity()
+        .withRequiredDuringSchedulingIgnoredDuringExecution(sameNode)
+        .endPodAntiAffinity()
+        .endAffinity();
+    pod.addNewVolume().withName("volume").withNewPersistentVolumeClaim(claim, false).endVolume();
+    pod.addNewVolume()
+        .withName("tls")
+        .withNewSecret()
+        .withSecretName(server.name())
+        .endSecret()
+        .endVolume();
+    pod.addNewVolume()
+        .withName("config")
+        .withNewConfigMap()
+        .withName(server.name())
+        .endConfigMap()
+        .endVolume();
+    return new PodBuilder()
+        .withMetadata(owned(server.name()).addToLabels(KIND, label(server.kind())).build())
+        .withSpec(pod.build())
+        .build();
+  }
+
+  private Container container(Server server, String pdFlag) {
+    var spec = cluster.getSpec();
+    var container =
+        new ContainerBuilder()
+            .withName("cairn")
+            .withImage(spec.image())
+            .withWorkingDir(HOME)
+            .withArgs(server.isPd() ? "pd" : "store", "--config=config/config.toml", pdFlag)
+            .withEnv(spec.env())
+            .withResources(spec.servers(server.kind()).resources())
+            .withTerminationMessagePolicy("FallbackToLogsOnError")
+            .withReadinessProbe(probe(server, "/ready?level=full", 3))
+            .withStartupProbe(probe(server, "/livez", 300))
+            .withLivenessProbe(probe(server, "/livez", 30));
+    container
+        .withNewSecurityContext()
+        .withAllowPrivilegeEscalation(false)
+        .withNewCapabilities()
+        .withDrop("ALL")
+        .endCapabilities()
+        .endSecurityContext();
+    for (var volume : List.of("volume", "tls", "config")) {
+      container
+          .addNewVolumeMount()
+          .withName(volume)
+          .withMountPath(HOME + "/" + volume)
+          .endVolumeMount();
+    }
+    return container.build();
+  }
+
+  private Probe probe(Server server, String path, int failures) {
+    return new ProbeBuilder()
+        .withPeriodSeconds(2)
+        .withTimeoutSeconds(5)
+        .withFailureThreshold(failures)
+        .withNewHttpGet()
+        .withPath(path)
+        .withPort(new IntOrString(server.isPd() ? server.address().port() : server.secondPort()))
+        .withScheme(cluster.getSpec().tls() ? "HTTPS" : "HTTP")
+        .endHttpGet()
+        .build();
+  }
+
+  ObjectMetaBuilder unowned() {
+    return new ObjectMetaBuilder()
+        .withNamespace(cluster.getMetadata().getNamespace())
+        .addToLabels(CLUSTER, name());
+  }
+
+  ObjectMetaBuilder owned(String name) {
+    return unowned()
+        .withName(name)
+        .addNewOwnerReference()
+        .withApiVersion(cluster.getApiVersion())
+        .withKind(cluster.getKind())
+        .withName(name())
+        .withUid(cluster.getMetadata().getUid())
+        .withController(true)
+        .endOwnerReference();
+  }
+
+  private LabelSelector selector(Server.Kind kind) {
+    return new LabelSelectorBuilder()
+        .addToMatchLabels(CLUSTER, name())
+        .addToMatchLabels(KIND, label(kind))
+        .build();
+  }
+
+  private static String label(Server.Kind kind) {
+    return kind.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static TomlTable toml(String field, String text) {
+    return ((ConfigSource.Document) ConfigSource.toml(field, text)).root();
+  }
+}

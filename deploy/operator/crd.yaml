@@ -1,0 +1,104 @@
+# docs/operate/kubernetes.md describes the fields.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: cairnclusters.cairn.dev}
+spec:
+  group: cairn.dev
+  scope: Namespaced
+  names: {kind: CairnCluster, plural: cairnclusters}
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      subresources: {status: {}}
+      additionalPrinterColumns:
+        - {name: Available, type: string, jsonPath: '.status.conditions[?(@.type=="Available")].status'}
+        - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status'}
+        - {name: Step, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].message'}
+      schema:
+        openAPIV3Schema:
+          type: object
+          required: [spec]
+          properties:
+            metadata:
+              type: object
+              properties:
+                name: {type: string, maxLength: 50, pattern: '^[a-z][a-z0-9-]*$'}
+            spec:
+              type: object
+              required: [image]
+              properties:
+                image: {type: string, minLength: 1}
+                tls:
+                  type: boolean
+                  default: true
+                  x-kubernetes-validations: [{rule: self == oldSelf, message: cannot change}]
+                clusterDomain:
+                  type: string
+                  default: cluster.local
+                  x-kubernetes-validations: [{rule: self == oldSelf, message: cannot change}]
+                roles: {type: string, default: ""}
+                serviceAccountName: {type: string, default: default}
+                paused: {type: boolean, default: false}
+                env:
+                  type: array
+                  default: []
+                  items:
+                    type: object
+                    required: [name]
+                    properties:
+                      name: {type: string}
+                      value: {type: string}
+                      valueFrom:
+                        type: object
+                        properties:
+                          secretKeyRef: {type: object, properties: {name: {type: string}, key: {type: string}}}
+                pd:
+                  type: object
+                  default: {}
+                  properties:
+                    replicas: {type: integer, minimum: 1, maximum: 200, default: 3}
+                    storage: {type: string, pattern: '^[0-9]+[MGT]i?$', default: 20Gi}
+                    storageClassName: {type: string}
+                    config: {type: string, default: ""}
+                    nodeSelector: {type: object, additionalProperties: {type: string}, default: {}}
+                    resources:
+                      type: object
+                      default: {limits: {memory: 1Gi}}
+                      properties:
+                        requests: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
+                        limits: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
+                store:
+                  type: object
+                  default: {}
+                  properties:
+                    replicas: {type: integer, minimum: 3, maximum: 200, default: 3}
+                    storage: {type: string, pattern: '^[0-9]+[MGT]i?$', default: 200Gi}
+                    storageClassName: {type: string}
+                    config: {type: string, default: ""}
+                    nodeSelector: {type: object, additionalProperties: {type: string}, default: {}}
+                    resources:
+                      type: object
+                      default: {limits: {memory: 8Gi}}
+                      properties:
+                        requests: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
+                        limits: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
+                edge:
+                  type: object
+                  default: {}
+                  properties:
+                    replicas: {type: integer, minimum: 0, maximum: 200, default: 0}
+                    storage: {type: string, pattern: '^[0-9]+[MGT]i?$', default: 200Gi}
+                    storageClassName: {type: string}
+                    config: {type: string, default: ""}
+                    nodeSelector: {type: object, additionalProperties: {type: string}, default: {}}
+                    resources:
+                      type: object
+                      default: {limits: {memory: 8Gi}}
+                      properties:
+                        requests: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
+                        limits: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
+            status:
+              type: object
+              properties:
+                conditions: {type: array, default: [], items: {type: object, x-kubernetes-preserve-unknown-fields: true}}
