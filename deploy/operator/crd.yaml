@@ -57,7 +57,7 @@ spec:
                   type: object
                   default: {}
                   properties:
-                    replicas: {type: integer, minimum: 1, maximum: 200, default: 3}
+                    replicas: {type: integer, minimum: 1, maximum: 200, not: {enum: [2]}, default: 3}
                     storage: {type: string, pattern: '^[0-9]+[MGT]i?$', default: 20Gi}
                     storageClassName: {type: string}
                     config: {type: string, default: ""}

@@ -78,7 +78,7 @@ abstract class TopologyCommand implements Callable<Integer> {
         var step = Planner.next(seen);
         check(goal, step, platform);
         if (step instanceof Step.Act(var action, var server)
-            && action == Step.Action.REMOVE
+            && (action == Step.Action.REMOVE || action == Step.Action.RETIRE)
             && planned.surplus().stream().noneMatch(shown -> shown.key().equals(server.key()))) {
           throw failure(
               "the plan did not show the removal of " + server.name() + "; run the command again");

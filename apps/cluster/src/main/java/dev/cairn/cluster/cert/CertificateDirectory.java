@@ -193,7 +193,13 @@ public record CertificateDirectory(Path path) {
           ErrorCode.CONFIG_INVALID,
           "the name '" + name + "' must have 1 to 100 letters, digits and . _ @ -");
     }
-    if (has(name) || (name.equals(CA) && Files.exists(path.resolve("ca.key")))) {
+    if (name.equals(CA) && !has(CA) && Files.exists(path.resolve("ca.key"))) {
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID,
+          path
+              + " has ca.key without ca.pem; restore ca.pem, or delete ca.key if it was never used");
+    }
+    if (has(name)) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
           path + " already has '" + name + "'; 'cairn cert renew' extends a certificate");

@@ -25,6 +25,10 @@ public record ClusterState(
   }
 
   public Optional<Registration> find(Server server) {
-    return servers.stream().filter(each -> each.key().equals(server.key())).findAny();
+    return servers.stream()
+        .filter(each ->
+            each.key().equals(server.key())
+                && each.address().host().equals(server.address().host()))
+        .findAny();
   }
 }

@@ -58,7 +58,8 @@ public record Observation(List<Server> wanted, List<Instance> instances, Cluster
       if (!wanted.contains(server)) {
         continue;
       }
-      if (cluster.find(server).filter(store -> !store.removal().isEmpty()).isPresent()) {
+      if (problem(server).isEmpty()
+          && cluster.find(server).filter(store -> !store.removal().isEmpty()).isPresent()) {
         changes.add("cancel the removal of " + server.name());
       }
       if (instance.hasStaleFiles()) {

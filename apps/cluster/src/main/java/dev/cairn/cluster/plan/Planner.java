@@ -35,10 +35,12 @@ public final class Planner {
         .or(planner::awaitPd)
         .or(() -> first(seen.instances(), planner::conclude))
         .or(() -> first(seen.missing(), planner::add))
+        .or(() -> first(seen.missing(), Planner::reportLost))
         .or(planner::edgeRule)
         .or(planner::remove)
         .or(planner::restart)
         .or(() -> first(seen.wanted(), planner::awaitReady))
+        .or(planner::awaitUnmanaged)
         .orElseGet(Step.Done::new);
   }
 
@@ -51,20 +53,41 @@ public final class Planner {
                   .formatted(server.name(), old.name()));
         }
       }
-      if (cluster.find(server).isPresent() && !isNew()) {
-        return blocked(
-            "PD knows %s, but it is not installed. If its data is lost, remove it with 'cairn ctl %s delete' first"
-                .formatted(server.name(), server.isPd() ? "member" : "store"));
-      }
     }
     return Optional.empty();
+  }
+
+  private static Optional<Step> reportLost(Server server) {
+    return blocked(
+        "PD knows %s, but it is not installed. If its data is lost, %s"
+            .formatted(
+                server.name(),
+                server.isPd()
+                    ? "run 'cairn ctl member delete'"
+                    : "add another store and run 'cairn ctl store delete'"));
+  }
+
+  private Optional<Step> awaitUnmanaged() {
+    return first(
+        cluster.servers(),
+        other ->
+            other.problem().isEmpty()
+                ? Optional.empty()
+                : waitFor(
+                    other.key()
+                        + " is not managed here, and not ready; start it, or remove it with 'cairn ctl'"));
+  }
+
+  /// False for a new cluster, and after PD has lost its data.
+  private boolean pdKnowsStores() {
+    return cluster.servers().stream().anyMatch(server -> server.kind() != Kind.PD);
   }
 
   /// Whether no store has been installed yet. An unreachable host may have one.
   private boolean isNew() {
     return seen.instances().stream()
             .allMatch(instance -> instance.server().isPd() && instance.state() != State.UNREACHABLE)
-        && cluster.servers().stream().allMatch(server -> server.kind() == Kind.PD);
+        && !pdKnowsStores();
   }
 
   /// These need no PD, which may be down because of them.
@@ -108,11 +131,14 @@ public final class Planner {
     var server = instance.server();
     var registered = cluster.find(server);
     if (!seen.wanted().contains(server)) {
-      return registered.isEmpty() && instance.state() != State.UNREACHABLE
+      return registered.isEmpty() && pdKnowsStores() && instance.state() != State.UNREACHABLE
           ? act(Action.RETIRE, server)
           : Optional.empty();
     }
-    if (registered.isPresent() && !registered.get().removal().isEmpty()) {
+    // An administrator may be removing a dead store.
+    if (registered.isPresent()
+        && seen.problem(server).isEmpty()
+        && !registered.get().removal().isEmpty()) {
       return act(Action.CANCEL_REMOVAL, server);
     }
     return instance.isEvicting() && !instance.isOutdated() && seen.problem(server).isEmpty()
@@ -122,8 +148,14 @@ public final class Planner {
 
   /// PD members join one at a time.
   private Optional<Step> add(Server server) {
+    if (cluster.find(server).isPresent()) {
+      return Optional.empty();
+    }
     if (!server.isPd()) {
-      return act(Action.START, server);
+      // Only the first store may bootstrap the cluster.
+      return pdKnowsStores() || isNew()
+          ? act(Action.START, server)
+          : first(seen.instances(), instance -> awaitReady(instance.server()));
     }
     var members =
         seen.wanted().stream()

@@ -37,9 +37,11 @@ public final class SshPlatform implements Platform, AutoCloseable {
   private final Topology topology;
   private final Path archive;
   private final String release;
+  private final String listen;
   private final String environment;
   private final SshHosts hosts;
   private final Set<String> knownHosts = new TreeSet<>();
+  private final Set<Server> seenRegistered = new HashSet<>();
   private final Set<Server> prepared = new HashSet<>();
   private final Cache<String, String> outages =
       CacheBuilder.newBuilder().expireAfterWrite(RECONNECT_INTERVAL).build();
@@ -48,6 +50,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
   /// @param mayChange false to only inspect, which also works during another command
   public SshPlatform(TopologyFile file, boolean mayChange) throws IOException {
     this.topology = file.topology();
+    this.listen = file.settings().listen();
     this.archive = file.resolve(file.settings().release());
     if (!Files.isRegularFile(archive)) {
       throw new CairnException(
@@ -86,7 +89,8 @@ public final class SshPlatform implements Platform, AutoCloseable {
             .run(host, "inspect")
             .lines()
             .filter(line -> line.startsWith("server\t"))
-            .map(this::parse);
+            .map(this::parse)
+            .filter(instance -> !wanted.isEmpty() || isOwn(instance, cluster));
       } catch (CairnException e) {
         if (e.code() != ErrorCode.CONFIG_INVALID) {
           outages.put(host, ErrorLine.of(e));
@@ -108,6 +112,19 @@ public final class SshPlatform implements Platform, AutoCloseable {
             .map(server -> new Server(server.kind(), server.key(), server.address(), 0, "", ""));
     return Stream.concat(wanted.stream(), dead)
         .map(server -> Instance.unreachable(server, String.valueOf(outages.getIfPresent(host))));
+  }
+
+  /// Another cluster may use a host that this one has left. Without a CA to tell them apart, a
+  /// removed store is recognized by its failure to start.
+  private boolean isOwn(Instance instance, ClusterState cluster) {
+    var server = instance.server();
+    if (cluster.find(server).isPresent()) {
+      seenRegistered.add(server);
+    }
+    return server.authority().equals(topology.servers().getFirst().authority())
+        && (seenRegistered.contains(server)
+            || (cluster.tombstones().contains(server.address())
+                && (!server.authority().isEmpty() || instance.state() == Instance.State.FAILING)));
   }
 
   private Instance parse(String line) {
@@ -192,7 +209,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
   }
 
   private String config(Server server) {
-    return topology.config(server, server.address().host());
+    return topology.config(server, listen.isEmpty() ? server.address().host() : listen);
   }
 
   private String revision(Server server) {

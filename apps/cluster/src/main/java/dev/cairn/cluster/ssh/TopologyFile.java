@@ -26,6 +26,7 @@ public record TopologyFile(Topology topology, Settings settings, Path base) {
       new Settings(
           "",
           "",
+          "",
           "certs",
           true,
           new Ssh(System.getProperty("user.name", ""), 22, "", "~/.ssh/known_hosts"),
@@ -35,6 +36,7 @@ public record TopologyFile(Topology topology, Settings settings, Path base) {
   public record Settings(
       String release,
       String directory,
+      String listen,
       String certificates,
       boolean tls,
       Ssh ssh,

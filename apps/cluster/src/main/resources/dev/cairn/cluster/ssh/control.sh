@@ -5,6 +5,7 @@
 #     identity              written last; the server is installed once it exists
 #     revision              the directory with its configuration, environment and release
 #     enabled               exists while it should run
+#     has-data              exists once it has had data, after which it never starts empty
 #     lock                  held by its supervisor and its process
 #   removed/NAME.*/         the directories of removed servers
 set -euo pipefail
@@ -38,7 +39,8 @@ do_lock() {
   exec 8>"$root/lock"
   flock --wait 5 8 || refuse "another 'cairn cluster' command holds $root/lock"
   echo locked
-  cat >/dev/null
+  # The output lets TCP notice a client that has vanished.
+  while read -r -t 10 || (($? > 128)); do echo; done
 }
 
 do_inspect() {
@@ -106,25 +108,35 @@ do_start() {
 
 # Restarts the server when it exits, and stops it when `enabled` is gone.
 do_supervise() {
-  local command=store revision server waited
+  local command=store revision server waited data
+  data=$(cut -d " " -f 6- identity)
   [[ $(<identity) != PD* ]] || command=pd
   revision=$(<revision)
   use_revision "$revision"
   ulimit -n "$(ulimit -Hn)" || true
   set +e
   while [[ -e enabled ]]; do
+    if [[ -e has-data && ! -e $data/CAIRN ]]; then
+      echo "the data directory $data has lost its data; mount its disk, or replace this server" >output.log
+      touch exited
+      sleep 3
+      continue
+    fi
     rm -f exited
     mv -f output.log output.log.1
     "$launcher" $command --config "$revision/config.toml" "$(<pd-flag)" >output.log 2>&1 &
     server=$! waited=0
     echo $server >pid
     while kill -0 $server; do
+      [[ -e has-data || ! -e $data/CAIRN ]] || touch has-data
       if [[ ! -e enabled ]]; then
         ((waited > 0)) || kill $server
         ((waited++ < 120)) || kill -KILL $server
       fi
       sleep 1
     done
+    # A PD member exits with 0 once it has been removed.
+    wait $server && [[ $command == pd ]] && rm -f enabled
     [[ ! -e enabled ]] || { touch exited; sleep 3; }
   done
 }

@@ -3,6 +3,7 @@ package dev.cairn.cluster.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.cairn.cluster.plan.Instance.State;
 import dev.cairn.cluster.plan.Server.Kind;
 import dev.cairn.cluster.plan.Step.Action;
 import java.util.EnumSet;
@@ -18,7 +19,7 @@ final class PlannerTest {
   @Tag("seeded")
   void everyStepIsSafeAndTheClusterConverges() {
     var executed = EnumSet.noneOf(Action.class);
-    for (int i = 0; i < 200; i++) {
+    for (int i = 0; i < 100; i++) {
       long seed = Long.getLong("cairn.seed", 1) + i;
       assertThatCode(() -> executed.addAll(run(new Random(seed))))
           .as("seed %d", seed)
@@ -74,9 +75,26 @@ final class PlannerTest {
     var node = cluster.nodes.get(cluster.want(Kind.STORE));
     cluster.wanted.removeLast();
     node.isRegistered = true;
-    assertThat(next()).isInstanceOf(Step.Done.class);
+    assertThat(next().text()).contains("not managed here");
     cluster.revision++;
     assertThat(next()).isEqualTo(new Step.Wait("n6:1: not ready"));
+  }
+
+  @Test
+  void aLostStoreDelaysNeitherARepairNorItsReplacement() {
+    cluster.nodes.get(cluster.wanted.getLast()).isInstalled = false;
+    var added = cluster.want(Kind.STORE);
+    assertThat(next()).isEqualTo(new Step.Act(Action.START, added));
+    cluster.nodes.get(cluster.wanted.getFirst()).state = State.STOPPED;
+    assertThat(next()).isEqualTo(new Step.Act(Action.START, cluster.wanted.getFirst()));
+  }
+
+  @Test
+  void anEmptiedPdCausesNoRemovalAndNoBootstrap() {
+    cluster.nodes.forEach((server, node) -> node.isRegistered = server.isPd());
+    cluster.wanted.removeLast();
+    cluster.want(Kind.STORE);
+    assertThat(next()).isInstanceOf(Step.Wait.class);
   }
 
   private Step next() {

@@ -94,6 +94,11 @@ final class SshClusterIT {
     admin("txn", "put", "--keyspace=DEFAULT", "last", "kept");
     cluster("stop", "--yes").assertSuccess();
     assertThat(cluster("status").code()).isEqualTo(1);
+    var data = home.resolve("node0/servers/s0/data");
+    Files.move(data, home.resolve("unmounted"));
+    assertThat(cluster("apply", "--yes", "--wait=1s").code()).isEqualTo(1);
+    assertThat(cluster("status").output()).contains("has lost its data");
+    Files.move(home.resolve("unmounted"), data);
     cluster("apply", "--yes").assertSuccess();
     assertThat(admin("txn", "get", "--keyspace=DEFAULT", "last")).contains("kept");
   }
@@ -185,6 +190,7 @@ final class SshClusterIT {
             directory = "%s/root/"
             ssh = { key = "user", known-hosts = "known" }
             roles.app = "read-write"
+            listen = "0.0.0.0"
             environment.NOTE = "it's $(text)"
             [store-config]
             %s
