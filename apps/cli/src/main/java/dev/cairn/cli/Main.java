@@ -10,6 +10,8 @@ import dev.cairn.cli.cluster.ClusterCommand;
 import dev.cairn.cli.cluster.OperatorCommand;
 import dev.cairn.cli.ctl.CtlCommand;
 import dev.cairn.cli.ctl.CtlFlags;
+import dev.cairn.cli.ctl.DiagnosticsCommand;
+import dev.cairn.cli.ctl.StatusCommand;
 import dev.cairn.cli.drill.DrillCommand;
 import dev.cairn.cli.feed.ReplicateCommand;
 import dev.cairn.cli.feed.WatchCommand;
@@ -17,6 +19,7 @@ import dev.cairn.cli.function.FunctionCommand;
 import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.playground.PlaygroundCommand;
 import dev.cairn.cli.raw.ClusterFlags;
+import dev.cairn.cli.raw.ContextCommand;
 import dev.cairn.cli.raw.RawCommand;
 import dev.cairn.cli.recover.PdRecoverCommand;
 import dev.cairn.cli.server.PdCommand;
@@ -79,6 +82,9 @@ public final class Main implements Runnable {
           new Subcommand("cluster", ClusterCommand.class),
           new Subcommand("cert", CertCommand.class),
           new Subcommand("operator", OperatorCommand.class),
+          new Subcommand("context", ContextCommand.class),
+          new Subcommand("status", StatusCommand.class),
+          new Subcommand("diagnostics", DiagnosticsCommand.class),
           new Subcommand("raw", RawCommand.class),
           new Subcommand("txn", TxnCommand.class),
           new Subcommand("function", FunctionCommand.class),

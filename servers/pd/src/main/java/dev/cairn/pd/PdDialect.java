@@ -14,6 +14,7 @@ public final class PdDialect {
 
   private static ConfigDialect<PdSettings> create() {
     var rules = PdKeyRules.all();
+    rules.put("security.ca-path", KeyRule.renamedTo("security.cacert-path"));
     var defaults = PdSettings.defaults();
     // Upstream's template asks for the default with an empty string.
     Map.of(

@@ -95,6 +95,7 @@ public final class BenchPdCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    flags.ignoreSavedContext();
     FakeTopology simulated;
     Duration measured;
     try {

@@ -11,25 +11,31 @@ import dev.cairn.net.tls.TlsConfig;
 import dev.cairn.tools.bench.ClusterAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
 import picocli.CommandLine.Option;
 
 /// The connection flags of every command that talks to a cluster.
 public final class ClusterFlags {
+  private static final String LOCAL_PD = "127.0.0.1:2379";
+
   @Option(
       names = "--pd",
       paramLabel = "HOST:PORT[,...]",
       split = ",",
       hideParamSyntax = true,
-      description = "PD addresses. Default: 127.0.0.1:2379.")
-  private List<String> pd = List.of("127.0.0.1:2379");
+      description = "PD addresses. Default: those of 'cairn context', or 127.0.0.1:2379.")
+  private List<String> pd = List.of();
 
   @Option(
       names = "--timeout",
-      paramLabel = "SECONDS",
-      description = "Request timeout, including retries. Default: 10.")
-  private int timeoutSeconds = 10;
+      paramLabel = "DURATION",
+      converter = RawCommand.SecondsConverter.class,
+      description = "Request timeout, including retries. Default: 10s.")
+  private Duration timeout = Duration.ofSeconds(10);
 
   @Option(
       names = "--ca-path",
@@ -55,25 +61,32 @@ public final class ClusterFlags {
   /// For a command that has its own flags, because it talks to two clusters.
   public ClusterFlags(List<String> pd, int timeoutSeconds, TlsConfig tls) {
     this.pd = pd;
-    this.timeoutSeconds = timeoutSeconds;
+    this.timeout = Duration.ofSeconds(timeoutSeconds);
     this.caPath = tls.caPath();
     this.certPath = tls.certPath();
     this.keyPath = tls.keyPath();
   }
 
+  /// For a command that would damage a real cluster.
+  public void ignoreSavedContext() {
+    pd = pd.isEmpty() ? List.of(LOCAL_PD) : pd;
+  }
+
   /// PD's addresses.
   public List<String> pd() {
-    return pd;
+    return pd.isEmpty()
+        ? List.of(SavedContext.read().getProperty("pd", LOCAL_PD).split(",", -1))
+        : pd;
   }
 
   /// The request timeout, including retries.
   public Duration timeout() {
-    return Duration.ofSeconds(timeoutSeconds);
+    return timeout;
   }
 
   /// Connects to the cluster.
   public ClusterConnection connect(int eventLoopThreads) {
-    return ClusterConnection.connect(pd, timeout(), eventLoopThreads, tls());
+    return ClusterConnection.connect(pd(), timeout(), eventLoopThreads, tls());
   }
 
   /// Connects for a benchmark: half of the processors run event loops, and the rest generate load.
@@ -83,14 +96,14 @@ public final class ClusterFlags {
 
   /// The cluster, for a benchmark that opens its own connections.
   public ClusterAddress address() {
-    return new ClusterAddress(pd, timeout(), tls());
+    return new ClusterAddress(pd(), timeout(), tls());
   }
 
   /// A builder of a client with the settings of these flags.
   public CairnClientBuilder clientBuilder() {
-    var config = tlsConfig(pd);
+    var config = tlsConfig(pd());
     var builder =
-        CairnClient.builder(String.join(",", pd))
+        CairnClient.builder(String.join(",", pd()))
             .timeout(timeout())
             .connectTimeout(timeout())
             .circuitBreaker(CircuitBreakerPolicy.DISABLED)
@@ -98,17 +111,18 @@ public final class ClusterFlags {
     if (!config.isOn()) {
       return builder;
     }
-    if (caPath.isEmpty()) {
-      return builder.tlsWithDefaultCas(Path.of(certPath), Path.of(keyPath));
+    var ca = Path.of(config.caPath());
+    var certificate = Path.of(config.certPath());
+    var key = Path.of(config.keyPath());
+    if (config.caPath().isEmpty()) {
+      return builder.tlsWithDefaultCas(certificate, key);
     }
-    return certPath.isEmpty()
-        ? builder.tls(Path.of(caPath))
-        : builder.tls(Path.of(caPath), Path.of(certPath), Path.of(keyPath));
+    return config.certPath().isEmpty() ? builder.tls(ca) : builder.tls(ca, certificate, key);
   }
 
   /// The TLS configuration for the addresses of `--pd`.
   public Tls tls() {
-    return tls(pd);
+    return tls(pd());
   }
 
   /// The TLS configuration for `addresses`. Refuses an `https://` address if TLS is off.
@@ -116,8 +130,33 @@ public final class ClusterFlags {
     return Tls.once(tlsConfig(addresses));
   }
 
+  /// The flags on the command line that can be saved.
+  Map<String, String> given() {
+    var given =
+        new HashMap<>(
+            Map.of(
+                "pd",
+                String.join(",", pd),
+                "ca-path",
+                caPath,
+                "cert-path",
+                certPath,
+                "key-path",
+                keyPath));
+    given.values().removeIf(String::isEmpty);
+    return given;
+  }
+
   private TlsConfig tlsConfig(List<String> addresses) {
-    var config = new TlsConfig(caPath, certPath, keyPath, List.of());
+    // The saved files are only for the saved cluster.
+    var saved = pd.isEmpty() && addresses.equals(pd()) ? SavedContext.read() : new Properties();
+    saved.putAll(given());
+    var config =
+        new TlsConfig(
+            saved.getProperty("ca-path", ""),
+            saved.getProperty("cert-path", ""),
+            saved.getProperty("key-path", ""),
+            List.of());
     if (!config.isOn()) {
       refuseHttps(addresses, "pass the CA certificate with --ca-path");
     }

@@ -100,7 +100,7 @@ public final class RawCommand extends CommandGroup {
     @Option(
         names = "--ttl",
         paramLabel = "TIME",
-        converter = TtlConverter.class,
+        converter = SecondsConverter.class,
         description =
             "Expire the key after this many seconds, or a time such as 30m. Needs storage.enable-ttl. Default: 0, never.")
     private Duration ttl = Duration.ZERO;
@@ -125,7 +125,7 @@ public final class RawCommand extends CommandGroup {
   }
 
   /// Accepts a number without a unit as seconds, which is how TiKV's clients give a TTL.
-  static final class TtlConverter implements ITypeConverter<Duration> {
+  static final class SecondsConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
       try {

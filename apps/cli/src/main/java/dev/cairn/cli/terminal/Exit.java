@@ -1,6 +1,8 @@
 package dev.cairn.cli.terminal;
 
+import dev.cairn.base.config.KeyNames;
 import dev.cairn.tools.io.ErrorLine;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
@@ -49,11 +51,21 @@ public final class Exit implements IExecutionExceptionHandler, IParameterExcepti
     var help = " (see '" + command.getCommandSpec().qualifiedName() + " --help')";
     var suggestions =
         wrong instanceof UnmatchedArgumentException unmatched
-            ? unmatched.getSuggestions()
+            ? suggest(unmatched)
             : List.<String>of();
     var suggestion = suggestions.isEmpty() ? "" : "; did you mean " + suggestions.getFirst() + "?";
     console.note(
         "cairn: " + ErrorLine.joinLines(String.valueOf(wrong.getMessage())) + suggestion + help);
     return USAGE;
+  }
+
+  /// picocli compares pairs of letters, which takes `gte` for `delete`.
+  private static List<String> suggest(UnmatchedArgumentException wrong) {
+    if (wrong.isUnknownOption() || wrong.getUnmatched().isEmpty()) {
+      return wrong.getSuggestions();
+    }
+    var known = new ArrayList<>(wrong.getCommandLine().getSubcommands().keySet());
+    known.add("--version");
+    return KeyNames.nearest(wrong.getUnmatched().getFirst(), known).stream().toList();
   }
 }

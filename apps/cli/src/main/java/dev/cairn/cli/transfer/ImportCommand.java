@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
       "",
       "Existing keys are overwritten, and other keys stay. An import is not atomic; after a"
           + " failure, run it again. Input that 'cairn export' did not write needs --raw or --txn,"
-          + " and lines like {\"key\":\"k\",\"value\":\"v\"}.",
+          + " and lines like {\"key\":\"k\",\"value\":\"v\"}, a JSON array of those, or CSV with the header key,value.",
       ""
     },
     footer = {

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -233,5 +234,37 @@ final class ExportImportTest {
     v2.run(2, mode + " put --keyspace shop bytes v --stdin", "");
     v2.text(mode + " delete --keyspace shop bytes");
     v2.run(1, mode + " get --keyspace shop bytes", "");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "key,value\nform,\"é,\n\"\"b\"\"\"",
+        "\ufeffsep=;\r\nValue;Key;\r\n\"é,\n\"\"b\"\"\";form;\r\n;;\r\n",
+        "key\tvalue\texpires_at\rform\t\"é,\n\"\"b\"\"\"\t\r",
+        "\n[\n{\"key\": \"form\",\n\"value\": \"é,\\n\\\"b\\\"\"}\n]"
+      })
+  void csvAndJsonArraysAreRead(String input) {
+    v1.cluster().client().raw().delete("form");
+    assertThat(v1.run(0, "import --raw --timeout 1m", input)).contains("1 pairs");
+    assertThat(v1.cluster().client().raw().get("form")).contains("é,\n\"b\"");
+  }
+
+  @Test
+  void aBadRecordIsNamedInEveryFormat() {
+    Map.of(
+            "name,city\n",
+            "line 1: expected CSV with the header",
+            "key,value\na,\"1\n2\"\nb,1,2\n",
+            "line 4: column 3",
+            "key,value\n\na,\"1\nb,2\n",
+            "line 3: invalid CSV",
+            "[\n" + pair("a", "1") + ",{\"key\":\"b\",\n\"value\":{}}]",
+            "line 3: \"value\" must be a string",
+            "[" + pair("a", "1"),
+            "truncated JSON",
+            pair("a", "1").repeat(500) + pair("k".repeat(9_000), "v") + pair("b", "1"),
+            "line 501 is rejected")
+        .forEach((input, error) -> assertThat(v1.run(1, "import --raw", input)).contains(error));
   }
 }

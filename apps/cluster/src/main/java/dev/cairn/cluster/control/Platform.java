@@ -6,7 +6,7 @@ import dev.cairn.cluster.plan.Server;
 import java.util.List;
 
 /// Where the servers run. Methods block, can be repeated after an interruption at any point, and
-/// throw [CairnException].
+/// throw [dev.cairn.base.error.CairnException].
 public interface Platform {
   /// The installed servers. Only wanted ones can be outdated or have stale files.
   ///

@@ -104,7 +104,7 @@ final class PlannerTest {
   private static Set<Action> run(Random random) {
     var model = deployed(random);
     for (int round = 0; round < 300; round++) {
-      var kind = Kind.values()[random.nextInt(3)];
+      var kind = List.of(Kind.values()).get(random.nextInt(3));
       switch (random.nextInt(100)) {
         case 0 -> model.revision++;
         case 1 -> model.files++;

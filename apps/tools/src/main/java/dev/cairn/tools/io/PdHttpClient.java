@@ -25,7 +25,7 @@ public final class PdHttpClient {
   }
 
   /// Sends a GET to the first reachable member. `path` is relative to `/pd/api/v1` unless it starts
-  /// with `/pd/`.
+  /// with `/pd/` or `/dashboard/`.
   public JsonNode get(String path) {
     return send("GET", path, null);
   }
@@ -36,13 +36,24 @@ public final class PdHttpClient {
     var failures = new StringBuilder();
     for (var endpoint : endpoints) {
       var address = HostPort.parseTarget(endpoint, "--pd");
-      var uri = http.uri(address, path.startsWith("/pd/") ? path : "/pd/api/v1" + path);
+      var uri =
+          http.uri(
+              address,
+              path.startsWith("/pd/") || path.startsWith("/dashboard/")
+                  ? path
+                  : "/pd/api/v1" + path);
       try {
         var response = http.send(method, uri, json);
         if (response.statusCode() == 403) {
           throw new CairnException(
               ErrorCode.REQUEST_FAILED,
               address + " rejected the request: " + response.body().strip());
+        }
+        // A member without a leader answers in plain text.
+        if (response.statusCode() == 503
+            && method.equals("GET")
+            && !response.body().startsWith("\"")) {
+          throw new IOException(response.body().strip());
         }
         var parsed = JSON.readTree(response.body());
         if (response.statusCode() == 200) {

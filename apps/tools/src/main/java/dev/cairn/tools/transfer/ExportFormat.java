@@ -30,8 +30,9 @@ final class ExportFormat {
   private static final String NAME = "cairn-export";
   private static final int VERSION = 1;
   private static final String BASE64 = "_base64";
-  private static final String EXPIRES_AT = "expires_at";
-  private static final List<String> PAIR_FIELDS =
+  static final String EXAMPLE = "{\"key\":\"k\",\"value\":\"v\"}";
+  static final String EXPIRES_AT = "expires_at";
+  static final List<String> PAIR_FIELDS =
       List.of("key", "key" + BASE64, "value", "value" + BASE64, EXPIRES_AT);
 
   /// In 2001. A smaller number is probably a TTL, and its pair would be dropped as expired.
@@ -40,7 +41,7 @@ final class ExportFormat {
   /// In 2286. A larger number is probably in milliseconds.
   static final long EXPIRES_AT_MAX = 9_999_999_999L;
 
-  private static final ObjectMapper JSON =
+  static final ObjectMapper JSON =
       new ObjectMapper(
           JsonFactory.builder()
               .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -91,7 +92,10 @@ final class ExportFormat {
 
   /// Parses a line that is not blank. Throws [IllegalArgumentException] with the cause.
   static ExportLine parse(String line) {
-    var object = parseObject(line);
+    return parse(parseObject(line));
+  }
+
+  static ExportLine parse(JsonNode object) {
     if (object.has("format")) {
       return parseHeader(object);
     }
@@ -120,11 +124,15 @@ final class ExportFormat {
           "expected exactly one JSON object on the line");
       return object;
     } catch (JsonProcessingException e) {
-      var reason = e.getOriginalMessage().replaceFirst(" \\(start marker at .*", "");
-      throw new IllegalArgumentException("invalid or truncated JSON (" + reason + ")", e);
+      throw invalidJson(e);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  static IllegalArgumentException invalidJson(JsonProcessingException e) {
+    var reason = e.getOriginalMessage().replaceFirst(" \\(start marker at .*", "");
+    return new IllegalArgumentException("invalid or truncated JSON (" + reason + ")", e);
   }
 
   private static ExportLine.Header parseHeader(JsonNode object) {
@@ -156,7 +164,9 @@ final class ExportFormat {
           "expected either \"%s\" or \"%s\"".formatted(name, name + BASE64));
     }
     var field = encoded ? name + BASE64 : name;
-    require(object.path(field).isTextual(), "\"" + field + "\" must be a string");
+    require(
+        object.path(field).isTextual(),
+        "\"" + field + "\" must be a string (jq's tostring converts other JSON)");
     var text = object.path(field).asText();
     if (!encoded) {
       require(UTF_8.newEncoder().canEncode(text), "\"" + field + "\" has an unpaired surrogate");

@@ -1,8 +1,10 @@
 package dev.cairn.tools.transfer;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.error.CairnException;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.KeyValue;
+import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.client.internal.transport.Futures;
 import java.time.Duration;
@@ -24,21 +26,25 @@ final class ImportBatch {
   private static final int ATTEMPTS_MAX = 3;
 
   private final Map<ByteString, ExportLine.Pair> pairs = new LinkedHashMap<>();
+  private final List<Numbered> inOrder = new ArrayList<>();
   private long bytes;
   private @Nullable BulkWriter bulk;
+
+  private record Numbered(ExportLine.Pair pair, long line) {}
 
   /// Makes later batches large, and offers them to `writer` if their keys ascend.
   void use(BulkWriter writer) {
     bulk = writer;
   }
 
-  void add(ExportLine.Pair pair) {
+  void add(ExportLine.Pair pair, long line) {
+    inOrder.add(new Numbered(pair, line));
     pairs.put(ByteString.copyFrom(pair.data().key()), pair);
     bytes += pair.size();
   }
 
   boolean isFull() {
-    return bulk == null ? fillsWrite(pairs.size(), bytes) : bulk.isFull(pairs.size(), bytes);
+    return bulk == null ? fillsWrite(inOrder.size(), bytes) : bulk.isFull(inOrder.size(), bytes);
   }
 
   private static boolean fillsWrite(int count, long size) {
@@ -48,17 +54,46 @@ final class ImportBatch {
   /// Writes the pairs that have not expired, and empties the batch.
   void write(CairnClient client, DataMode mode, TransferProgress progress) {
     long now = Instant.now().getEpochSecond();
-    var live =
-        pairs.values().stream()
-            .filter(pair -> pair.expiresAt() == ExportLine.Pair.NEVER || pair.expiresAt() > now)
-            .toList();
+    var live = pairs.values().stream().filter(pair -> isLive(pair, now)).toList();
     if (bulk == null || !ascends(live) || !bulk.tryWrite(live)) {
       writeInSlices(client, mode, live);
     }
     live.forEach(progress::add);
     progress.addExpired(pairs.size() - live.size());
     pairs.clear();
+    inOrder.clear();
     bytes = 0;
+  }
+
+  /// After a store has rejected the batch, writes ever smaller parts of it to find the pair.
+  /// Returns the start of an error message, or nothing if that is inconclusive.
+  String findRejected(CairnClient client, DataMode mode) {
+    long now = Instant.now().getEpochSecond();
+    var suspects =
+        inOrder.stream()
+            .filter(each ->
+                isLive(each.pair, now)
+                    && each.pair.equals(pairs.get(ByteString.copyFrom(each.pair.data().key()))))
+            .toList();
+    while (!suspects.isEmpty()) {
+      var half = suspects.subList(0, Math.ceilDiv(suspects.size(), 2));
+      try {
+        writeInSlices(client, mode, half.stream().map(Numbered::pair).toList());
+        suspects = suspects.subList(half.size(), suspects.size());
+      } catch (RejectedException | IllegalArgumentException _) {
+        if (half.size() == 1) {
+          return "line " + half.getFirst().line + " is rejected; ";
+        }
+        suspects = half;
+      } catch (CairnException _) {
+        break;
+      }
+    }
+    return "";
+  }
+
+  private static boolean isLive(ExportLine.Pair pair, long now) {
+    return pair.expiresAt() == ExportLine.Pair.NEVER || pair.expiresAt() > now;
   }
 
   private static boolean ascends(List<ExportLine.Pair> live) {

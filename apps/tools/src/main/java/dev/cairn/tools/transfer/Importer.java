@@ -3,6 +3,7 @@ package dev.cairn.tools.transfer;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.CairnClient;
+import dev.cairn.client.error.RejectedException;
 import dev.cairn.tools.io.ErrorLine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,36 +44,34 @@ public final class Importer {
 
   /// Imports `in`. A [CairnException] names the line and says what has been imported.
   public void run(InputStream in) {
-    var lines = new LineReader(in);
+    var lines = new ImportRecords(in);
     try {
       for (var line = lines.next(); line != null; line = lines.next()) {
-        if (!line.isBlank()) {
-          accept(ExportFormat.parse(line));
-        }
+        accept(line, lines.line());
         if (batch.isFull()) {
-          flush(lines.number());
+          flush(lines.line());
         }
       }
     } catch (IllegalArgumentException | IOException e) {
-      flush(lines.number() - 1);
-      throw failure("line " + lines.number() + ": " + e.getMessage(), e);
+      flush(lines.line() - 1);
+      throw failure("line " + lines.line() + ": " + e.getMessage(), e);
     }
-    flush(lines.number());
+    flush(lines.line());
     if (isEmpty) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED, "the input is empty; nothing was imported");
     }
     if (awaitsEnd) {
       throw failure(
-          "the export is truncated: its end line is missing after line " + lines.number(), null);
+          "the export is truncated: its end line is missing after line " + lines.line(), null);
     }
   }
 
-  private void accept(ExportLine line) {
+  private void accept(ExportLine line, long number) {
     isEmpty = false;
     switch (line) {
       case ExportLine.Header header -> onHeader(header);
-      case ExportLine.Pair pair -> onPair(pair);
+      case ExportLine.Pair pair -> onPair(pair, number);
       case ExportLine.End end -> onEnd(end);
     }
   }
@@ -91,14 +90,14 @@ public final class Importer {
     pairsSinceHeader = 0;
   }
 
-  private void onPair(ExportLine.Pair pair) {
+  private void onPair(ExportLine.Pair pair, long number) {
     if (mode == null) {
       throw new IllegalArgumentException("the input has no header, so specify --raw or --txn");
     }
     if (mode == DataMode.TXN && pair.expiresAt() != ExportLine.Pair.NEVER) {
       throw new IllegalArgumentException("a transactional key cannot have \"expires_at\"");
     }
-    batch.add(pair);
+    batch.add(pair, number);
     pairsSinceHeader++;
   }
 
@@ -121,10 +120,14 @@ public final class Importer {
         }
       }
     } catch (CairnException | IllegalArgumentException e) {
+      var rejected =
+          mode != null && (e instanceof RejectedException || e instanceof IllegalArgumentException)
+              ? batch.findRejected(client, mode)
+              : "";
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "cannot write lines %d to %d, which may be partly imported: %s; before them, %s"
-              .formatted(importedLines + 1, lastLine, ErrorLine.of(e), imported()),
+          "%scannot write lines %d to %d, which may be partly imported: %s; before them, %s"
+              .formatted(rejected, importedLines + 1, lastLine, ErrorLine.of(e), imported()),
           e);
     }
     importedLines = lastLine;
@@ -138,6 +141,8 @@ public final class Importer {
   private String imported() {
     return progress.pairs() == 0
         ? "nothing was imported"
-        : "lines 1 to %d were imported (%d pairs)".formatted(importedLines, progress.pairs());
+        : importedLines == 0
+            ? "the first " + progress.pairs() + " pairs were imported"
+            : "lines 1 to %d were imported (%d pairs)".formatted(importedLines, progress.pairs());
   }
 }

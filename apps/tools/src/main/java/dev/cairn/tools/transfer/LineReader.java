@@ -65,7 +65,7 @@ final class LineReader {
       throw new IllegalArgumentException(
           number == 1
               ? "not UTF-8 text (decompress the input, or convert it to UTF-8)"
-              : "invalid or truncated UTF-8");
+              : "invalid or truncated UTF-8 (save a spreadsheet as CSV UTF-8)");
     }
     var text = bytes.toStringUtf8();
     return text.startsWith("\ufeff") ? text.substring(1) : text;

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /// Maps record components to configuration keys and suggests corrections for unknown keys.
-final class KeyNames {
+public final class KeyNames {
   private KeyNames() {}
 
   /// `raftElectionTimeout` is written `raft-election-timeout`.
@@ -49,7 +49,7 @@ final class KeyNames {
   }
 
   /// The known key closest to `unknown`: a misspelling, or the right name in the wrong table.
-  static Optional<String> nearest(String unknown, List<String> known) {
+  public static Optional<String> nearest(String unknown, List<String> known) {
     var normalized = unknown.toLowerCase(Locale.ROOT).replace('_', '-');
     String best = null;
     int bestDistance = Math.max(2, normalized.length() / 3) + 1;

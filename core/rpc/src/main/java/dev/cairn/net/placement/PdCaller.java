@@ -161,6 +161,11 @@ final class PdCaller {
         send(leader.address());
       } else if (result instanceof PdLeaderDiscovery.Result.WrongCluster wrong) {
         fail(wrong.error());
+      } else if (discovery.deniesAccess() && discovery.clusterId() == 0) {
+        // A caller that has reached PD before rides out a change of roles or certificates.
+        var reason = ((PdLeaderDiscovery.Result.NoLeader) result).reason();
+        discovery.recordFailure(reason);
+        fail(new CairnException(ErrorCode.PD_UNREACHABLE, "PD denied access: " + reason));
       } else {
         scheduleRetry(((PdLeaderDiscovery.Result.NoLeader) result).reason());
       }

@@ -146,6 +146,9 @@ public final class PdClient implements AutoCloseable {
 
   /// Describes why PD is not responding, for a caller that stops waiting before a call has failed.
   public String describeOutage() {
+    if (deniesAccess()) {
+      return "PD denied access: " + lastFailure().orElse("");
+    }
     return "PD at "
         + String.join(", ", config.endpoints())
         + " did not respond in time: "

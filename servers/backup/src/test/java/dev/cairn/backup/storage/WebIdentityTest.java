@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.sun.net.httpserver.HttpServer;
 import dev.cairn.base.env.SystemEnv;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ final class WebIdentityTest {
   void thePodsTokenIsExchangedForCredentials(@TempDir Path directory) throws IOException {
     assumeTrue(System.getenv("AWS_ACCESS_KEY_ID") == null, "keys in the environment come first");
     var requests = new CopyOnWriteArrayList<String>();
-    var server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/",
         exchange -> {

@@ -201,6 +201,15 @@ final class RolesIT extends RefusalCases {
   }
 
   @Test
+  void aCommandWithoutARoleDoesNotWaitForItsTimeout() {
+    for (var command : List.of("raw get k", "txn get k", "log status")) {
+      assertThat(cluster.cairn("stranger", (command + " --timeout=1h").split(" ", -1)))
+          .startsWith("1 cairn: PD denied access")
+          .contains(DENIED);
+    }
+  }
+
+  @Test
   void aNameWithoutARoleMayOnlyProbe() {
     var status = cluster.store.statusAddress().toString();
     assertThat(

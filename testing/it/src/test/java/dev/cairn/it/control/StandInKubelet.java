@@ -86,6 +86,9 @@ final class StandInKubelet implements AutoCloseable {
       process = start(pod, host);
       running.put(id, process);
     }
+    if (process != null && process.hasExited()) {
+      process.start();
+    }
     var probe = container.getReadinessProbe().getHttpGet();
     boolean isReady =
         process != null

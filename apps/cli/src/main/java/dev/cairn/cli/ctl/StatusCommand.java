@@ -1,0 +1,45 @@
+package dev.cairn.cli.ctl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.tools.io.TextTable;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// `cairn status`.
+@Command(
+    name = "status",
+    mixinStandardHelpOptions = true,
+    description =
+        "Shows the cluster's health, as the dashboard judges it. Exits with 1 unless it is healthy.")
+public final class StatusCommand implements Callable<Integer> {
+  private final Console console;
+  @Mixin private final CtlFlags flags = new CtlFlags();
+
+  StatusCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    var overview = flags.http().get("/dashboard/api/overview");
+    var verdict = overview.path("verdict").asText();
+    var table =
+        new TextTable("cluster", verdict)
+            .row("PD members", healthy(overview.path("pds")))
+            .row("stores", healthy(overview.path("stores")))
+            .row("Regions", overview.at("/regions/total").asText());
+    overview
+        .path("reasons")
+        .forEach(
+            reason -> table.row(reason.path("severity").asText(), reason.path("text").asText()));
+    flags.show(console, overview, table);
+    return verdict.equals("healthy") ? Exit.OK : Exit.FAILED;
+  }
+
+  private static String healthy(JsonNode nodes) {
+    return nodes.path("healthy") + " of " + nodes.path("total") + " healthy";
+  }
+}

@@ -1,0 +1,92 @@
+package dev.cairn.tools.transfer;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.commons.csv.CSVFormat;
+import org.apache.commons.csv.CSVParser;
+import org.apache.commons.csv.CSVRecord;
+import org.jspecify.annotations.Nullable;
+
+/// Reads CSV whose header has the field names of an export, separated by commas, semicolons or
+/// tabs. Cells are kept exactly, and empty rows are skipped.
+final class CsvRecords implements ImportRecords.Format {
+  private final RecordText text;
+  private final CSVParser parser;
+  private final Iterator<CSVRecord> rows;
+  private final List<String> columns;
+  private final long firstLine;
+  private long line;
+
+  CsvRecords(String first, LineReader lines) throws IOException {
+    this.firstLine = lines.number();
+    this.text = new RecordText(first, lines);
+    char separator =
+        (char) first.chars().filter(c -> ",;\t".indexOf(c) >= 0).findFirst().orElse(',');
+    this.parser = CSVFormat.RFC4180.builder().setDelimiter(separator).get().parse(text);
+    this.rows = parser.iterator();
+    if (first.startsWith("sep=")) {
+      var _ = nextRow();
+    }
+    this.columns = nextRow().stream().map(name -> name.strip().toLowerCase(Locale.ROOT)).toList();
+    var named = columns.stream().filter(name -> !name.isEmpty()).toList();
+    if (named.size() < 2
+        || !ExportFormat.PAIR_FIELDS.containsAll(named)
+        || Set.copyOf(named).size() < named.size()) {
+      throw new IllegalArgumentException(
+          "expected CSV with the header key,value or JSON like " + ExportFormat.EXAMPLE);
+    }
+  }
+
+  @Override
+  public @Nullable ExportLine next() throws IOException {
+    var cells = nextRow();
+    if (cells.isEmpty()) {
+      return null;
+    }
+    var object = JsonNodeFactory.instance.objectNode();
+    for (int i = 0; i < cells.size(); i++) {
+      var column = i < columns.size() ? columns.get(i) : "";
+      var cell = cells.get(i);
+      if (column.equals(ExportFormat.EXPIRES_AT) && cell.matches("[0-9]{0,18}")) {
+        object.put(column, cell.isEmpty() ? null : Long.valueOf(cell));
+      } else if (!column.isEmpty()) {
+        object.put(column, cell);
+      } else if (!cell.isEmpty()) {
+        throw new IllegalArgumentException(
+            "column " + (i + 1) + " has no header; quote a value that contains the separator");
+      }
+    }
+    return ExportFormat.parse(object);
+  }
+
+  /// Empty at the end.
+  private List<String> nextRow() throws IOException {
+    try {
+      while (true) {
+        line = firstLine + parser.getCurrentLineNumber();
+        text.beginRecord();
+        if (!rows.hasNext()) {
+          line--;
+          return List.of();
+        }
+        var cells = rows.next().toList();
+        if (!cells.stream().allMatch(String::isBlank)) {
+          return cells;
+        }
+      }
+    } catch (UncheckedIOException e) {
+      throw new IOException("invalid CSV: " + Objects.requireNonNull(e.getCause()).getMessage(), e);
+    }
+  }
+
+  @Override
+  public long line() {
+    return line;
+  }
+}
