@@ -246,7 +246,7 @@ final class ExportImportTest {
       })
   void csvAndJsonArraysAreRead(String input) {
     v1.cluster().client().raw().delete("form");
-    assertThat(v1.run(0, "import --raw --timeout 1m", input)).contains("1 pairs");
+    assertThat(v1.run(0, "import --raw", input)).contains("1 pairs");
     assertThat(v1.cluster().client().raw().get("form")).contains("é,\n\"b\"");
   }
 

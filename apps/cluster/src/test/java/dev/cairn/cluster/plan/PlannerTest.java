@@ -7,6 +7,7 @@ import dev.cairn.cluster.plan.Instance.State;
 import dev.cairn.cluster.plan.Server.Kind;
 import dev.cairn.cluster.plan.Step.Action;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
