@@ -239,7 +239,7 @@ final class ExportImportTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "key,value\nform,\"é,\n\"\"b\"\"\"",
+        "key, value\nform, \"é,\n\"\"b\"\"\"",
         "\ufeffsep=;\r\nValue;Key;\r\n\"é,\n\"\"b\"\"\";form;\r\n;;\r\n",
         "key\tvalue\texpires_at\rform\t\"é,\n\"\"b\"\"\"\t\r",
         "\n[\n{\"key\": \"form\",\n\"value\": \"é,\\n\\\"b\\\"\"}\n]"

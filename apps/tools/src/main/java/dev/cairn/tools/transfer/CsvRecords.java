@@ -14,7 +14,8 @@ import org.apache.commons.csv.CSVRecord;
 import org.jspecify.annotations.Nullable;
 
 /// Reads CSV whose header has the field names of an export, separated by commas, semicolons or
-/// tabs. Cells are kept exactly, and empty rows are skipped.
+/// tabs. Cells keep their spaces unless the header has one after a separator, and empty rows are
+/// skipped.
 final class CsvRecords implements ImportRecords.Format {
   private final RecordText text;
   private final CSVParser parser;
@@ -28,7 +29,13 @@ final class CsvRecords implements ImportRecords.Format {
     this.text = new RecordText(first, lines);
     char separator =
         (char) first.chars().filter(c -> ",;\t".indexOf(c) >= 0).findFirst().orElse(',');
-    this.parser = CSVFormat.RFC4180.builder().setDelimiter(separator).get().parse(text);
+    this.parser =
+        CSVFormat.RFC4180
+            .builder()
+            .setDelimiter(separator)
+            .setIgnoreSurroundingSpaces(first.contains(separator + " "))
+            .get()
+            .parse(text);
     this.rows = parser.iterator();
     if (first.startsWith("sep=")) {
       var _ = nextRow();
@@ -39,7 +46,8 @@ final class CsvRecords implements ImportRecords.Format {
         || !ExportFormat.PAIR_FIELDS.containsAll(named)
         || Set.copyOf(named).size() < named.size()) {
       throw new IllegalArgumentException(
-          "expected CSV with the header key,value or JSON like " + ExportFormat.EXAMPLE);
+          "expected CSV with the header key,value and no other columns, or JSON like "
+              + ExportFormat.EXAMPLE);
     }
   }
 
