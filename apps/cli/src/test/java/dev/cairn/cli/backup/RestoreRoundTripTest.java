@@ -133,7 +133,7 @@ final class RestoreRoundTripTest {
               "not restored: placement rule group unmet",
               "can not match any store");
       assertThat(target.rawGet("r\0\0\0a3") + target.rawGet("r\0\0\0b")).isEqualTo("laterkept");
-      assertThat(target.run(Exit.OK, "ctl", "quota")).containsPattern("late +700");
+      assertThat(target.run(Exit.OK, "ctl", "quota")).containsPattern("late +- +700");
       assertThat(target.run(Exit.OK, "ctl", "rule", "show"))
           .contains("fits")
           .doesNotContain("unmet");
