@@ -79,6 +79,20 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} differs from PD's, so raw keys with a TTL expire at the wrong time"
           action: "GET /ready/clock shows the difference. Correct the clock that is wrong."
+      - alert: RequestsFailing
+        expr: sum by (instance, reason) (rate(cairn_request_failures_total{class="error"}[2m])) > 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} fails {{ $value | humanize }} requests per second with {{ $labels.reason }}"
+          action: "See Failed requests in operations.md. The audit log names callers that are denied."
+      - alert: CertificateNeedsReplacing
+        expr: cairn_check_ready{check=~"certificate.*"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} expires soon, or lacks a name or usage"
+          action: "GET /ready/{{ $labels.check }} says which. Replace the file; no restart is needed."
       - alert: ReplicasMissing
         expr: pd_regions_status{job=~"cairn.*", type=~"miss-peer-region-count|down-peer-region-count"} > 0
         for: 30m

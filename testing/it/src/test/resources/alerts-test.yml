@@ -57,3 +57,16 @@ tests:
       - expr: count(ALERTS{alertname=~"ChangeFeed.*|Standby.*", alertstate="firing"})
         eval_time: 45m
         exp_samples: [{labels: "{}", value: 3}]
+  # Denials and an expiring certificate alert. Redirects and a single burst of refusals do not.
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_request_failures_total{instance="store", class="error", reason="permission_denied"}', values: 0+60x20}
+      - {series: 'cairn_request_failures_total{instance="store", class="error", reason="refused"}', values: 0x8 900x12}
+      - {series: 'cairn_request_failures_total{instance="store", class="routing", reason="not_leader"}', values: 0+60x20}
+      - {series: 'cairn_check_ready{instance="store", check="certificate-expiry"}', values: 0x20}
+    promql_expr_test:
+      - expr: count by (alertname, reason) (ALERTS{alertstate="firing", instance="store"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RequestsFailing", reason="permission_denied"}', value: 1}
+          - {labels: '{alertname="CertificateNeedsReplacing"}', value: 1}

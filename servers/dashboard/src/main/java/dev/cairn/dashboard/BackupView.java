@@ -1,6 +1,7 @@
 package dev.cairn.dashboard;
 
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.net.placement.LogTaskState;
 import dev.cairn.pd.extension.LeaderState;
 import java.time.Duration;
 import java.util.List;
@@ -82,10 +83,10 @@ final class BackupView implements DashboardView {
     long start = Timestamps.physicalMillis(task.getStartTs());
     long checkpoint = Timestamps.physicalMillis(task.getCheckpoint());
     long lag = Math.max(0, nowMillis - checkpoint);
-    var stateWithoutError = task.getPaused() ? PAUSED : "running";
+
     return new LogTask(
         task.getName(),
-        task.getError().isEmpty() ? stateWithoutError : "failed",
+        LogTaskState.of(task, status.getStoresList()),
         task.getStorageUrl(),
         start,
         checkpoint,

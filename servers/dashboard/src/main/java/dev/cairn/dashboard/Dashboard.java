@@ -79,7 +79,7 @@ public final class Dashboard implements PdExtension {
     var recorder = history.startRecording(leader.driver(), member.membership().self().name());
     var nodes = new ReadinessClient(member.tls(), leader.clock());
     var live = LiveViews.of(leader, member.membership(), scheme(), nodes);
-    return new Term(new HistoryReports(recorder, live.feeds()), leaderRoutes(leader, live));
+    return new Term(new HistoryReports(recorder, live), leaderRoutes(leader, live));
   }
 
   @Override

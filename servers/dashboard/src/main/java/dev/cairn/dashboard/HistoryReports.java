@@ -13,8 +13,8 @@ import kvproto.pdpb.RegionHeartbeatRequest;
 import kvproto.pdpb.StoreStats;
 import org.jspecify.annotations.Nullable;
 
-/// Extracts what the history and the view of feeds need from heartbeats.
-record HistoryReports(HistoryRecorder history, FeedsView feeds) implements HeartbeatListener {
+/// Extracts what the history and the live views need from heartbeats.
+record HistoryReports(HistoryRecorder history, LiveViews live) implements HeartbeatListener {
   private static final int BUSIEST_MAX = 32;
   private static final Duration DEFAULT_PERIOD = Duration.ofMinutes(1);
   private static final Duration PERIOD_MAX = Duration.ofDays(1);
@@ -22,7 +22,8 @@ record HistoryReports(HistoryRecorder history, FeedsView feeds) implements Heart
   /// Records the heartbeat's requests and busiest Regions. Older stores report neither.
   @Override
   public void onStoreHeartbeat(StoreStats stats) {
-    feeds.onStoreHeartbeat(stats);
+    live.feeds().onStoreHeartbeat(stats);
+    live.activities().onStoreHeartbeat(stats);
     var totals = RequestTotals.of(stats);
     if (totals == null) {
       return;

@@ -96,7 +96,7 @@ final class HistoryViews {
     var map = HeatMap.of(history, driver, clock.wallMillis(), window(request));
     return new HeatMapJson(
         map.times(),
-        map.keys().stream().map(request::key).toList(),
+        request.keys(map.keys()),
         map.regions(),
         matrix(map, Flow::readBytes),
         matrix(map, Flow::writeBytes),
@@ -154,7 +154,7 @@ final class HistoryViews {
   }
 
   /// The values, rounded to keep the response small, with null for NaN.
-  private static <T> ArrayNode numbers(List<T> items, ToDoubleFunction<T> measure) {
+  static <T> ArrayNode numbers(List<T> items, ToDoubleFunction<T> measure) {
     var numbers = JsonNodeFactory.instance.arrayNode(items.size());
     for (var item : items) {
       double value = measure.applyAsDouble(item);

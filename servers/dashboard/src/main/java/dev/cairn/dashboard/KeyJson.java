@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param text the printable form; of the user key if `encoded`
 /// @param hex the boundary as stored; null if redacted
-/// @param encoded whether the boundary is a memcomparable encoding
+/// @param encoded whether `text` was decoded from a memcomparable encoding
 /// @param truncated whether `text` and `hex` show only the first bytes
 public record KeyJson(String text, @Nullable String hex, boolean encoded, boolean truncated) {
   static final KeyJson REDACTED = new KeyJson("?", null, false, false);
@@ -19,8 +19,12 @@ public record KeyJson(String text, @Nullable String hex, boolean encoded, boolea
   private static final int BYTES_MAX = 256;
 
   static KeyJson of(Key boundary) {
+    return of(boundary, true);
+  }
+
+  static KeyJson of(Key boundary, boolean decodes) {
     byte[] stored = boundary.bytes();
-    boolean encoded = MemComparable.isEncoded(stored);
+    boolean encoded = decodes && MemComparable.isEncoded(stored);
     return new KeyJson(
         Printable.of(head(encoded ? MemComparable.decode(stored) : stored)),
         HexFormat.of().withUpperCase().formatHex(head(stored)),

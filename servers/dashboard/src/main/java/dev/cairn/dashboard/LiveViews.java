@@ -11,24 +11,32 @@ record LiveViews(
     RegionsView regions,
     RegionDetailView region,
     BackupView backup,
-    FeedsView feeds) {
+    FeedsView feeds,
+    StoreActivities activities,
+    StoresView stores,
+    JobsView jobs) {
 
   /// `scheme` is that of the members' URLs.
   static LiveViews of(
       LeaderState leader, Membership membership, String scheme, ReadinessCache.Source nodes) {
     var driver = leader.driver();
-    var stores = new StoreStates(driver, leader.health());
+    var activities = new StoreActivities(leader.clock());
+    var stores = new StoreStates(driver, leader.health(), activities);
     var census = new RegionCensusCache(leader, stores);
     var readiness = new ReadinessCache(leader.clock(), nodes);
     var topology = new TopologyView(leader, membership, scheme, stores, readiness);
     var backup = new BackupView(leader);
+    var feeds = new FeedsView(leader, stores);
     return new LiveViews(
         new OverviewView(topology, census, backup),
         topology,
         new RegionsView(driver, census, new PageCursors(driver)),
         new RegionDetailView(driver, census, leader.peerLogs()),
         backup,
-        new FeedsView(leader, stores));
+        feeds,
+        activities,
+        new StoresView(activities, leader.clock()),
+        new JobsView(leader, backup, feeds));
   }
 
   Map<String, DashboardView> byName() {
@@ -44,6 +52,12 @@ record LiveViews(
         "backup",
         backup,
         "feeds",
-        feeds);
+        feeds,
+        "stores",
+        stores,
+        "requests",
+        new RequestsView(activities),
+        "jobs",
+        jobs);
   }
 }

@@ -1,6 +1,7 @@
 package dev.cairn.dashboard;
 
 import dev.cairn.pd.cluster.StoreInfo;
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,8 @@ record OverviewView(TopologyView topology, RegionCensusCache census, BackupView 
 
   record Nodes(long total, long healthy) {}
 
-  /// The sums over the stores that respond; null if none has reported its disk.
+  /// The sums over the stores that respond, with a shared disk counted once; null if none has
+  /// reported its disk.
   record Capacity(@Nullable Long total, @Nullable Long available, @Nullable Long used) {}
 
   @Override
@@ -41,9 +43,17 @@ record OverviewView(TopologyView topology, RegionCensusCache census, BackupView 
             nodes.pds().size(), nodes.pds().stream().filter(TopologyView.Pd::healthy).count()),
         regions,
         new Capacity(
-            sum(stores, StoreJson::capacity),
-            sum(stores, StoreJson::available),
+            sum(onePerDisk(stores), StoreJson::capacity),
+            sum(onePerDisk(stores), StoreJson::available),
             sum(stores, StoreJson::used)));
+  }
+
+  private static List<StoreJson> onePerDisk(List<StoreJson> stores) {
+    var disks = new HashSet<String>();
+    return stores.stream()
+        .filter(store -> !store.health().equals(StoreJson.UNHEALTHY))
+        .filter(store -> store.disk().isEmpty() || disks.add(store.disk()))
+        .toList();
   }
 
   private static @Nullable Long sum(

@@ -48,10 +48,11 @@ record RegionJson(
     RegionJson convert(RegionInfo info, boolean match) {
       var region = info.region();
       var leader = diagnosis.liveLeader(info);
+      var bounds = request.keys(List.of(region.range().start(), region.range().end()));
       return new RegionJson(
           Long.toUnsignedString(info.id()),
-          request.key(region.range().start()),
-          request.key(region.range().end()),
+          bounds.getFirst(),
+          bounds.getLast(),
           region.epoch().version(),
           region.epoch().confVer(),
           info.isReported() ? info.traffic().approximateSize() : null,

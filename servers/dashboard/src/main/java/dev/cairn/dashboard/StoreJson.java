@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param reasons why it is not healthy
 /// @param heartbeatAgeMillis null if it has not contacted this PD leader
 /// @param evicted why its leaders are evicted; null if they are not
+/// @param notes what is worth knowing, but no fault of the store
+/// @param disk equal for stores that share one; empty if unknown
 record StoreJson(
     String id,
     String address,
@@ -33,7 +35,10 @@ record StoreJson(
     @Nullable Long heartbeatAgeMillis,
     @Nullable Long startTime,
     @Nullable String evicted,
-    NodeReadiness readiness) {
+    NodeReadiness readiness,
+    List<String> notes,
+    String cairnVersion,
+    String disk) {
   static final String HEALTHY = "healthy";
   static final String SUSPECT = "suspect";
   static final String UNHEALTHY = "unhealthy";
@@ -67,7 +72,10 @@ record StoreJson(
         info.heartbeatSeen() ? info.millisSinceHeartbeat() : null,
         meta.startTimestamp() > 0 ? TimeUnit.SECONDS.toMillis(meta.startTimestamp()) : null,
         store.evicted(),
-        readiness);
+        readiness,
+        failed ? List.of() : store.notes(),
+        store.activity().getVersion(),
+        store.activity().getDisk());
   }
 
   boolean hasState(StoreInfo.Condition condition) {

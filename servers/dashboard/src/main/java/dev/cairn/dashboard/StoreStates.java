@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import kvproto.cairnpb.StoreActivity;
 import org.jspecify.annotations.Nullable;
 
 /// Reads what PD knows about each store. Thread-safe.
@@ -27,6 +28,7 @@ final class StoreStates {
 
   private final PlacementDriver driver;
   private final long silenceMillisMax;
+  private final StoreActivities activities;
 
   /// @param isDead whether the store was removed or its heartbeats have stopped. Unlike `checks`,
   ///   this also holds when most stores fail at once.
@@ -38,9 +40,12 @@ final class StoreStates {
       StoreHealthStatus checks,
       List<String> checkReasons,
       RegionsInfo.StoreTotals totals,
-      @Nullable String evicted) {}
+      @Nullable String evicted,
+      List<String> notes,
+      StoreActivity activity) {}
 
-  StoreStates(PlacementDriver driver, HealthConfig health) {
+  StoreStates(PlacementDriver driver, HealthConfig health, StoreActivities activities) {
+    this.activities = activities;
     this.driver = driver;
     this.silenceMillisMax =
         Math.min(health.leaseTtl().toMillis(), StoresInfo.DISCONNECTED_AFTER.toMillis());
@@ -72,11 +77,14 @@ final class StoreStates {
         scheduling.health().healthOf(store.id()),
         reasons(store.id(), scheduling),
         driver.storeTotals(store.id()),
-        eviction(store.id(), scheduling));
+        eviction(store.id(), scheduling),
+        scheduling.health().cpuReasons(store.id()),
+        activities.latest(store.id()));
   }
 
   private List<String> reasons(long store, SchedulingCoordinator scheduling) {
     var reasons = new ArrayList<>(scheduling.health().reasons(store));
+    reasons.removeAll(scheduling.health().cpuReasons(store));
     var formatProblem = driver.formatProblem(store);
     if (formatProblem != null) {
       reasons.add(formatProblem);

@@ -1,5 +1,6 @@
 package dev.cairn.dashboard;
 
+import dev.cairn.net.placement.LogTaskState;
 import dev.cairn.pd.cluster.StoreInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -164,6 +165,7 @@ final class Verdict {
     }
     if (store.health().equals(StoreJson.HEALTHY)) {
       mentionChecks(name, store.readiness());
+      store.notes().forEach(note -> add(INFO, "stores", name + " is healthy, but " + note));
     }
     if (store.hasState(StoreInfo.Condition.OFFLINE)) {
       add(
@@ -198,6 +200,16 @@ final class Verdict {
     var name = "Log backup task " + task.name();
     if (task.error() != null) {
       add(WARNING, "backup", name + " has failed: " + task.error());
+    } else if (task.state().equals(LogTaskState.FAILING)) {
+      var stores = task.stores().stream().filter(store -> store.error() != null).toList();
+      add(
+          WARNING,
+          "backup",
+          name
+              + " is failing on "
+              + Wording.count(stores.size(), "store")
+              + ": "
+              + stores.getFirst().error());
     } else if (task.lagging()) {
       add(
           WARNING,

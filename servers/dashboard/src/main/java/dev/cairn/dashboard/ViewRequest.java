@@ -2,6 +2,8 @@ package dev.cairn.dashboard;
 
 import com.linecorp.armeria.common.QueryParams;
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.RegionBounds;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /// The parameters of an API request, and whether its response may show keys. A bad parameter throws
@@ -52,9 +54,12 @@ public final class ViewRequest {
     return redacted;
   }
 
-  /// The boundary for display. The empty key holds no user data and is never redacted.
-  public KeyJson key(Key boundary) {
-    return redacted && !boundary.isEmpty() ? KeyJson.REDACTED : KeyJson.of(boundary);
+  /// Ascending boundaries for display. The empty key holds no user data and is never redacted.
+  public List<KeyJson> keys(List<Key> boundaries) {
+    boolean decodes = RegionBounds.decodeInOrder(boundaries);
+    return boundaries.stream()
+        .map(key -> redacted && !key.isEmpty() ? KeyJson.REDACTED : KeyJson.of(key, decodes))
+        .toList();
   }
 
   /// A message from another node for display. It may quote a key without marking it, so redaction

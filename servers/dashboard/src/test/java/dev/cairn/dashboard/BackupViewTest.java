@@ -118,4 +118,14 @@ final class BackupViewTest {
     assertThat(backup().gc().getFirst().safePointTime()).isNotNull();
     assertThat(cluster.verdict()).containsExactly("healthy");
   }
+
+  @Test
+  void aTaskIsFailingWhileAStoreCannotFlush() {
+    var report = startTask();
+    cluster.logTasks.heartbeat(report.setError("S3 is down").build());
+    assertThat(cluster.verdict())
+        .containsExactly("degraded", "Log backup task log is failing on 1 store: S3 is down");
+    cluster.logTasks.heartbeat(report.clearError().build());
+    assertThat(cluster.verdict()).containsExactly("healthy");
+  }
 }

@@ -189,4 +189,15 @@ final class RegionsViewTest {
     assertThat(lag.peers()).allMatch(peer -> peer.entriesBehind() == null);
     assertThat(lag.error()).contains("store 1: it sends no heartbeats");
   }
+
+  @Test
+  void boundsAreNotDecodedIfThatWouldReverseThem() {
+    var request = ViewCluster.request("");
+    assertThat(request.keys(List.of(Key.of("old/big/00153671"), encoded("old/big/"))))
+        .map(KeyJson::text)
+        .isSorted();
+    assertThat(request.keys(List.of(Key.EMPTY, Key.of("a"), encoded("b"), Key.EMPTY)))
+        .map(KeyJson::text)
+        .containsExactly("", "a", "b", "");
+  }
 }

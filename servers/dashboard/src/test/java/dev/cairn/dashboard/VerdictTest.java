@@ -12,11 +12,15 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.api.tls.PdTls;
 import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.cluster.StoreLoad;
+import dev.cairn.pd.health.HealthConfig;
 import dev.cairn.pd.schedule.rule.PlacementRule;
 import dev.cairn.pd.schedule.scheduler.SchedulerType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -262,5 +266,17 @@ final class VerdictTest {
         null,
         1L,
         List.of(new NodeReadiness.Check(check, status, detail, /* degrades= */ true)));
+  }
+
+  @Test
+  void aBusyMachineDoesNotMakeItsStoreUnhealthy() {
+    var health = cluster.driver.inspect(scheduling -> scheduling.health());
+    for (long now : List.of(1L, 600_001L)) {
+      health.recordChecks(
+          Set.of(1L), Set.of(1L), Map.of(1L, new StoreLoad(100, 0, 0)), HealthConfig.DEFAULT, now);
+    }
+    assertThat(cluster.verdict())
+        .containsExactly(
+            "healthy", "Store 1 is healthy, but its machine's CPU is at more than 95 %, for 600 s");
   }
 }

@@ -34,6 +34,7 @@ import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.pd.service.safepoint.MapGcEtcd;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +43,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import kvproto.mvccpb.KeyValue;
 
 /// The views of a PD leader whose stores and Regions the test reports. Starts with stores 1 to 4
 /// and Region 10, which covers all keys and is led by store 1, with followers on 2 and 3.
@@ -59,6 +61,7 @@ final class ViewCluster {
   /// By store address, such as `store1:20160`; other stores do not answer.
   final Map<String, PeerLogReader.Position> positions = new HashMap<>();
 
+  final List<KeyValue> jobs = new ArrayList<>();
   PlacementDriver driver;
   GcStateManager gc;
   LogBackupTasks logTasks;
@@ -104,7 +107,8 @@ final class ViewCluster {
                 : new CompletableFuture<>();
     views =
         LiveViews.of(
-            new LeaderState(clock, driver, HealthConfig.DEFAULT, _ -> true, gc, logTasks, logs),
+            new LeaderState(
+                clock, driver, HealthConfig.DEFAULT, _ -> true, gc, logTasks, logs, _ -> jobs),
             new Membership(meta, 1, () -> 1),
             "http",
             address -> CompletableFuture.completedFuture(readiness.getOrDefault(address, READY)));

@@ -3,6 +3,8 @@ package dev.cairn.pd;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// Checks a member's URLs as its start would, without opening anything.
 public final class PdConfigCheck {
@@ -20,6 +22,20 @@ public final class PdConfigCheck {
               .formatted(listen));
     }
     checkPeers(config, disk);
+  }
+
+  /// The hosts that the member's certificate must list.
+  public static List<String> advertisedHosts(PdConfig config) {
+    var client =
+        config.advertiseClientUrl().isEmpty() ? config.clientUrl() : config.advertiseClientUrl();
+    var peers = config.peers();
+    var peer = peers.advertiseUrl().isEmpty() ? peers.url() : peers.advertiseUrl();
+    return Stream.of(client, peer)
+        .filter(url -> !url.isEmpty())
+        .map(url -> ClientUrl.parse("an advertised URL", url))
+        .filter(url -> !url.isWildcard())
+        .map(ClientUrl::socketHost)
+        .toList();
   }
 
   static CairnException nothingToForce(PdConfig config) {

@@ -41,6 +41,7 @@ import dev.cairn.pd.metadata.raft.LeadershipListener;
 import dev.cairn.pd.metadata.recovery.ClusterRecovery;
 import dev.cairn.pd.metadata.recovery.RecoveryHold;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.service.etcd.BlockingEtcd;
 import dev.cairn.pd.service.gc.ExpiredLockResolver;
 import dev.cairn.pd.service.gc.GcWorker;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
@@ -254,7 +255,7 @@ final class PdLeaderServices implements LeadershipListener {
     logBackupTasks = logTasks;
 
     var jobLoop = env.loops().open("pd-region-jobs", this::onFailure);
-    var extensions = startExtensions(oracle.clock(), driver, membershipService, gc, logTasks);
+    var extensions = startExtensions(oracle.clock(), driver, membershipService, gc, logTasks, etcd);
     var components =
         new PdService.Components(
             env.clock(),
@@ -330,7 +331,8 @@ final class PdLeaderServices implements LeadershipListener {
       PlacementDriver driver,
       MembershipService membershipService,
       GcStateManager gc,
-      LogBackupTasks logTasks) {
+      LogBackupTasks logTasks,
+      EtcdRuntime etcd) {
     var state =
         new LeaderState(
             clock,
@@ -339,7 +341,8 @@ final class PdLeaderServices implements LeadershipListener {
             membershipService::isAlive,
             gc,
             logTasks,
-            dependencies.probes().peerLogReader());
+            dependencies.probes().peerLogReader(),
+            new BlockingEtcd(etcd.store())::list);
     return dependencies.extensions().stream().map(extension -> extension.startTerm(state)).toList();
   }
 

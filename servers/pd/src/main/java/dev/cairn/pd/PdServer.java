@@ -14,10 +14,12 @@ import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.net.access.AccessControl;
+import dev.cairn.net.access.OwnCertificate;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.debug.DebugRoutes;
 import dev.cairn.net.debug.DiagnosticsService;
 import dev.cairn.net.placement.BackgroundMarker;
+import dev.cairn.net.ready.CertificateChecks;
 import dev.cairn.net.ready.Readiness;
 import dev.cairn.net.ready.ReadyCheck;
 import dev.cairn.net.ready.ReadyMetrics;
@@ -168,7 +170,8 @@ public final class PdServer implements AutoCloseable {
     var local = openReplica(env, config, timing, tls, directory, onFatal, resources);
     var membership = local.membership();
     var leaderServicesRef = new AtomicReference<@Nullable PdLeaderServices>();
-    var checks = readinessChecks(failure, local, leaderServicesRef::get, threads);
+    var certificates = certificateChecks(env, config, tls);
+    var checks = readinessChecks(failure, local, leaderServicesRef::get, threads, certificates);
     var readiness = Readiness.open(unwatched, "pd-ready", checks, onFatal);
     resources.add(readiness::close);
     var listenAddress = new HostPort(listen.socketHost(), listen.port());
@@ -179,15 +182,11 @@ public final class PdServer implements AutoCloseable {
         statusRoutes(failure, readiness, leaderServicesRef::get, routeDependencies, metrics)
             .withSlowRoutes(extraRoutes)
             .withPages(server -> extensions.forEach(each -> each.addMemberRoutes(server)));
-    var times = new RpcLatencyMetrics(metrics, env.clock());
+    var times = new RpcLatencyMetrics(metrics, env.clock(), tls.access());
     var port = ClientPort.open(listenAddress, membership, routes, tls, VERSION, times, env.clock());
     resources.add(port::close);
     var boundUrl = advertised.withBoundPort(port.portNumber());
-    var stored = membership.self();
-    var self =
-        stored
-            .withClientUrls(List.of(boundUrl.toString()))
-            .withPeerUrls(newPeerUrls(stored, config.peers()));
+    var self = withUrls(membership.self(), boundUrl, config.peers());
     var incoming = directory.snapshotDir().resolve("receive");
     local.links().serve(local.replica().inbound(), self, incoming, onFatal);
     local.admission().watch();
@@ -288,11 +287,23 @@ public final class PdServer implements AutoCloseable {
         .log("PD started");
   }
 
+  /// Only logs a problem, because a single member can serve without connecting to anyone.
+  private static List<ReadyCheck> certificateChecks(Env env, PdConfig config, PdTls tls) {
+    var own =
+        new OwnCertificate(
+            tls.tls(), tls.tls().isOn() ? PdConfigCheck.advertisedHosts(config) : List.of());
+    if (!own.problem().isEmpty()) {
+      log.atError().addKeyValue("reason", own.problem()).log("TLS connections will fail");
+    }
+    return CertificateChecks.of(own, env.clock());
+  }
+
   private static List<ReadyCheck> readinessChecks(
       CompletableFuture<Void> failure,
       LocalReplica local,
       Supplier<@Nullable PdLeaderServices> leaderServices,
-      WatchedLoops threads) {
+      WatchedLoops threads,
+      List<ReadyCheck> certificates) {
     return PdReadinessChecks.of(
         new PdReadinessChecks.Dependencies(
             () -> failureCause(failure),
@@ -300,7 +311,8 @@ public final class PdServer implements AutoCloseable {
             local.replica()::lag,
             () -> knowsRegions(leaderServices.get()),
             () -> tsoClock(leaderServices.get()),
-            threads));
+            threads,
+            certificates));
   }
 
   /// False only before startup, or on a leader that lacks heartbeats from most Regions.
@@ -346,6 +358,7 @@ public final class PdServer implements AutoCloseable {
       PrometheusRegistry metrics) {
     RuntimeMetrics.register(metrics);
     ReadyMetrics.register(metrics, readiness);
+    CertificateChecks.registerMetric(metrics, routeDependencies.tls());
     GcMetrics.register(
         metrics, () -> gcStates(leaderServices.get()), () -> driver(leaderServices.get()));
     TsoMetrics.register(metrics, () -> tsoClock(leaderServices.get()));
@@ -358,6 +371,12 @@ public final class PdServer implements AutoCloseable {
     var slowRoutes = new ArrayList<>(DebugRoutes.all());
     slowRoutes.add(StatusRoutes.metrics(metrics));
     return new LocalStatusRoutes(cheapRoutes, slowRoutes, routeDependencies);
+  }
+
+  private static Member withUrls(Member stored, ClientUrl client, PdPeers peers) {
+    return stored
+        .withClientUrls(List.of(client.toString()))
+        .withPeerUrls(newPeerUrls(stored, peers));
   }
 
   /// The peer URLs to record for this member, or none to keep the recorded ones. The listen URL

@@ -45,6 +45,7 @@ import dev.cairn.server.trace.CompletedRequest;
 import dev.cairn.server.trace.OtlpTraceExporter;
 import dev.cairn.server.trace.RequestTracer;
 import dev.cairn.server.trace.SlowLog;
+import dev.cairn.server.trace.SlowRequests;
 import dev.cairn.server.txn.DuplicateScan;
 import dev.cairn.server.txn.TxnImportFormat;
 import dev.cairn.server.txn.TxnRpcs;
@@ -62,6 +63,7 @@ import org.jspecify.annotations.Nullable;
 final class GrpcComponent implements AutoCloseable {
   private final GrpcServer server;
   private final GrpcMetrics metrics;
+  private final ActivityReporter activity;
   private final TenantLimiter tenants;
   private final FunctionRuntime functions;
   private final Teardown teardown;
@@ -96,15 +98,17 @@ final class GrpcComponent implements AutoCloseable {
     var memory = context.memory();
     var txn = dependencies.txn();
     try (var opened = new Teardown()) {
-      var readPool =
-          env.loops()
-              .pool(
-                  "raw-read",
-                  config.readpool().maxThreadCount(),
-                  config.readpool().maxTasks(),
-                  context.onFatal());
+      var readPool = openReadPool(context);
       opened.push("read pool", readPool::close);
-      metrics = new GrpcMetrics(context.metrics(), env.clock(), openTracing(context, opened));
+      var slowLog = new SlowLog(() -> context.settings().get().slowLogThreshold());
+      var slow = new SlowRequests(slowLog, env.clock());
+      metrics =
+          new GrpcMetrics(
+              context.metrics(),
+              env.clock(),
+              openTracing(context, slowLog, opened).andThen(slow),
+              access);
+      activity = new ActivityReporter(context, metrics, slow);
       var reads = readExecutor(context, dependencies, readPool);
       tenants = tenantLimiter(context);
       functions = openFunctions(context, dependencies);
@@ -155,6 +159,10 @@ final class GrpcComponent implements AutoCloseable {
     return metrics.requestCounts();
   }
 
+  ActivityReporter activity() {
+    return activity;
+  }
+
   TenantLimiter tenants() {
     return tenants;
   }
@@ -179,6 +187,14 @@ final class GrpcComponent implements AutoCloseable {
         context.config().readpool().maxThreadCount(),
         context.memory().heap(),
         context.metrics());
+  }
+
+  private static Loops.Pool openReadPool(ServerContext context) {
+    var pool = context.config().readpool();
+    return context
+        .env()
+        .loops()
+        .pool("raw-read", pool.maxThreadCount(), pool.maxTasks(), context.onFatal());
   }
 
   private static TenantLimiter tenantLimiter(ServerContext context) {
@@ -309,10 +325,11 @@ final class GrpcComponent implements AutoCloseable {
   }
 
   /// Returns the listener that feeds the slow log and, if configured, the trace collector.
-  private static CompletedRequest.Listener openTracing(ServerContext context, Teardown opened) {
+  private static CompletedRequest.Listener openTracing(
+      ServerContext context, SlowLog slowLog, Teardown opened) {
     var env = context.env();
     var settings = context.settings();
-    var slowLog = new SlowLog(() -> settings.get().slowLogThreshold());
+
     var endpoint = context.config().tracing().otlpEndpoint();
     if (endpoint.isEmpty()) {
       return slowLog;
@@ -327,10 +344,7 @@ final class GrpcComponent implements AutoCloseable {
             () -> settings.get().tracing().sampleRatio(),
             env.clock(),
             env.random());
-    return request -> {
-      slowLog.onCompleted(request);
-      spans.onCompleted(request);
-    };
+    return slowLog.andThen(spans);
   }
 
   private static boolean hasDiskSpace(StartupGate gate) {

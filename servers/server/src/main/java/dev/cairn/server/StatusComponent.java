@@ -4,6 +4,7 @@ import dev.cairn.base.env.Env;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.debug.DebugRoutes;
+import dev.cairn.net.ready.CertificateChecks;
 import dev.cairn.net.ready.Readiness;
 import dev.cairn.net.ready.ReadyMetrics;
 import dev.cairn.net.ready.ReadyRoutes;
@@ -45,6 +46,7 @@ final class StatusComponent implements AutoCloseable {
       readiness = Readiness.open(unwatched, "ready", StoreChecks.of(checked), context.onFatal());
       opened.push("readiness", readiness::close);
       ReadyMetrics.register(context.metrics(), readiness);
+      CertificateChecks.registerMetric(context.metrics(), tls);
 
       var listen = HostPort.parse(context.config().server().statusAddr(), "--status-addr");
       routes.addAll(ReadyRoutes.of(readiness));

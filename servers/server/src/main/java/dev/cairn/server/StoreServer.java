@@ -15,6 +15,7 @@ import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.RocksLibrary;
 import dev.cairn.net.access.AccessControl;
+import dev.cairn.net.access.OwnCertificate;
 import dev.cairn.net.channel.Deadline;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
@@ -147,6 +148,16 @@ public final class StoreServer implements AutoCloseable {
         .open(eventLoops, proxy, /* waitsForPd= */ false);
   }
 
+  /// The hosts that the store's certificate must list.
+  public static List<String> advertisedHosts(StoreServerConfig config) {
+    var server = config.server();
+    var address =
+        server.advertiseAddr().isEmpty()
+            ? HostPort.parse(server.addr(), "--addr")
+            : HostPort.parse(server.advertiseAddr(), "--advertise-addr");
+    return address.isWildcard() ? List.of() : List.of(address.host());
+  }
+
   /// Returns the memory plan of a store that has the process to itself.
   public static MemoryPlan plan(StoreServerConfig config) {
     return MemoryPlan.of(config.memoryUsageLimit(), SystemMemory.read());
@@ -194,6 +205,8 @@ public final class StoreServer implements AutoCloseable {
     teardown.push("format marker", format::close);
     var cluster = new ClusterConnections(context, eventLoops, proxy, dataDir.owner().cluster());
     teardown.push("cluster connections", cluster::close);
+    var certificate = new OwnCertificate(cluster.tls(), advertisedHosts(config));
+    certificate.require();
     var access = openAccessControl(cluster);
 
     // The status port opens early, so that it can report what the start is waiting for.
@@ -208,7 +221,8 @@ public final class StoreServer implements AutoCloseable {
             threads,
             env.clock(),
             REPORTED_VERSION,
-            format);
+            format,
+            certificate);
     var statusPort =
         new StatusComponent(
             context, unwatched, checked, cluster.tls(), access, this::livenessProblems);
@@ -322,7 +336,8 @@ public final class StoreServer implements AutoCloseable {
         handles.pdContact,
         handles.format,
         grpc::requestCounts,
-        feeds::totals);
+        feeds::totals,
+        grpc.activity()::report);
   }
 
   private void startWorkers(BackgroundWorkers.Dependencies dependencies) {

@@ -4,11 +4,15 @@ import dev.cairn.backup.cluster.FullBackup;
 import dev.cairn.backup.full.FullBackupWorker;
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.error.CairnException;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -86,8 +90,12 @@ final class FullBackupCommand implements Callable<Integer> {
     FullBackup.Result result;
     long startNanos = System.nanoTime();
     try (var connection = cluster.connect(1);
-        var progress = new ProgressBar(console)) {
-      result = FullBackup.run(connection, SystemEnv.create(), options, progress);
+        var progress = new ProgressBar(console);
+        var job =
+            new RecordedJob(
+                connection.pd(), "full backup", options.storage().redactedUrl(), progress)) {
+      result = FullBackup.run(connection, SystemEnv.create(), options, job, regionSizes());
+      job.succeeded();
     }
     var manifest = result.manifest();
     var location = options.storage().redactedUrl();
@@ -104,6 +112,25 @@ final class FullBackupCommand implements Callable<Integer> {
       BackupReport.lines(manifest).forEach(console::say);
     }
     return Exit.OK;
+  }
+
+  /// PD's estimates, in MiB by Region id. Without them, the progress bar counts Regions.
+  private Map<Long, Long> regionSizes() {
+    try (var http = new JsonHttpClient(cluster.timeout(), cluster.tls())) {
+      var sizes = new HashMap<Long, Long>();
+      new PdHttpClient(cluster.pd(), http)
+          .get("/regions")
+          .path("regions")
+          .forEach(region ->
+              sizes.put(
+                  region.path("id").asLong(),
+                  region.path("approximate_keys").asLong() == 0
+                      ? 0
+                      : region.path("approximate_size").asLong()));
+      return sizes;
+    } catch (CairnException _) {
+      return Map.of();
+    }
   }
 
   private FullBackup.Options options() {

@@ -6,6 +6,7 @@ import dev.cairn.backup.full.BackupCatalog;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.PdHttpClient;
@@ -81,15 +82,19 @@ final class ListBackupsCommand implements Callable<Integer> {
                 .put("error", entry.error())
             : BackupReport.json(
                 location.redactedUrl(), entry.clusterId(), entry.backupTs(), entry.totals());
+    if (entry.earliestPoint() != 0) {
+      LogOutput.putTime(node, "earliest_point", entry.earliestPoint());
+    }
     return node.put("path", path(entry)).put("state", state(entry));
   }
 
   private void print(List<BackupCatalog.Entry> entries) {
-    var table = new TextTable("PATH", "STATE", "TIME", "BACKUP TS", "KEYS", "SIZE");
+    var table =
+        new TextTable("PATH", "STATE", "TIME", "BACKUP TS", "KEYS", "SIZE", "EARLIEST POINT");
     for (var entry : entries) {
       var totals = entry.totals();
       if (entry.state() == BackupCatalog.State.UNREADABLE) {
-        table.row(path(entry), state(entry), "-", "-", "-", "-");
+        table.row(path(entry), state(entry), "-", "-", "-", "-", "-");
         console.note("warning: " + entry.error());
       } else {
         table.row(
@@ -98,7 +103,11 @@ final class ListBackupsCommand implements Callable<Integer> {
             BackupReport.time(entry.backupTs()),
             Long.toUnsignedString(entry.backupTs()),
             totals.transactionalKeys() + totals.rawPairs(),
-            BackupReport.size(totals.storedBytes()));
+            BackupReport.size(totals.storedBytes()),
+            // Rounded up, so that `restore point` accepts it.
+            entry.earliestPoint() == 0
+                ? "-"
+                : Timestamps.toInstant(entry.earliestPoint()).plusMillis(1).toString());
       }
     }
     table.lines().forEach(console::say);

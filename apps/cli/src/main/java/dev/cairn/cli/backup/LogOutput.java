@@ -6,6 +6,7 @@ import dev.cairn.base.config.DurationText;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.placement.LogTaskState;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -49,10 +50,7 @@ final class LogOutput {
   }
 
   static String state(LogTaskInfo task) {
-    if (!task.getError().isEmpty()) {
-      return "failed";
-    }
-    return task.getPaused() ? "paused" : "running";
+    return LogTaskState.of(task, List.of());
   }
 
   /// Adds `name_ts` and `name_time`.

@@ -9,6 +9,7 @@ import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
+import dev.cairn.net.placement.LogTaskState;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.tools.io.TextTable;
 import java.time.Duration;
@@ -32,8 +33,6 @@ import picocli.CommandLine.Option;
     description =
         "Shows the task and each store's progress, or with --storage what a log contains.")
 final class LogStatusCommand implements Callable<Integer> {
-  /// Stores report every 2 seconds.
-  private static final long SILENT_AFTER_MILLIS = 10_000;
 
   private final Console console;
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
@@ -72,10 +71,11 @@ final class LogStatusCommand implements Callable<Integer> {
   private int showTask(LogTaskStatusResponse status, List<Store> stores, long now) {
     var task = status.getTask();
     long lag = LogOutput.millisBetween(task.getCheckpoint(), now);
-    var result = LogOutput.toJson(task).put("lag_seconds", lag / 1000.0);
+    var state = LogTaskState.of(task, status.getStoresList());
+    var result = LogOutput.toJson(task).put("state", state).put("lag_seconds", lag / 1000.0);
     var lines = new ArrayList<String>();
     lines.add(field("task", task.getName()));
-    lines.add(field("state", LogOutput.state(task)));
+    lines.add(field("state", state));
     if (!task.getError().isEmpty()) {
       lines.add(field("error", task.getError()));
       lines.add(field("action", "fix the cause, then run `cairn log resume`"));
@@ -127,7 +127,7 @@ final class LogStatusCommand implements Callable<Integer> {
   }
 
   private static String state(@Nullable LogStoreStatus report) {
-    if (report == null || report.getReportAgeMs() > SILENT_AFTER_MILLIS) {
+    if (report == null || LogTaskState.isSilent(report)) {
       return "not reporting";
     }
     return report.getError().isEmpty() ? "ok" : "error";

@@ -71,7 +71,7 @@ public final class RestoreCommand extends CommandGroup {
       var env = SystemEnv.create();
       try (var storage = flags.open(url, env)) {
         var source = RestoreSource.full(storage);
-        return flags.restore(console, env, ZoneId.systemDefault(), _ -> source);
+        return flags.restore(console, env, url, ZoneId.systemDefault(), _ -> source);
       }
     }
   }
@@ -126,6 +126,7 @@ public final class RestoreCommand extends CommandGroup {
         return flags.restore(
             console,
             env,
+            fullUrl,
             zone,
             job -> {
               var index = LogIndexReader.read(log);

@@ -14,7 +14,6 @@ import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.placement.PdClient;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -84,18 +83,25 @@ final class RestoreFlags {
 
   /// Connects, restores the source that `openSource` returns, and prints the result.
   int restore(
-      Console console, Env env, ZoneId zone, Function<RestoreJob, RestoreSource> openSource) {
+      Console console,
+      Env env,
+      String url,
+      ZoneId zone,
+      Function<RestoreJob, RestoreSource> openSource) {
     var options = options();
     long startNanos = env.clock().monotonicNanos();
     RestoreJob.Result result;
     try (var http = new JsonHttpClient(cluster.timeout(), cluster.tls());
         var connection = cluster.connectForLoad();
-        var progress = new ProgressBar(console)) {
-      // A wrong address fails here, within --timeout, instead of being retried.
-      var _ = PdClient.await(connection.pd().clusterId());
+        var progress = new ProgressBar(console);
+        // A wrong address fails here, within --timeout, instead of being retried.
+        var recorded =
+            new RecordedJob(
+                connection.pd(), "restore", storage.config(url).redactedUrl(), progress)) {
       var admin = new HttpPdAdmin(new PdHttpClient(cluster.pd(), http));
-      var job = new RestoreJob(connection, admin, env, options, progress);
+      var job = new RestoreJob(connection, admin, env, options, recorded);
       result = job.run(openSource.apply(job));
+      recorded.succeeded();
     }
     result.warnings().forEach(warning -> console.note("warning: " + warning));
     double seconds = (env.clock().monotonicNanos() - startNanos) / 1e9;

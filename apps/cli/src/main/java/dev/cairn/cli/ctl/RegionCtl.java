@@ -1,6 +1,8 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.RegionBounds;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
@@ -12,6 +14,8 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -29,6 +33,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Lists Regions, shows one, or checks their consistency.",
       "",
+      "A list shows keys decoded and shortened. A single Region and --json show them as stored.",
+      "",
       "--check queries PD and every store and reports gaps and overlaps in the key space,"
           + " missing, lagging and stale peers, and Regions without a leader. It also compares"
           + " checksums that all replicas of a Region compute at the same log index. It changes"
@@ -45,6 +51,8 @@ import picocli.CommandLine.Spec;
       "  cairn ctl region 4 --check --json"
     })
 final class RegionCtl implements Callable<Integer> {
+  private static final Pattern LONG_KEY = Pattern.compile("^(.{24}).{4,}(.{12})$");
+
   private final Console console;
 
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
@@ -108,10 +116,11 @@ final class RegionCtl implements Callable<Integer> {
     var table = new TextTable("ID", "START", "END", "EPOCH", "LEADER", "PEERS", "KEYS", "MIB");
     for (var region : response.has("regions") ? response.path("regions") : List.of(response)) {
       var epoch = region.path("epoch");
+      var bounds = bounds(region, response.has("regions"));
       table.row(
           region.path("id").asText(),
-          key(region.path("start_key").asText()),
-          key(region.path("end_key").asText()),
+          bounds.getFirst(),
+          bounds.getLast(),
           "v%s c%s".formatted(epoch.path("version").asText(), epoch.path("conf_ver").asText()),
           region.path("leader").has("store_id")
               ? "store " + region.path("leader").path("store_id").asText()
@@ -134,9 +143,18 @@ final class RegionCtl implements Callable<Integer> {
     return id == null ? "/regions" : "/region/id/" + id;
   }
 
-  private static String key(String hex) {
-    var text = new KeyText(false).format(HexFormat.of().parseHex(hex));
-    return text.isEmpty() ? "(none)" : text;
+  private static List<String> bounds(JsonNode region, boolean isListed) {
+    var stored =
+        Stream.of("start_key", "end_key")
+            .map(field -> Key.of(HexFormat.of().parseHex(region.path(field).asText())))
+            .toList();
+    boolean decodes = isListed && RegionBounds.decodeInOrder(stored);
+    return stored.stream()
+        .map(bound ->
+            new KeyText(false).format((decodes ? RegionBounds.decoded(bound) : bound).bytes()))
+        .map(text -> isListed ? LONG_KEY.matcher(text).replaceFirst("$1...$2") : text)
+        .map(text -> text.isEmpty() ? "(none)" : text)
+        .toList();
   }
 
   private static String peers(JsonNode region) {

@@ -6,10 +6,13 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.RegionBounds;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 
-/// Computes split keys that divide a range evenly, treating keys as base-256 fractions.
+/// Computes split keys that divide a range evenly, treating keys as base-256 fractions, or as
+/// decimal numbers if the bounds differ only in such a suffix.
 final class SplitKeyGenerator {
   static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
   private static final int EXTRA_BYTES = 4;
@@ -19,6 +22,10 @@ final class SplitKeyGenerator {
   /// The split keys in ascending order, without trailing zeros; empty unless `from` is before `to`.
   /// An empty `to` is unbounded.
   static List<ByteString> of(ByteString from, ByteString to, int parts) {
+    var numbered = decimal(from, to, parts);
+    if (!numbered.isEmpty()) {
+      return numbered;
+    }
     int width = Math.max(from.size(), to.size()) + EXTRA_BYTES;
     var start = number(from, width);
     var end = to.isEmpty() ? BigInteger.ONE.shiftLeft(Byte.SIZE * width) : number(to, width);
@@ -28,6 +35,32 @@ final class SplitKeyGenerator {
       splitKeys.add(key(start.add(share.divide(BigInteger.valueOf(parts))), width));
     }
     return splitKeys;
+  }
+
+  /// Empty unless the bounds end in numbers of equal length that are at least `parts` apart.
+  private static List<ByteString> decimal(ByteString from, ByteString to, int parts) {
+    int shared = Arrays.mismatch(from.toByteArray(), to.toByteArray());
+    if (shared < 0 || from.size() != to.size()) {
+      return List.of();
+    }
+    var low = from.substring(shared).toStringUtf8();
+    var high = to.substring(shared).toStringUtf8();
+    if (!(low + high).matches("[0-9]+")) {
+      return List.of();
+    }
+    var start = new BigInteger(low);
+    var distance = new BigInteger(high).subtract(start);
+    var count = BigInteger.valueOf(parts);
+    if (distance.compareTo(count) < 0) {
+      return List.of();
+    }
+    return IntStream.range(1, parts)
+        .mapToObj(i -> start.add(distance.multiply(BigInteger.valueOf(i)).divide(count)).toString())
+        .map(number ->
+            from.substring(0, shared)
+                .concat(
+                    ByteString.copyFromUtf8("0".repeat(low.length() - number.length()) + number)))
+        .toList();
   }
 
   /// Like [#of], for unencoded keys: each split key is moved to a nearby decodable bound or comes

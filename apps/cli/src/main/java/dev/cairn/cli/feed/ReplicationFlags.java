@@ -1,8 +1,10 @@
 package dev.cairn.cli.feed;
 
 import dev.cairn.cli.raw.ClusterFlags;
+import dev.cairn.cli.raw.RawCommand;
 import dev.cairn.client.CairnClient;
 import dev.cairn.net.tls.TlsConfig;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -41,9 +43,10 @@ final class ReplicationFlags {
 
   @Option(
       names = "--timeout",
-      paramLabel = "SECONDS",
-      description = "Request timeout, including retries. Default: 60.")
-  private int timeoutSeconds = 60;
+      paramLabel = "DURATION",
+      converter = RawCommand.SecondsConverter.class,
+      description = "Request timeout, including retries. Default: 60s.")
+  private Duration timeout = Duration.ofMinutes(1);
 
   @Option(
       names = "--ca-path",
@@ -90,8 +93,7 @@ final class ReplicationFlags {
   }
 
   ClusterFlags primary() {
-    return new ClusterFlags(
-        from, timeoutSeconds, new TlsConfig(caPath, certPath, keyPath, List.of()));
+    return new ClusterFlags(from, timeout, new TlsConfig(caPath, certPath, keyPath, List.of()));
   }
 
   CairnClient connectPrimary() {
@@ -100,8 +102,7 @@ final class ReplicationFlags {
 
   CairnClient connectStandby() {
     return connect(
-        new ClusterFlags(
-            to, timeoutSeconds, new TlsConfig(toCaPath, toCertPath, toKeyPath, List.of())),
+        new ClusterFlags(to, timeout, new TlsConfig(toCaPath, toCertPath, toKeyPath, List.of())),
         toKeyspace == null ? keyspace : toKeyspace);
   }
 

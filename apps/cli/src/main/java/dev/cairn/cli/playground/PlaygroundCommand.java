@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,6 +65,13 @@ public final class PlaygroundCommand implements Callable<Integer> {
       paramLabel = "DIR",
       description = "Data directory. Default: a temporary directory, removed on exit.")
   private @Nullable Path dataDir;
+
+  @Option(
+      names = "--host",
+      paramLabel = "HOST",
+      description =
+          "Address to listen on. With 0.0.0.0, as in a container, the servers still advertise 127.0.0.1. Default: 127.0.0.1.")
+  private String host = "127.0.0.1";
 
   @Option(
       names = "--pd-port",
@@ -124,7 +132,7 @@ public final class PlaygroundCommand implements Callable<Integer> {
     if (endWithParent) {
       ServerLifecycle.exitWithParent();
     }
-    var ports = new PlaygroundConfig.Ports(pdPort, storePort, statusPort);
+    var ports = new PlaygroundConfig.Ports(host, pdPort, storePort, statusPort);
     PortCheck.checkAllFree(ports, stores);
     tidbOptions.check();
     var keptDir = dataDir;
@@ -167,6 +175,9 @@ public final class PlaygroundCommand implements Callable<Integer> {
   private int run(PlaygroundConfig config, PlaygroundCluster cluster) {
     console.note("starting PD on " + config.pdAddress());
     cluster.startPd();
+    if (separateProcesses) {
+      await(config, cluster, ReadinessWaiter::awaitPd);
+    }
     LocalServers.startStores(
         stores,
         n -> {
@@ -174,7 +185,8 @@ public final class PlaygroundCommand implements Callable<Integer> {
           console.note("starting store " + (n + 1) + " on " + server.addr());
           cluster.startStore(n);
         });
-    awaitReady(config, cluster);
+    await(
+        config, cluster, waiter -> waiter.await(missing -> console.note("  waiting: " + missing)));
     if (rehearse != null) {
       AotTrainingRun.run(config.pdAddress(), rehearse);
       return Exit.OK;
@@ -194,13 +206,13 @@ public final class PlaygroundCommand implements Callable<Integer> {
     return new CompletableFuture<Throwable>().join();
   }
 
-  private void awaitReady(PlaygroundConfig config, PlaygroundCluster cluster) {
+  private void await(
+      PlaygroundConfig config, PlaygroundCluster cluster, Consumer<ReadinessWaiter> wait) {
     var goal =
         new ReadinessWaiter.Goal("playground", stores, config.replicas(), /* allRegions= */ false);
     try (var connection =
         ClusterConnection.connect(List.of(config.pdAddress()), Duration.ofSeconds(2), 1)) {
-      new ReadinessWaiter(connection.pd(), goal, cluster.failure())
-          .await(missing -> console.note("  waiting: " + missing));
+      wait.accept(new ReadinessWaiter(connection.pd(), goal, cluster.failure()));
     }
   }
 

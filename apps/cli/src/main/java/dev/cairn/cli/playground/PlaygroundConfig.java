@@ -3,7 +3,10 @@ package dev.cairn.cli.playground;
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.SystemMemory;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.server.ConfigSourceBuilder;
+import dev.cairn.net.channel.HostPort;
 import dev.cairn.pd.PdDialect;
 import dev.cairn.pd.PdSettings;
 import dev.cairn.server.config.StoreServerConfig;
@@ -25,23 +28,36 @@ record PlaygroundConfig(
     PdSettings pd,
     List<StoreServerConfig> stores,
     List<String> withoutEffect) {
-  private static final String HOST = "127.0.0.1:";
 
   /// The block caches of all stores together get one part in this many of the machine's memory.
   private static final int CACHE_SHARE = 4;
 
   /// The listen ports; each further store takes the next port.
-  record Ports(int pd, int store, int status) {}
+  record Ports(String host, int pd, int store, int status) {
+    HostPort listen(int port) {
+      return HostPort.parse(host + ":" + port, "--host");
+    }
+
+    HostPort advertised(int port) {
+      return listen(port).isWildcard() ? new HostPort("127.0.0.1", port) : listen(port);
+    }
+
+    /// Null unless it differs from the listen address.
+    @Nullable String advertiseSetting(String scheme, int port) {
+      return listen(port).isWildcard() ? scheme + advertised(port) : null;
+    }
+  }
 
   /// The configuration files for every store and for PD.
   record ConfigFiles(@Nullable Path kv, @Nullable Path pd) {}
 
   static PlaygroundConfig of(
       Path dir, int stores, Ports ports, ConfigFiles files, @Nullable Integer apiVersion) {
-    var pdAddress = HOST + ports.pd;
+    var pdAddress = ports.advertised(ports.pd).toString();
     var pdFlags =
         new ConfigSourceBuilder()
-            .with("--pd-port", "client-urls", "http://" + pdAddress)
+            .with("--pd-port", "client-urls", "http://" + ports.listen(ports.pd))
+            .with("--host", "advertise-client-urls", ports.advertiseSetting("http://", ports.pd))
             .with("--data-dir", "data-dir", dir.resolve("pd"));
     var withoutEffect = new TreeSet<String>();
     var pd =
@@ -51,8 +67,14 @@ record PlaygroundConfig(
     for (int n = 0; n < stores; n++) {
       var flags =
           new ConfigSourceBuilder()
-              .with("--store-port", "server.addr", HOST + (ports.store + n))
-              .with("--status-port", "server.status-addr", HOST + (ports.status + n))
+              .with("--store-port", "server.addr", ports.listen(ports.store + n).toString())
+              .with("--host", "server.advertise-addr", ports.advertiseSetting("", ports.store + n))
+              .with(
+                  "--status-port", "server.status-addr", ports.listen(ports.status + n).toString())
+              .with(
+                  "--host",
+                  "server.advertise-status-addr",
+                  ports.advertiseSetting("", ports.status + n))
               .with("--data-dir", "storage.data-dir", dir.resolve("store-" + (n + 1)))
               .with("--api-version", "storage.api-version", apiVersion)
               .with("--pd-port", "pd.endpoints", pdAddress);
@@ -64,6 +86,11 @@ record PlaygroundConfig(
               ConfigBinder.bind(StoreServerConfig.DEFAULT, defaults(stores)),
               withoutEffect,
               sources(files.kv, "--kv.config", flags)));
+    }
+    if (!pd.security().certPath().isEmpty() || configs.getFirst().security().tls().isOn()) {
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID,
+          "the playground does not support TLS: remove the certificates from --pd.config and --kv.config, or use 'cairn cluster deploy'");
     }
     return new PlaygroundConfig(
         dir, pdAddress, pd, List.copyOf(configs), List.copyOf(withoutEffect));

@@ -59,9 +59,9 @@ public final class ClusterFlags {
   public ClusterFlags() {}
 
   /// For a command that has its own flags, because it talks to two clusters.
-  public ClusterFlags(List<String> pd, int timeoutSeconds, TlsConfig tls) {
+  public ClusterFlags(List<String> pd, Duration timeout, TlsConfig tls) {
     this.pd = pd;
-    this.timeout = Duration.ofSeconds(timeoutSeconds);
+    this.timeout = timeout;
     this.caPath = tls.caPath();
     this.certPath = tls.certPath();
     this.keyPath = tls.keyPath();

@@ -27,6 +27,13 @@ public final class RangeFlags {
   /// For picocli.
   public RangeFlags() {}
 
+  /// Whether the flags name both ends in one way. An unset shell variable does not pass.
+  boolean isBounded() {
+    return prefix == null
+        ? !from.isEmpty() && !to.isEmpty()
+        : !prefix.isEmpty() && from.isEmpty() && to.isEmpty();
+  }
+
   /// The selected range.
   public Range range(KeyText text) {
     if (prefix != null) {

@@ -1,12 +1,15 @@
 package dev.cairn.cli.raw;
 
 import dev.cairn.base.config.DurationText;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.CairnClient;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -41,6 +44,8 @@ import picocli.CommandLine.TypeConversionException;
       RawCommand.Get.class,
       RawCommand.Put.class,
       RawCommand.Delete.class,
+      RawCommand.DeleteRange.class,
+      RawCommand.Cas.class,
       RawCommand.Scan.class
     })
 public final class RawCommand extends CommandGroup {
@@ -125,7 +130,7 @@ public final class RawCommand extends CommandGroup {
   }
 
   /// Accepts a number without a unit as seconds, which is how TiKV's clients give a TTL.
-  static final class SecondsConverter implements ITypeConverter<Duration> {
+  public static final class SecondsConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
       try {
@@ -156,6 +161,76 @@ public final class RawCommand extends CommandGroup {
       try (var client = flags.connect()) {
         client.raw().delete(keyBytes);
         return Exit.OK;
+      }
+    }
+  }
+
+  /// `cairn raw delete-range`.
+  @Command(
+      name = "delete-range",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Deletes all keys with a prefix, or from one key up to another. Not atomic across Regions.",
+        "",
+        DataFlags.SHARED_KEY_SPACE,
+        ""
+      })
+  static final class DeleteRange implements Callable<Integer> {
+    @Mixin private final Flags flags = new Flags();
+    @Mixin private final RangeFlags range = new RangeFlags();
+
+    @Override
+    public Integer call() {
+      if (!range.isBounded()) {
+        throw new CairnException(
+            ErrorCode.CONFIG_INVALID,
+            "specify either --prefix or both --from and --to, and no empty key");
+      }
+      var keys = range.range(flags.text());
+      try (var client = flags.connect()) {
+        client.raw().deleteRange(keys);
+        return Exit.OK;
+      }
+    }
+  }
+
+  /// `cairn raw cas`.
+  @Command(
+      name = "cas",
+      mixinStandardHelpOptions = true,
+      description =
+          "Sets a key if it has the expected value. Otherwise prints its value and exits with 1.")
+  static final class Cas implements Callable<Integer> {
+    private final Console console;
+    @Mixin private final Flags flags = new Flags();
+    @Mixin private final PutArguments arguments = new PutArguments();
+
+    @Option(
+        names = "--expect",
+        paramLabel = "VALUE",
+        description = "Expected value. Default: the key must not exist.")
+    private @Nullable String expected;
+
+    Cas(Console console) {
+      this.console = console;
+    }
+
+    @Override
+    public Integer call() {
+      var text = flags.text();
+      var key = arguments.key(text);
+      var value = arguments.value(text, console);
+      var before = expected == null ? null : text.bytes(expected, "--expect");
+      try (var client = flags.connect()) {
+        var result = client.raw().compareAndSwap(key, before, value);
+        if (result.swapped()) {
+          return Exit.OK;
+        }
+        result.previous().map(text::format).ifPresent(console::say);
+        console.note(
+            "cairn: not set, as the key "
+                + (result.previous().isPresent() ? "has another value" : "does not exist"));
+        return Exit.FAILED;
       }
     }
   }

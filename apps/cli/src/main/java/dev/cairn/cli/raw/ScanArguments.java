@@ -4,6 +4,7 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.Range;
 import dev.cairn.client.Scan;
+import dev.cairn.tools.transfer.ChangeLines;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,6 +33,9 @@ public final class ScanArguments {
 
   @Option(names = "--keys-only", description = "Print keys without values.")
   private boolean keysOnly;
+
+  @Option(names = "--json", description = "Print JSON Lines, which 'cairn import' reads.")
+  private boolean json;
 
   /// For picocli.
   public ScanArguments() {}
@@ -64,7 +68,11 @@ public final class ScanArguments {
                 .formatted(printed, key));
         break;
       }
-      console.say(keysOnly ? key : key + "\t" + text.format(pair.value()));
+      if (json) {
+        console.say(ChangeLines.pair(pair.key(), keysOnly ? null : pair.value()));
+      } else {
+        console.say(keysOnly ? key : key + "\t" + text.format(pair.value()));
+      }
       console.checkOutput();
       printed++;
     }

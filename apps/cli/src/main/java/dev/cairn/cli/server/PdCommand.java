@@ -147,6 +147,7 @@ public final class PdCommand implements Callable<Integer> {
         console,
         effective,
         config.tls(),
+        config.tls().isOn() ? PdConfigCheck.advertisedHosts(config) : List.of(),
         config.rolesPath(),
         config.auditLogPath(),
         withoutEffect)) {

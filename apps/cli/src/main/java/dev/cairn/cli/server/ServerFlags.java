@@ -8,6 +8,7 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.net.access.AccessControl;
+import dev.cairn.net.access.OwnCertificate;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.net.tls.TlsConfig;
 import java.nio.file.Path;
@@ -80,6 +81,7 @@ final class ServerFlags {
       Console console,
       Record effective,
       TlsConfig tls,
+      List<String> advertisedHosts,
       String rolesPath,
       String auditLogPath,
       Collection<String> withoutEffect) {
@@ -88,7 +90,9 @@ final class ServerFlags {
       console.note("warning: " + ConfigDialect.warning(withoutEffect));
     }
     if (configCheck) {
-      Tls.open(tls, SystemEnv.create(), failure -> log.error("TLS check failed", failure)).close();
+      try (var loaded = Tls.once(tls)) {
+        new OwnCertificate(loaded, advertisedHosts).require();
+      }
       AccessControl.check(tls, rolesPath, auditLogPath, SystemEnv.create().disk());
     }
     if (printConfig) {

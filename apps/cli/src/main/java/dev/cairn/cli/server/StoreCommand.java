@@ -126,6 +126,7 @@ public final class StoreCommand implements Callable<Integer> {
         console,
         effective,
         security.tls(),
+        StoreServer.advertisedHosts(effective),
         security.rolesPath(),
         security.auditLogPath(),
         withoutEffect)) {

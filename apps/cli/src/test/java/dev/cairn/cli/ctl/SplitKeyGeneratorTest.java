@@ -52,4 +52,15 @@ final class SplitKeyGeneratorTest {
         .map(cut -> hex.formatHex(cut.toByteArray()))
         .toList();
   }
+
+  @Test
+  void numberedKeysAreSplitAtNumbers() {
+    assertThat(
+            SplitKeyGenerator.of(
+                ByteString.copyFromUtf8("big/00000000"),
+                ByteString.copyFromUtf8("big/00199999"),
+                4))
+        .map(ByteString::toStringUtf8)
+        .containsExactly("big/00049999", "big/00099999", "big/00149999");
+  }
 }

@@ -36,6 +36,7 @@ final class StatusCommandsTest {
             .hasSize(2)
             .allMatch(entry -> entry.getSize() > 1_000);
       }
+      assertRawCommandsWork();
       assertThat(run("context --clear")).contains("no context");
     } finally {
       System.setProperty("user.home", realHome);
@@ -46,6 +47,16 @@ final class StatusCommandsTest {
   @CsvSource({"raw gte a, get", "rwa get, raw", "version, --version"})
   void aMistypedCommandGetsTheNearestSuggestion(String line, String meant) {
     assertThat(run(line)).contains("did you mean " + meant + "?");
+  }
+
+  private static void assertRawCommandsWork() {
+    assertThat(run("raw cas a 1") + run("raw cas b 1")).isEqualTo("0 0 ");
+    assertThat(run("raw cas b 2 --expect 0")).startsWith("1 1\n");
+    assertThat(run("raw cas b 3 --expect 1")).isEqualTo("0 ");
+    assertThat(run("raw delete-range --prefix=")).contains("no empty key");
+    assertThat(run("raw delete-range --from a")).contains("both --from and --to");
+    assertThat(run("raw delete-range --from a --to b")).isEqualTo("0 ");
+    assertThat(run("raw scan --json")).isEqualTo("0 {\"key\":\"b\",\"value\":\"3\"}\n");
   }
 
   private static String run(String line) {

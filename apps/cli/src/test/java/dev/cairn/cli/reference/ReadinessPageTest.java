@@ -3,6 +3,7 @@ package dev.cairn.cli.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.net.ready.CertificateChecks;
 import dev.cairn.net.ready.ReadyCheck;
 import dev.cairn.pd.monitoring.ready.PdReadinessChecks;
 import dev.cairn.server.ready.StoreChecks;
@@ -21,8 +22,11 @@ final class ReadinessPageTest {
   void pageIsUpToDate() throws IOException {
     // The checks never run, so they need no server to inspect.
     var clock = SystemEnv.create().clock();
-    var store = new StoreChecks.Dependencies(null, null, null, null, null, null, clock, null, null);
-    var pd = new PdReadinessChecks.Dependencies(null, null, null, null, null, null);
+    var store =
+        new StoreChecks.Dependencies(null, null, null, null, null, null, clock, null, null, null);
+    var pd =
+        new PdReadinessChecks.Dependencies(
+            null, null, null, null, null, null, CertificateChecks.of(null, clock));
 
     var text = fill(PAGE.template(), "store", StoreChecks.of(store));
     PAGE.check(fill(text, "pd", PdReadinessChecks.of(pd)));

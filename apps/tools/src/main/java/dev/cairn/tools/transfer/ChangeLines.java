@@ -2,8 +2,10 @@ package dev.cairn.tools.transfer;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.client.ChangeSet;
+import org.jspecify.annotations.Nullable;
 
-/// Converts the sets of a watch to JSON Lines. Bytes and timestamps are written as in an export.
+/// Converts the sets of a watch, and the pairs of a scan, to JSON Lines. Bytes and timestamps are
+/// written as in an export.
 ///
 /// ```
 /// set    = change* [{"checkpoint": TS}]
@@ -32,5 +34,15 @@ public final class ChangeLines {
     }
     set.checkpoint().ifPresent(ts -> lines.append("{\"checkpoint\":\"").append(ts).append("\"}\n"));
     return lines.toString();
+  }
+
+  /// The line of a pair, without a line break.
+  public static String pair(byte[] key, byte @Nullable [] value) {
+    var line = JsonNodeFactory.instance.objectNode();
+    ExportFormat.putBytes(line, "key", key);
+    if (value != null) {
+      ExportFormat.putBytes(line, "value", value);
+    }
+    return line.toString();
   }
 }

@@ -5,6 +5,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.placement.PdClient;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -41,6 +42,11 @@ public final class ReadinessWaiter {
     await(this::queryStatus, progress);
   }
 
+  /// Waits until PD answers.
+  public void awaitPd() {
+    awaitCondition(() -> PdClient.await(pd.clusterId().thenApply(unused -> "")));
+  }
+
   /// Waits until `condition`, which describes what is missing, returns an empty string.
   public void awaitCondition(Supplier<String> condition) {
     await(condition, unused -> {});
@@ -49,7 +55,9 @@ public final class ReadinessWaiter {
   private void await(Supplier<String> condition, Consumer<String> progress) {
     long startNanos = System.nanoTime();
     var reported = "";
-    while (System.nanoTime() - startNanos < TIMEOUT.toNanos()) {
+    long progressNanos = startNanos;
+    var seen = new HashSet<String>();
+    while (System.nanoTime() - progressNanos < TIMEOUT.toNanos()) {
       var missing = missing(condition);
       if (missing.isEmpty()) {
         return;
@@ -57,6 +65,9 @@ public final class ReadinessWaiter {
       if (System.nanoTime() - startNanos > REPORT_DELAY.toNanos() && !missing.equals(reported)) {
         progress.accept(missing);
         reported = missing;
+      }
+      if (seen.add(missing)) {
+        progressNanos = System.nanoTime();
       }
       if (failure.isDone()) {
         throw new CairnException(
@@ -66,7 +77,7 @@ public final class ReadinessWaiter {
     }
     throw new CairnException(
         ErrorCode.REQUEST_FAILED,
-        "the %s was not ready after %d minutes: %s"
+        "the %s was not ready after %d minutes without progress: %s"
             .formatted(goal.name, TIMEOUT.toMinutes(), reported));
   }
 

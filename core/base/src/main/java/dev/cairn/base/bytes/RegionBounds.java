@@ -32,6 +32,26 @@ public final class RegionBounds {
     return isDecodable(range.start()) && isDecodable(range.end());
   }
 
+  /// The user key of an encoded bound; any other bound as it is.
+  public static Key decoded(Key bound) {
+    return MemComparable.isEncoded(bound.bytes())
+        ? Key.of(MemComparable.decode(bound.bytes()))
+        : bound;
+  }
+
+  /// Whether ascending bounds still ascend when [#decoded], which they may not if only some are
+  /// encoded.
+  public static boolean decodeInOrder(List<Key> bounds) {
+    var previous = Key.EMPTY;
+    for (var bound : bounds) {
+      if (!bound.isEmpty() && decoded(bound).compareTo(previous) <= 0) {
+        return false;
+      }
+      previous = decoded(bound);
+    }
+    return true;
+  }
+
   /// The smallest encoded key that is not before `key`.
   public static Key ceiling(Key key) {
     return Key.of(MemComparable.encode(MemComparable.firstKeyFrom(key.bytes())));

@@ -36,6 +36,7 @@ public final class AccessControl implements AutoCloseable {
   private final Loop loop;
   private final AuditLog audit;
   private volatile Map<String, Role> roles;
+  private volatile Consumer<String> denialListener = _ -> {};
   private String reloadFailure = "";
 
   private AccessControl(
@@ -167,9 +168,15 @@ public final class AccessControl implements AutoCloseable {
     return roles.getOrDefault(caller.name(), Role.NONE);
   }
 
+  /// Sets the listener that gets the route of each denial. It must not block.
+  public void onDenial(Consumer<String> listener) {
+    denialListener = listener;
+  }
+
   /// Audits a denial and returns the message for the caller.
   public String deny(Caller caller, String route, Permission required) {
     audit.denial(caller, route);
+    denialListener.accept(route);
     var who =
         caller.name().isEmpty() ? "a caller without a certificate name" : "'" + caller.name() + "'";
     return "permission denied for " + who + ": " + route + " requires " + required.requirement();

@@ -10,8 +10,8 @@ public enum Permission {
   READ("read access to its keys"),
   /// Write access to the keys of the request.
   WRITE("write access to its keys"),
-  /// The admin or member role, for a read that is too frequent to audit.
-  INSPECT("the admin role"),
+  /// The viewer, admin or member role, for a read that is too frequent to audit.
+  INSPECT("the admin role or the viewer role"),
   /// The admin or member role. Every call is audited.
   ADMIN("the admin role"),
   /// The member role. For traffic between the servers.

@@ -5,6 +5,7 @@ package dev.cairn.net.access;
 /// @param readable includes `writable`
 public record Role(Kind kind, KeyspaceSet readable, KeyspaceSet writable) {
   static final Role NONE = new Role(Kind.NONE, KeyspaceSet.NONE, KeyspaceSet.NONE);
+  static final Role VIEWER = new Role(Kind.VIEWER, KeyspaceSet.NONE, KeyspaceSet.NONE);
   static final Role ADMIN = new Role(Kind.ADMIN, KeyspaceSet.ALL, KeyspaceSet.ALL);
   static final Role MEMBER = new Role(Kind.MEMBER, KeyspaceSet.ALL, KeyspaceSet.ALL);
 
@@ -14,6 +15,8 @@ public record Role(Kind kind, KeyspaceSet readable, KeyspaceSet writable) {
     NONE,
     /// An application.
     CLIENT,
+    /// An operator who may look at the cluster, but not at its data.
+    VIEWER,
     /// An operator or a tool.
     ADMIN,
     /// A store or a PD member.
@@ -31,7 +34,8 @@ public record Role(Kind kind, KeyspaceSet readable, KeyspaceSet writable) {
       case CLIENT -> kind != Kind.NONE;
       case READ -> !readable.isEmpty();
       case WRITE -> !writable.isEmpty();
-      case INSPECT, ADMIN -> kind == Kind.ADMIN || kind == Kind.MEMBER;
+      case INSPECT -> kind == Kind.VIEWER || permits(Permission.ADMIN);
+      case ADMIN -> kind == Kind.ADMIN || kind == Kind.MEMBER;
       case MEMBER -> kind == Kind.MEMBER;
     };
   }

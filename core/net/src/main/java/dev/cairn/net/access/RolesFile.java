@@ -20,7 +20,7 @@ import org.tomlj.TomlTable;
 ///
 /// ```
 /// file      = "[roles]" { name "=" role }
-/// role      = "member" | "admin" | "read-write" | "read-only" | grants
+/// role      = "member" | "admin" | "viewer" | "read-write" | "read-only" | grants
 /// grants    = table with the optional keys read-write and read-only, each set to keyspaces
 /// keyspaces = "all" | array of keyspace ids
 /// ```
@@ -90,6 +90,7 @@ final class RolesFile {
     return switch (value instanceof String word ? word : "") {
       case "member" -> Role.MEMBER;
       case "admin" -> Role.ADMIN;
+      case "viewer" -> Role.VIEWER;
       case READ_WRITE -> Role.client(KeyspaceSet.NONE, KeyspaceSet.ALL);
       case READ_ONLY -> Role.client(KeyspaceSet.ALL, KeyspaceSet.NONE);
       default ->
@@ -98,7 +99,7 @@ final class RolesFile {
               name,
               "the role of '"
                   + name
-                  + "' must be \"member\", \"admin\", \"read-write\", \"read-only\" or a table such as { read-write = [1] }");
+                  + "' must be \"member\", \"admin\", \"viewer\", \"read-write\", \"read-only\" or a table such as { read-write = [1] }");
     };
   }
 

@@ -35,6 +35,10 @@ final class TestCertificateAuthority {
         .buildIssuedBy(authority);
   }
 
+  X509Bundle issue(CertificateBuilder custom) throws Exception {
+    return custom.ecp256().subject("CN=store").buildIssuedBy(authority);
+  }
+
   /// Issues a certificate that is valid for an hour.
   X509Bundle issue(String name) throws Exception {
     return issue(name, Instant.now().plusSeconds(3600));

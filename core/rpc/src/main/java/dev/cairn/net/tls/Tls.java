@@ -193,14 +193,18 @@ public final class Tls implements AutoCloseable {
 
   /// The trust manager that verifies client certificates and their common names.
   public X509ExtendedTrustManager clientCheck() {
-    return clientTrustManager;
+    return logged(clientTrustManager);
+  }
+
+  private static X509ExtendedTrustManager logged(X509ExtendedTrustManager verifier) {
+    return new RejectionLog(verifier, SystemEnv.create().clock());
   }
 
   /// The context for Netty gRPC servers. TLS must be enabled.
   public SslContext forServer() {
     var builder =
         GrpcSslContexts.configure(SslContextBuilder.forServer(keyManager))
-            .trustManager(clientTrustManager)
+            .trustManager(clientCheck())
             .clientAuth(isMutual() ? ClientAuth.REQUIRE : ClientAuth.NONE);
     return build(builder);
   }
@@ -229,7 +233,7 @@ public final class Tls implements AutoCloseable {
     try {
       var context = SSLContext.getInstance("TLS");
       var identity = hasIdentity() ? new KeyManager[] {keyManager} : new KeyManager[0];
-      context.init(identity, new TrustManager[] {caTrustManager}, null);
+      context.init(identity, new TrustManager[] {logged(caTrustManager)}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, "cannot initialize TLS: " + e, e);

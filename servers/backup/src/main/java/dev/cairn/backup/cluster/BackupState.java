@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import kvproto.backup.BackupResponse;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.LockInfo;
@@ -28,6 +30,7 @@ final class BackupState {
   private final Clock clock;
   private final Coverage coverage = new Coverage();
   private final Map<Long, LockInfo> locks = new LinkedHashMap<>();
+  private final NavigableMap<Key, Long> remaining = new TreeMap<>();
   private RawFormat format;
   private long progressNanos;
   private String retryReason = "";
@@ -39,6 +42,16 @@ final class BackupState {
     this.format = start.rawFormat();
     this.progressNanos = clock.monotonicNanos();
     start.segments().forEach(coverage::add);
+  }
+
+  /// Starts reporting progress, with the weight of each Region by its start key.
+  synchronized void begin(Map<Key, Long> weights) {
+    remaining.putAll(weights);
+    progress.begin("backup", sum(weights));
+  }
+
+  private static long sum(Map<Key, Long> weights) {
+    return weights.values().stream().mapToLong(Long::longValue).sum();
   }
 
   /// Throws [CairnException] if the response has an error that a retry will not fix.
@@ -63,7 +76,13 @@ final class BackupState {
     } else if (coverage.add(segment(response))) {
       format = rawFormat(response.getApiVersion());
       markProgress();
-      progress.advance(1, 0);
+      var range = segment(response).range();
+      var done =
+          range.end().isEmpty()
+              ? remaining.tailMap(range.start())
+              : remaining.subMap(range.start(), range.end());
+      progress.advance(sum(done), 0);
+      done.clear();
     }
   }
 

@@ -24,7 +24,9 @@ import dev.cairn.net.placement.PdCall;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRetries;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import kvproto.backup.BackupRequest;
 import kvproto.backup.CairnBackupOptions;
 import kvproto.keyspacepb.GetAllKeyspacesRequest;
@@ -60,7 +62,7 @@ public final class FullBackup {
   private final ClusterConnection cluster;
   private final Env env;
   private final Options options;
-  private final ProgressListener progress;
+
   private final BackupLocation location;
   private final GcHold gcHold;
   private final BackupState state;
@@ -70,14 +72,13 @@ public final class FullBackup {
       ClusterConnection cluster,
       Env env,
       Options options,
-      ProgressListener progress,
       BackupLocation location,
       GcHold gcHold,
       BackupState state) {
     this.cluster = cluster;
     this.env = env;
     this.options = options;
-    this.progress = progress;
+
     this.location = location;
     this.gcHold = gcHold;
     this.state = state;
@@ -88,6 +89,16 @@ public final class FullBackup {
   /// resumed, unless nothing was backed up.
   public static Result run(
       ClusterConnection cluster, Env env, Options options, ProgressListener progress) {
+    return run(cluster, env, options, progress, Map.of());
+  }
+
+  /// The same, with progress weighted by `regionMebibytes`, the estimated sizes by Region id.
+  public static Result run(
+      ClusterConnection cluster,
+      Env env,
+      Options options,
+      ProgressListener progress,
+      Map<Long, Long> regionMebibytes) {
     try (var storage = Storages.open(options.storage(), env)) {
       var location = new BackupLocation(storage);
       var earlier = location.inspect();
@@ -113,16 +124,16 @@ public final class FullBackup {
         gcHold.releaseOf(earlier.run());
       }
       var state = new BackupState(start, progress, env.clock());
-      var backup = new FullBackup(cluster, env, options, progress, location, gcHold, state);
-      return new Result(backup.complete(), !kept.isEmpty());
+      var backup = new FullBackup(cluster, env, options, location, gcHold, state);
+      return new Result(backup.complete(regionMebibytes), !kept.isEmpty());
     }
   }
 
-  private FullManifest complete() {
+  private FullManifest complete(Map<Long, Long> regionMebibytes) {
     try {
       location.claim(state.snapshot());
       saveDefinitions();
-      progress.begin("backup", uncoveredRegions());
+      state.begin(uncoveredRegions(regionMebibytes));
       coverKeySpace();
       var done = state.snapshot();
       var keyspaces = done.rawFormat() == RawFormat.V2 ? keyspaces() : List.<Keyspace>of();
@@ -190,12 +201,20 @@ public final class FullBackup {
         failure);
   }
 
-  private long uncoveredRegions() {
+  /// The weight of each by its start key. An empty Region counts as 1 KiB.
+  private Map<Key, Long> uncoveredRegions(Map<Long, Long> mebibytes) {
     var covered = new RangeMax<>(false);
     state.snapshot().segments().forEach(segment -> covered.raise(segment.range(), true));
-    return PdClient.await(cluster.pd().scanRegions(ByteString.EMPTY, ByteString.EMPTY, 0)).stream()
-        .filter(found -> !covered.get(Key.of(found.getRegion().getStartKey().toByteArray())))
-        .count();
+    var weights = new HashMap<Key, Long>();
+    for (var found :
+        PdClient.await(cluster.pd().scanRegions(ByteString.EMPTY, ByteString.EMPTY, 0))) {
+      var start = Key.of(found.getRegion().getStartKey().toByteArray());
+      if (!covered.get(start)) {
+        weights.put(
+            start, Math.max(1, mebibytes.getOrDefault(found.getRegion().getId(), 0L) << 10));
+      }
+    }
+    return weights;
   }
 
   private void coverKeySpace() {

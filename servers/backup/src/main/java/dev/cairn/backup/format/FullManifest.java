@@ -35,4 +35,10 @@ public record FullManifest(
           meta.getId(), meta.getName(), meta.getState().name(), new TreeMap<>(meta.getConfigMap()));
     }
   }
+
+  /// The first timestamp that a log backup can restore from this backup. Raw pairs have no
+  /// versions, and were read at any time until its end.
+  public long earliestPoint() {
+    return segments.stream().anyMatch(segment -> segment.rawPairs() > 0) ? finishedTs : backupTs;
+  }
 }

@@ -23,9 +23,16 @@ public final class BackupCatalog {
   /// One backup. The numbers are 0 if it is unreadable.
   ///
   /// @param path its directory, relative to the location; empty for the location itself
+  /// @param earliestPoint see [FullManifest#earliestPoint]; 0 unless the backup is complete
   /// @param error why it is unreadable, otherwise empty
   public record Entry(
-      String path, State state, long clusterId, long backupTs, BackupTotals totals, String error) {}
+      String path,
+      State state,
+      long clusterId,
+      long backupTs,
+      long earliestPoint,
+      BackupTotals totals,
+      String error) {}
 
   private BackupCatalog() {}
 
@@ -56,6 +63,7 @@ public final class BackupCatalog {
             State.COMPLETE,
             manifest.clusterId(),
             manifest.backupTs(),
+            manifest.earliestPoint(),
             BackupTotals.of(manifest.segments()),
             "");
       }
@@ -67,6 +75,7 @@ public final class BackupCatalog {
               State.UNFINISHED,
               progress.clusterId(),
               progress.backupTs(),
+              0,
               BackupTotals.of(progress.segments()),
               "");
     } catch (StorageException e) {
@@ -75,6 +84,6 @@ public final class BackupCatalog {
   }
 
   private static Entry unreadable(String path, String error) {
-    return new Entry(path, State.UNREADABLE, 0, 0, BackupTotals.of(List.of()), error);
+    return new Entry(path, State.UNREADABLE, 0, 0, 0, BackupTotals.of(List.of()), error);
   }
 }

@@ -15,8 +15,7 @@ public record RestoreWindow(long from, long to, String lostManifest) {
   /// Throws [StorageException] if the log does not continue the full backup.
   public static RestoreWindow of(FullManifest full, LogBackupIndex log) {
     requireContinuation(full, log.header());
-    boolean hasRaw = full.segments().stream().anyMatch(segment -> segment.rawPairs() > 0);
-    long from = hasRaw ? full.finishedTs() : full.backupTs();
+    long from = full.earliestPoint();
     var scan = log.firstUnsupportedScan(full.backupTs());
     long scanTs = scan.map(FlushManifest::flushTs).orElse(Timestamps.MAX);
     for (var gap : log.gaps()) {

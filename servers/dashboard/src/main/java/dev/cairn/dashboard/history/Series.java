@@ -49,7 +49,7 @@ public record Series(long stepMillis, List<Point> points) {
     return new Series(step, points);
   }
 
-  private static Requests requests(double[] sums, int firstBucket, double bytes, double seconds) {
+  static Requests requests(double[] sums, int firstBucket, double bytes, double seconds) {
     var buckets = Arrays.copyOfRange(sums, firstBucket, firstBucket + RequestTotals.BUCKETS);
     double count = Arrays.stream(buckets).sum();
     return new Requests(

@@ -68,7 +68,7 @@ final class SeriesRecorder {
   }
 
   /// Null if a total has decreased, which means that the store has restarted.
-  private static double @Nullable [] difference(RequestTotals before, RequestTotals after) {
+  static double @Nullable [] difference(RequestTotals before, RequestTotals after) {
     var amounts = new double[SeriesStep.AMOUNTS];
     amounts[SeriesStep.READ_BYTES] = after.readBytes() - before.readBytes();
     amounts[SeriesStep.WRITE_BYTES] = after.writeBytes() - before.writeBytes();

@@ -2,12 +2,16 @@
 
 import { queryString } from "./route.js";
 
-const TIMEOUT_MILLIS = 4000;
+const TIMEOUT_MILLIS_MIN = 4000;
+const TIMEOUT_MILLIS_MAX = 32000;
 const UNAVAILABLE_STATUSES = [502, 503, 504];
 
 let origins = [location.origin];
 let current = location.origin;
 let clusterId = null;
+
+/** By view. Doubles after a timeout, and follows the response times back down. */
+const timeouts = new Map();
 
 /** A request that cannot succeed as it stands, such as a search for a malformed key. */
 export class InvalidRequest extends Error {}
@@ -25,7 +29,7 @@ export function currentOrigin() {
  */
 export async function get(view, params = {}) {
   const origin = current;
-  const { status, text } = await request(origin, `/dashboard/api/${view}${queryString(params)}`);
+  const { status, text } = await request(origin, view, params);
   if (status === 400 || status === 404) throw new InvalidRequest(errorMessage(text));
   if (status !== 200) {
     const problem = `answered ${status}: ${errorMessage(text)}`;
@@ -41,10 +45,12 @@ export async function get(view, params = {}) {
   return body;
 }
 
-async function request(origin, path) {
+async function request(origin, view, params) {
+  const timeout = timeouts.get(view) ?? TIMEOUT_MILLIS_MIN;
+  const start = performance.now();
   try {
-    const signal = AbortSignal.timeout(TIMEOUT_MILLIS);
-    const response = await fetch(origin + path, {
+    const signal = AbortSignal.timeout(timeout);
+    const response = await fetch(`${origin}/dashboard/api/${view}${queryString(params)}`, {
       credentials: "include",
       cache: "no-store",
       signal,
@@ -55,8 +61,11 @@ async function request(origin, path) {
     const timedOut = name === "TimeoutError" || name === "AbortError";
     throw failOver(
       origin,
-      timedOut ? `did not answer within ${TIMEOUT_MILLIS / 1000} s` : "cannot be reached",
+      timedOut ? `did not answer within ${timeout / 1000} s` : "cannot be reached",
     );
+  } finally {
+    const twice = 2000 * Math.round((performance.now() - start) / 1000);
+    timeouts.set(view, Math.min(TIMEOUT_MILLIS_MAX, Math.max(TIMEOUT_MILLIS_MIN, twice)));
   }
 }
 

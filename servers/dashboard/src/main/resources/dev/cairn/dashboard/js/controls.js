@@ -48,7 +48,8 @@ export function choice({ id, label, param, options, initial = options[0][0], onC
   return { element: h("label", {}, label, select), select, read, show };
 }
 
-/** @returns {Choice} the time range, in minutes */
-export function rangeChoice() {
-  return choice({ id: "range", label: "Range", param: "minutes", options: RANGES, initial: "15" });
+/** @type {(minutesMax?: number) => Choice} the time range, in minutes */
+export function rangeChoice(minutesMax = Infinity) {
+  const options = RANGES.filter(([minutes]) => Number(minutes) <= minutesMax);
+  return choice({ id: "range", label: "Range", param: "minutes", options, initial: "15" });
 }

@@ -7,9 +7,12 @@ import { Freshness } from "./freshness.js";
 import { backupPage } from "./pages/backup.js";
 import { eventsPage } from "./pages/events.js";
 import { feedsPage } from "./pages/feeds.js";
+import { jobsPage } from "./pages/jobs.js";
 import { keysPage } from "./pages/keys.js";
 import { overviewPage } from "./pages/overview.js";
 import { regionsPage } from "./pages/regions.js";
+import { requestsPage } from "./pages/requests.js";
+import { storesPage } from "./pages/stores.js";
 import { topologyPage } from "./pages/topology.js";
 import { poll } from "./poller.js";
 import { currentRoute, link } from "./route.js";
@@ -32,9 +35,12 @@ import { currentRoute, link } from "./route.js";
 const PAGES = new Map([
   ["overview", { title: "Overview", create: overviewPage }],
   ["topology", { title: "Topology", create: topologyPage }],
+  ["stores", { title: "Stores", create: storesPage }],
+  ["requests", { title: "Requests", create: requestsPage }],
   ["regions", { title: "Regions", create: regionsPage }],
   ["keys", { title: "Key visualizer", create: keysPage }],
   ["events", { title: "Events", create: eventsPage }],
+  ["jobs", { title: "Jobs", create: jobsPage }],
   ["backup", { title: "Backup and GC", create: backupPage }],
   ["feeds", { title: "Change feeds", create: feedsPage }],
 ]);

@@ -1,6 +1,7 @@
 // A data table that scrolls within its card.
 
 import { h } from "./dom.js";
+import { card, empty } from "./widgets.js";
 
 /** @typedef {import("./dom.js").Child} Child */
 
@@ -38,4 +39,13 @@ export function table({ label, id, columns, items, attributes, after }) {
     { class: "table-scroll", role: "group", "aria-label": label, tabindex: 0 },
     h("table", { class: "table", id }, h("thead", {}, h("tr", {}, titles)), h("tbody", {}, rows)),
   );
+}
+
+/**
+ * A card that holds only a table.
+ * @type {(label: string, note: string, columns: Column<any>[], items: any[]) => HTMLElement}
+ */
+export function tableCard(label, note, columns, items) {
+  if (items.length === 0) return card(label, note, empty("None"));
+  return card(label, note, h("div", { class: "limited" }, table({ label, columns, items })));
 }

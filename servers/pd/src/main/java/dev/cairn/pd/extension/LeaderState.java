@@ -6,12 +6,16 @@ import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcStateManager;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import kvproto.mvccpb.KeyValue;
 
 /// The services of the current term that an extension may read.
 ///
 /// @param clock the clock that timestamps follow
 /// @param isAlive whether a PD member has responded to the leader recently
+/// @param etcdKeys lists the keys under a directory; blocks
 public record LeaderState(
     Clock clock,
     PlacementDriver driver,
@@ -19,4 +23,5 @@ public record LeaderState(
     Predicate<Member> isAlive,
     GcStateManager gc,
     LogBackupTasks logTasks,
-    PeerLogReader peerLogs) {}
+    PeerLogReader peerLogs,
+    Function<String, List<KeyValue>> etcdKeys) {}

@@ -44,9 +44,27 @@ final class OverloadDetector {
     var out = new ArrayList<String>();
     if (since != null) {
       addReason(out, since.write, config.writeLatency(), nowMillis, "writes take more than %d ms");
-      addReason(out, since.cpu, config.cpu(), nowMillis, "its CPU is at more than %d %%");
-      addReason(out, since.memory, config.memory(), nowMillis, "its memory is at more than %d %%");
+      out.addAll(cpuReasons(store, config, nowMillis));
+      addReason(
+          out,
+          since.memory,
+          config.memory(),
+          nowMillis,
+          "its machine's memory is at more than %d %%");
     }
+    return out;
+  }
+
+  /// The one of the reasons, if any, that is about the CPU, which other processes may be using.
+  List<String> cpuReasons(long store, HealthConfig config, long nowMillis) {
+    var since = stores.get(store);
+    var out = new ArrayList<String>();
+    addReason(
+        out,
+        since == null ? 0 : since.cpu,
+        config.cpu(),
+        nowMillis,
+        "its machine's CPU is at more than %d %%");
     return out;
   }
 

@@ -132,6 +132,11 @@ public final class StoreHealthTracker {
     return out;
   }
 
+  /// Those of the [#reasons] that only say that the store's machine is busy.
+  public List<String> cpuReasons(long store) {
+    return overloadDetector.cpuReasons(store, config, checkedMillis);
+  }
+
   /// Whether the store may receive leaders and replicas.
   public boolean isTrusted(long store) {
     if (!config.enableFailover()) {

@@ -128,7 +128,8 @@ public final class Refusals {
         : (R) response.toBuilder().setField(field, error).build();
   }
 
-  private static @Nullable FieldDescriptor errorField(Message prototype) {
+  /// The field for errors other than Region errors, if the response has one.
+  public static @Nullable FieldDescriptor errorField(Message prototype) {
     for (var name : ERROR_FIELDS) {
       var field = prototype.getDescriptorForType().findFieldByName(name);
       if (field != null
@@ -145,7 +146,8 @@ public final class Refusals {
     return KvPair.newBuilder().setError(error).build();
   }
 
-  private static boolean isRefusal(KeyError error) {
+  /// Whether the error refuses the request, and does not report the state of a transaction.
+  public static boolean isRefusal(KeyError error) {
     return !error.getAbort().isEmpty() && !error.getAbort().startsWith(TXN_STATE);
   }
 

@@ -1,11 +1,16 @@
 package dev.cairn.server.grpc;
 
+import com.google.protobuf.Message;
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.Stages;
+import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.placement.RequestTotals;
+import dev.cairn.net.status.RequestFailures;
 import dev.cairn.server.handler.Rpc;
 import dev.cairn.server.pd.RequestCounts;
 import dev.cairn.server.trace.CompletedRequest;
+import dev.cairn.server.trace.ContendedKeys;
+import io.grpc.Status;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -16,8 +21,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KeyError;
+import org.jspecify.annotations.Nullable;
 
-/// Measures request durations from arrival to response, under TiKV's metric name.
+/// Measures request durations from arrival to response, under TiKV's metric name, and counts
+/// failures.
 public final class GrpcMetrics {
   private static final double FIRST_BUCKET_SECONDS = RequestTotals.FIRST_BUCKET_SECONDS;
   private static final int BUCKETS = RequestTotals.BUCKETS - 1;
@@ -31,10 +38,18 @@ public final class GrpcMetrics {
   private final Histogram durations;
   private final Histogram stages;
   private final KeyErrorMetrics errors;
+  private final RequestFailures failures;
+  private final ContendedKeys contendedKeys;
   private final Map<String, Rpc.Kind> kindsByType = new ConcurrentHashMap<>();
 
   /// Registers the metrics. `listener` is notified of every finished request.
-  public GrpcMetrics(PrometheusRegistry registry, Clock clock, CompletedRequest.Listener listener) {
+  public GrpcMetrics(
+      PrometheusRegistry registry,
+      Clock clock,
+      CompletedRequest.Listener listener,
+      @Nullable AccessControl access) {
+    this.failures = new RequestFailures(registry, access);
+    this.contendedKeys = new ContendedKeys(clock);
     this.clock = clock;
     this.listener = listener;
     this.durations =
@@ -57,6 +72,14 @@ public final class GrpcMetrics {
     this.errors = new KeyErrorMetrics(registry);
   }
 
+  public RequestFailures failures() {
+    return failures;
+  }
+
+  public ContendedKeys contendedKeys() {
+    return contendedKeys;
+  }
+
   /// The reads and writes answered so far, from the duration histogram.
   public RequestCounts requestCounts() {
     var byType = durations.collect().getDataPoints();
@@ -75,15 +98,32 @@ public final class GrpcMetrics {
     return Arrays.stream(sums).boxed().toList();
   }
 
-  Timer timer(String type, Rpc.Kind kind) {
-    kindsByType.put(type, kind);
-    return new Timer(type, durations.labelValues(type), this);
+  Timer timer(String type, Rpc<?, ?, ?> rpc, Message emptyResponse) {
+    kindsByType.put(type, rpc.kind());
+    failures.nameRoute(
+        rpc.method().getService().getFullName() + "/" + rpc.method().getName(), type);
+    return new Timer(type, durations.labelValues(type), new FailureReader(emptyResponse), this);
   }
 
   /// Measures one request type. Thread-safe.
-  record Timer(String type, DistributionDataPoint seconds, GrpcMetrics metrics) {
+  record Timer(
+      String type, DistributionDataPoint seconds, FailureReader reader, GrpcMetrics metrics) {
     Stages start() {
       return new Stages(metrics.clock);
+    }
+
+    void countFailure(Status.Code code) {
+      metrics.failures.count(type, code);
+    }
+
+    void countIfFailed(Context context, Message response) {
+      var failure = reader.read(response);
+      if (failure != null) {
+        metrics.failures.count(type, failure.kind(), failure.reason());
+        if (!failure.key().isEmpty()) {
+          metrics.contendedKeys.record(failure.key(), context.getRegionId());
+        }
+      }
     }
 
     void onResponse(Context context, Stages stages, List<KeyError> keyErrors) {

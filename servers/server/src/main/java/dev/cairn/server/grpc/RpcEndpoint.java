@@ -10,6 +10,7 @@ import dev.cairn.server.handler.Rpc;
 import dev.cairn.server.quota.TenantLimiter;
 import io.grpc.Status;
 import java.util.function.Consumer;
+import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the requests of one RPC, unary and batched alike. It sees the transport only as a
@@ -31,6 +32,7 @@ record RpcEndpoint<Q extends Message, R extends Message>(
   @Nullable Status serve(Q request, Responder<R> responder) {
     Status refused = cluster.validate(handler.context(request));
     if (refused != null) {
+      timer.countFailure(refused.getCode());
       return refused;
     }
     var tenants = load.tenants();
@@ -53,6 +55,7 @@ record RpcEndpoint<Q extends Message, R extends Message>(
           public void reject(RegionError error) {
             var _ =
                 respond(
+                    handler.context(request),
                     Refusals.withRegionError(emptyResponse, ErrorMapper.regionError(error)),
                     responder);
           }
@@ -63,13 +66,20 @@ record RpcEndpoint<Q extends Message, R extends Message>(
   private void handle(Q request, Responder<R> responder, Consumer<Message> onResponse) {
     var context = handler.context(request);
     var stages = timer.start();
-    var inFlight = load.inFlight().begin(context.getRegionId(), responder::abort);
+    var inFlight =
+        load.inFlight()
+            .begin(
+                context.getRegionId(),
+                status -> {
+                  timer.countFailure(status.getCode());
+                  responder.abort(status);
+                });
     var callback =
         new ResponseCallback<R>() {
           @Override
           public void send(R response) {
             onResponse.accept(response);
-            if (inFlight.finish() && respond(response, responder)) {
+            if (inFlight.finish() && respond(context, response, responder)) {
               timer.onResponse(context, stages, rpc.keyErrors().apply(response));
             }
           }
@@ -83,17 +93,20 @@ record RpcEndpoint<Q extends Message, R extends Message>(
       stages.during(() -> handler.handle(request, callback));
       inFlight.track();
     } catch (RuntimeException bug) {
+      timer.countFailure(Status.Code.INTERNAL);
       responder.onException(bug, inFlight.finish());
       onUnexpected.accept(bug);
     }
   }
 
   /// Returns whether the client was sent a response or a failure.
-  private boolean respond(R response, Responder<R> responder) {
+  private boolean respond(Context context, R response, Responder<R> responder) {
     if (responder.failIfUndetermined(response)) {
+      timer.countFailure(Status.Code.UNKNOWN);
       return true;
     }
     var reserved = load.responseQuota().reserve(rpc.refusalForm().apply(response));
+    timer.countIfFailed(context, reserved.response());
     return responder.send(reserved.response(), reserved.held());
   }
 }

@@ -83,7 +83,7 @@ public final class TikvService implements TikvGrpc.AsyncService, BindableService
   private <Q extends Message, R extends Message> void register(
       Rpc.Bound<Q, R> bound, GrpcMetrics metrics) {
     var rpc = bound.rpc();
-    var timer = metrics.timer(bound.handler().name(), rpc.kind());
+    var timer = metrics.timer(bound.handler().name(), rpc, emptyResponse(rpc));
     endpoints.put(
         rpc.method().getName(),
         new RpcEndpoint<>(

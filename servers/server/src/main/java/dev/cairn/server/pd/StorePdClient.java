@@ -11,6 +11,7 @@ import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.net.placement.ActivityField;
 import dev.cairn.net.placement.BucketReports;
 import dev.cairn.net.placement.FeedTotals;
 import dev.cairn.net.placement.FormatFields;
@@ -36,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import kvproto.cairnpb.StoreActivity;
 import kvproto.metapb.Buckets;
 import kvproto.metapb.Store;
 import kvproto.pdpb.CheckPolicy;
@@ -71,6 +73,7 @@ public final class StorePdClient implements PdGateway {
   private final StoreFormat format;
   private final Supplier<RequestCounts> requests;
   private final Supplier<FeedTotals> feeds;
+  private final Supplier<StoreActivity> activity;
   private final Clock clock;
   private final long startedNanos;
   private final AtomicBoolean heartbeatFailing = new AtomicBoolean();
@@ -89,7 +92,9 @@ public final class StorePdClient implements PdGateway {
       PdHeartbeatStatus heartbeatStatus,
       StoreFormat format,
       Supplier<RequestCounts> requests,
-      Supplier<FeedTotals> feeds) {
+      Supplier<FeedTotals> feeds,
+      Supplier<StoreActivity> activity) {
+    this.activity = activity;
     this.feeds = feeds;
     this.requests = requests;
     this.clock = env.clock();
@@ -136,6 +141,7 @@ public final class StorePdClient implements PdGateway {
             .mergeUnknownFields(self.getUnknownFields())
             .mergeUnknownFields(requestTotals(report.flow()))
             .mergeUnknownFields(feeds.get().toFields())
+            .mergeUnknownFields(ActivityField.of(activity.get()))
             .build();
     var _ =
         pd.storeHeartbeat(stats, peers)

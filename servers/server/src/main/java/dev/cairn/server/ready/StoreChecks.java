@@ -12,7 +12,9 @@ import static dev.cairn.net.ready.Subsystem.VERSIONS;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.WatchedLoops;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.net.access.OwnCertificate;
 import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.ready.CertificateChecks;
 import dev.cairn.net.ready.Finding;
 import dev.cairn.net.ready.MachineChecks;
 import dev.cairn.net.ready.NamedCheck;
@@ -66,7 +68,8 @@ public final class StoreChecks {
       WatchedLoops threads,
       Clock clock,
       String version,
-      StoreFormat format) {}
+      StoreFormat format,
+      OwnCertificate certificate) {}
 
   private StoreChecks(Dependencies dependencies) {
     this.dependencies = dependencies;
@@ -77,6 +80,7 @@ public final class StoreChecks {
     var checks = new StoreChecks(dependencies);
     var all = new ArrayList<>(MachineChecks.all());
     all.add(ThreadsCheck.of(dependencies.threads));
+    all.addAll(CertificateChecks.of(dependencies.certificate, dependencies.clock));
     all.addAll(checks.storeChecks());
     all.addAll(HealthChecks.of(dependencies.store));
     return all;

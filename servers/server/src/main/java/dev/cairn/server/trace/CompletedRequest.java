@@ -17,6 +17,14 @@ public record CompletedRequest(String type, Context context, Stages stages, long
     Listener NONE = _ -> {};
 
     void onCompleted(CompletedRequest request);
+
+    /// Notifies this listener, then `next`.
+    default Listener andThen(Listener next) {
+      return request -> {
+        onCompleted(request);
+        next.onCompleted(request);
+      };
+    }
   }
 
   Duration duration() {

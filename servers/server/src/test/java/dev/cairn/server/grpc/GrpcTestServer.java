@@ -82,7 +82,7 @@ final class GrpcTestServer implements AutoCloseable {
   final ConcurrentLinkedQueue<RuntimeException> unexpected = new ConcurrentLinkedQueue<>();
   final PrometheusRegistry metrics = new PrometheusRegistry();
   final GrpcMetrics grpcMetrics =
-      new GrpcMetrics(metrics, env.clock(), CompletedRequest.Listener.NONE);
+      new GrpcMetrics(metrics, env.clock(), CompletedRequest.Listener.NONE, null);
   final EventLoops eventLoops = EventLoops.open("test-grpc", 2);
   final GrpcServer front;
   final ManagedChannel channel;

@@ -71,6 +71,7 @@ final class RolesCluster implements AutoCloseable {
       [roles]
       member = "member"
       admin = "admin"
+      viewer = "viewer"
       reader = "read-only"
       monitor = {}
       one = { read-write = [0, 1] }
@@ -91,7 +92,8 @@ final class RolesCluster implements AutoCloseable {
   RolesCluster(Path home) throws IOException {
     this.home = home;
     var openssl = new Openssl(home);
-    for (var name : List.of("member", "admin", "reader", "monitor", "one", "two", "stranger")) {
+    for (var name :
+        List.of("member", "admin", "viewer", "reader", "monitor", "one", "two", "stranger")) {
       openssl.issue(name, name);
     }
     Files.writeString(home.resolve("roles.toml"), ROLES);

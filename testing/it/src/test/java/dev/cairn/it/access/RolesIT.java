@@ -549,4 +549,26 @@ final class RolesIT extends RefusalCases {
         .formatted(name, route, result)
         .replace('\'', '"');
   }
+
+  @Test
+  void aViewerSeesTheDashboardButNoDataAndItsDenialsAreCounted() {
+    var pd = cluster.follower().clientAddress();
+    assertThat(cluster.http("viewer", pd, "GET /dashboard/api/jobs", "").body()).contains("runs");
+    var changes =
+        pdRoutes().stream()
+            .filter(route ->
+                route.matches("(POST|PUT|PATCH|DELETE) .*|.*/(Put|Set|Update|Delete|Txn).*"))
+            .toList();
+    assertThat(changes).hasSizeGreaterThan(50);
+    assertThat(permitted("viewer", changes, cluster.pdChannel("viewer", true), pd)).isEmpty();
+    assertThat(cluster.cairn("viewer", "raw", "get", "--keyspace=DEFAULT", "k")).contains(DENIED);
+    var denied = "cairn_request_failures_total{class=\"error\",reason=\"permission_denied\",type=";
+    assertThat(cluster.http("viewer", pd, "GET /metrics", "").body())
+        .contains(denied + "\"PutStore\"}");
+    assertThat(
+            cluster
+                .http("viewer", cluster.store.statusAddress().toString(), "GET /metrics", "")
+                .body())
+        .contains(denied + "\"raw_get\"}", "cairn_certificate_expiry_timestamp_seconds{");
+  }
 }

@@ -142,6 +142,20 @@ final class TlsIT {
       assertThat(server.awaitExit(RealCluster.DEADLINE)).as(server.output()).isEqualTo(1);
       assertThat(server.logTail(1)).startsWith("cairn: ").containsIgnoringCase("certificate");
     }
+    assertThat(PROCESSES.getFirst().output())
+        .containsPattern("rejected the client's certificate.*CN=stranger.*cert-allowed-cn");
+  }
+
+  @Test
+  void aStoreDoesNotStartWithACertificateForAnotherHost() {
+    var store =
+        start(
+            "misnamed",
+            "ca-path",
+            "server",
+            List.of("store", "--pd", PD, "--addr", "127.0.0.9:0", "--status-addr", HOST + 0));
+    assertThat(store.awaitExit(RealCluster.DEADLINE)).isNotZero();
+    assertThat(store.output()).contains("lacks the advertised host 127.0.0.9");
   }
 
   private static Command cairn(String... arguments) {

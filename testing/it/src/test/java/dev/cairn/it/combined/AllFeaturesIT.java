@@ -122,6 +122,7 @@ final class AllFeaturesIT {
       nemesis.await("GC deletes records", cluster::hasCollectedGarbage, deleted -> deleted);
 
       nemesis.await("quotas are charged", cluster::hasChargedQuotas, charged -> charged);
+      nemesis.await("failed requests are counted", cluster::hasCountedFailures, counted -> counted);
       load.stop();
       finalCount = load.functionCounter().settle(shared);
       // These reads also remove the abandoned locks, which would delay the flush.

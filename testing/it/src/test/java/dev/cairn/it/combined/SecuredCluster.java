@@ -160,6 +160,15 @@ final class SecuredCluster implements AutoCloseable {
             tenant -> hasCounted("cairn_quota_request_units_total{tenant=\"" + tenant + "\"} "));
   }
 
+  boolean hasCountedFailures() {
+    return servers.stores().stream()
+        .anyMatch(store ->
+            servers
+                .get(store, "/metrics")
+                .body()
+                .contains("cairn_request_failures_total{class=\"contention\""));
+  }
+
   boolean hasIngested() {
     return hasCounted("cairn_ingested_bytes_total ");
   }

@@ -79,7 +79,7 @@ final class OperatorIT {
         "--warnings-as-errors",
         "--dry-run=server",
         "-k",
-        "../../deploy/kubernetes-tls");
+        "../../deploy/kubernetes-roles");
     api.kubectl("", "wait", "--for=condition=Established", "crd", "--all");
     var example =
         Files.readString(Path.of("../../docs/operate/kubernetes.md")).split("```(yaml)?", -1)[1];

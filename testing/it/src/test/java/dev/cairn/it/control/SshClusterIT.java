@@ -4,12 +4,18 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.cli.Main;
+import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.hosts.Host;
 import dev.cairn.it.hosts.NetworkExtension;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.tls.Tls;
+import dev.cairn.net.tls.TlsConfig;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +24,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import kvproto.kvrpcpb.APIVersion;
+import kvproto.kvrpcpb.GetRequest;
+import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,6 +101,7 @@ final class SshClusterIT {
                             peer.path("is_learner").asBoolean()
                                 == peer.path("store_id").equals(edge.at("/store/id")))));
     admin("txn", "put", "--keyspace=DEFAULT", "last", "kept");
+    assertStaleReadAtEdge(edge.at("/store/id").asLong(), edge.at("/store/address").asText());
     cluster("stop", "--yes").assertSuccess();
     assertThat(cluster("status").code()).isEqualTo(1);
     var data = home.resolve("node0/servers/s0/data");
@@ -101,6 +111,42 @@ final class SshClusterIT {
     Files.move(home.resolve("unmounted"), data);
     cluster("apply", "--yes").assertSuccess();
     assertThat(admin("txn", "get", "--keyspace=DEFAULT", "last")).contains("kept");
+  }
+
+  private void assertStaleReadAtEdge(long store, String address) {
+    var certs = home + "/certs/";
+    var tls =
+        Tls.once(new TlsConfig(certs + "ca.pem", certs + "app.pem", certs + "app.key", List.of()));
+    try (var cluster =
+        ClusterConnection.connect(List.of(pd().split(",", -1)), RealCluster.DEADLINE, 1, tls)) {
+      var key = ByteString.copyFromUtf8("x\0\0\0last");
+      var region =
+          PdClient.await(
+                  cluster
+                      .pd()
+                      .scanRegions(
+                          ByteString.copyFrom(MemComparable.encode(key.toByteArray())),
+                          ByteString.EMPTY,
+                          1))
+              .getFirst()
+              .getRegion();
+      var get =
+          GetRequest.newBuilder().setKey(key).setVersion(PdClient.await(cluster.pd().timestamp()));
+      get.getContextBuilder()
+          .setApiVersion(APIVersion.V2)
+          .setStaleRead(true)
+          .setRegionId(region.getId())
+          .setRegionEpoch(region.getRegionEpoch())
+          .setPeer(
+              region.getPeersList().stream()
+                  .filter(peer -> peer.getStoreId() == store)
+                  .findAny()
+                  .orElseThrow());
+      var edge = TikvGrpc.newBlockingStub(cluster.channels().channel(address));
+      RealCluster.awaiting("a stale read at the edge node")
+          .untilAsserted(
+              () -> assertThat(edge.kvGet(get.build()).toString()).contains("value: \"kept\""));
+    }
   }
 
   private void killAndResume(String command, String killAt) {

@@ -3,13 +3,18 @@ package dev.cairn.it.dashboard;
 import static dev.cairn.it.cluster.RealCluster.awaiting;
 import static dev.cairn.it.cluster.RealCluster.retrying;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -19,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Uses the dashboard of three PDs and three stores in Chromium. Every test fails on an error in
 /// the browser's console. Screenshots go to `target/dashboard`.
@@ -27,7 +33,17 @@ import org.junit.jupiter.api.extension.RegisterExtension;
     disabledReason = "Chromium is not installed: apt-get install chromium chromium-driver")
 final class DashboardIT {
   private static final List<String> PAGES =
-      List.of("overview", "topology", "regions", "keys", "events", "backup", "feeds");
+      List.of(
+          "overview",
+          "topology",
+          "stores",
+          "requests",
+          "regions",
+          "keys",
+          "events",
+          "jobs",
+          "backup",
+          "feeds");
   private static final Path SCREENSHOTS = Path.of("target", "dashboard");
   private static final String MARKUP_KEY = "<img src=x onerror=alert(1)>";
   private static final String MARKUP_LABEL = "<marquee>r1</marquee>";
@@ -75,6 +91,7 @@ final class DashboardIT {
     var labels = Ctl.run(cluster, "config", "set", "location-labels", "zone,rack,host");
     assertThat(labels.code()).as(labels.output()).isZero();
     cluster.splitAndScatter(SPLIT_KEYS);
+    Ctl.run(cluster, "split", "--txn", "~").assertSuccess();
     load = new SkewedLoad(cluster.pdAddresses(), WRITTEN_KEY, READ_KEY);
     browser = new Browser();
   }
@@ -132,6 +149,53 @@ final class DashboardIT {
     goTo("topology");
     browser.await(card + "[data-health=healthy]");
     browser.await("#verdict[data-verdict=healthy]");
+  }
+
+  @Test
+  void failedRequestsContentionAndJobsAreShown(@TempDir Path backup) {
+    for (var store : cluster.stores()) {
+      store.post("/config", "{\"slow-log-threshold\": \"1ms\"}").assertOk();
+    }
+    try (var client = CairnClients.patient(cluster.pdAddresses()).connect();
+        var loser = client.txn().begin()) {
+      assertThatThrownBy(() -> client.raw().put("k", "v", Duration.ofMinutes(1)))
+          .hasMessageContaining("ttl");
+      client.txn().execute(winner -> winner.put("~" + MARKUP_KEY, "1"));
+      loser.put("~" + MARKUP_KEY, "2");
+      assertThatThrownBy(loser::commit).hasMessageContaining("conflict");
+    }
+    open(follower(), "requests");
+    awaitText("[aria-label=Failures]", "refused");
+    awaitText("[aria-label='Contended keys']", MARKUP_KEY);
+    awaitText("[aria-label='Latest slow requests']", "raw_put");
+    browser.run("scrollTo(0, 400)");
+    browser.saveScreenshot(SCREENSHOTS.resolve("requests.png"));
+    for (var job : List.of("backup", "restore")) {
+      var _ =
+          Command.cairn(
+              List.of(job, "full", "--storage=" + backup, "--pd=" + cluster.pdAddresses()));
+    }
+    goTo("jobs");
+    assertThat(String.join("", browser.texts("tbody tr")))
+        .containsSubsequence("Restore", "Failed", "Full backup", "Succeeded");
+  }
+
+  @Test
+  void aSlowPdGetsMoreTimeOnTheNextAttempt() {
+    open(follower(), "overview");
+    browser.run(
+        "const real = fetch; window.fetch = (...all) => new Promise(done => setTimeout(done, 5000)).then(() => real(...all))");
+    goTo("topology");
+    assertThat(browser.texts("[data-store-id]")).hasSize(3);
+  }
+
+  @Test
+  void theHottestRangesAreRankedByTheirShare() {
+    open(follower(), "keys");
+    var shares =
+        browser.run(
+            "return import('/dashboard/assets/js/charts/heat-grid.js').then(grid => grid.hottestRanges({times: [0, 1], keys: [], regions: [1, 6], columns: [[2, 1]], rows: 2}).map(range => range.share))");
+    assertThat(shares).map(JsonNode::asDouble).containsExactly(0.75, 0.25);
   }
 
   @Test

@@ -40,7 +40,7 @@ export function heatGrid(heatmap, metric) {
 }
 
 /**
- * The rows with any load, hottest first. Averages and peaks are per Region, over the time for which
+ * The rows with any load, largest share first. Averages and peaks are per Region, over the time for which
  * there are reports; the share is that of the whole row.
  * @param {HeatGrid} grid
  * @returns {{row: number, start: Key, end: Key, average: number, peak: number, share: number}[]}
@@ -70,5 +70,5 @@ export function hottestRanges({ times, keys, regions, columns, rows }) {
   return sums
     .map(range)
     .filter(({ average }) => average > 0)
-    .sort((a, b) => b.average - a.average);
+    .sort((a, b) => b.share - a.share);
 }

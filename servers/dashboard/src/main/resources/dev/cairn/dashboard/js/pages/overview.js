@@ -6,7 +6,7 @@ import { READ_LATENCY, THROUGHPUT, TRAFFIC, WRITE_LATENCY } from "../charts/spec
 import { timeWindow } from "../charts/time-axis.js";
 import { rangeChoice } from "../controls.js";
 import { h, patch } from "../dom.js";
-import { UNKNOWN, bytes, count, moment, percent } from "../format.js";
+import { UNKNOWN, bytes, count, moment } from "../format.js";
 import { link } from "../route.js";
 import { VERDICTS } from "../verdict.js";
 import { card, icon, iconLine, meter, muted, text, tile } from "../widgets.js";
@@ -103,8 +103,8 @@ function tiles({ stores, pds, regions, capacity }) {
 }
 
 function capacityTile({ total, available, used }) {
-  if (!total) return { label: "Free capacity", value: UNKNOWN, note: "No store has reported yet" };
+  if (!total) return { label: "Free disk space", value: UNKNOWN, note: "No store has reported yet" };
   const full = 1 - available / total;
-  const note = [`${bytes(used)} stored · ${percent(full)} full`, meter(full)];
-  return { label: "Free capacity", value: bytes(available), note, href: link("topology") };
+  const note = [`of ${bytes(total)} · Cairn uses ${bytes(used)}`, meter(full)];
+  return { label: "Free disk space", value: bytes(available), note, href: link("topology") };
 }

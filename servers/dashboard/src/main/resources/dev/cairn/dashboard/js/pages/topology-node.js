@@ -32,6 +32,7 @@ export function storeNode(store, view) {
       text(capitalize(reason)),
     ),
   );
+  const notes = store.notes?.map((note) => iconLine("info", text(capitalize(note))));
   const eviction = store.evicted && iconLine("warning", "Leaders evicted: ", text(store.evicted));
   return node(store, view, {
     attributes: { "data-key": `store ${store.id}`, "data-store-id": store.id },
@@ -40,7 +41,7 @@ export function storeNode(store, view) {
       muted(text(store.address)),
       store.state !== "Up" && chip(store.state),
     ],
-    summary: [numbers, reasons, eviction],
+    summary: [numbers, reasons, notes, eviction],
     details: [
       ["State", store.state],
       [
@@ -55,7 +56,8 @@ export function storeNode(store, view) {
           : null,
       ],
       ["Status address", store.statusAddress && text(store.statusAddress)],
-      ["TiKV version", store.version && text(store.version)],
+      ["Cairn version", store.cairnVersion ? text(store.cairnVersion) : "Not reported"],
+      ["Compatible with TiKV", store.version && text(store.version)],
     ],
   });
 }

@@ -96,12 +96,15 @@ record AccessDecorator(PermissionTable table, @Nullable AccessControl access)
 
   /// The gRPC status if there is one, else the HTTP status.
   private static String result(RequestLog log) {
+    var code = grpcStatus(log);
+    return code == null ? log.responseStatus().codeAsText() : code.name();
+  }
+
+  static Status.@Nullable Code grpcStatus(RequestLog log) {
     var code = log.responseTrailers().getInt(GrpcHeaderNames.GRPC_STATUS);
     if (code == null) {
       code = log.responseHeaders().getInt(GrpcHeaderNames.GRPC_STATUS);
     }
-    return code == null
-        ? log.responseStatus().codeAsText()
-        : Status.fromCodeValue(code).getCode().name();
+    return code == null ? null : Status.fromCodeValue(code).getCode();
   }
 }

@@ -161,7 +161,7 @@ public final class ClientPort implements AutoCloseable {
               .addService(follower.statusRoutes.dependencies().diagnostics())
               .addServices(extraServices.toArray(BindableService[]::new))
               .addService(health.getHealthService()),
-          service -> new RateLimitDecorator(latencyMetrics.decorate(service), limits, clock));
+          service -> latencyMetrics.decorate(new RateLimitDecorator(service, limits, clock)));
       follower.statusRoutes.addTo(server);
       http.accept(server);
     });

@@ -6,15 +6,19 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 import dev.cairn.base.env.Clock;
+import dev.cairn.net.access.AccessControl;
+import dev.cairn.net.status.RequestFailures;
 import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.Status;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Map;
 import java.util.stream.Collectors;
 import kvproto.pdpb.PDGrpc;
+import org.jspecify.annotations.Nullable;
 
-/// Records the latency of PD's unary RPCs under upstream's metric name. Streams such as TSO are
-/// excluded. Thread-safe.
+/// Records the latency of PD's unary RPCs under upstream's metric name, and their failures. Streams
+/// such as TSO are excluded. Thread-safe.
 public final class RpcLatencyMetrics {
   private static final double FIRST_BUCKET_SECONDS = 0.00005;
   private static final int BUCKETS = 20;
@@ -31,9 +35,17 @@ public final class RpcLatencyMetrics {
 
   private final Clock clock;
   private final Histogram histogram;
+  private final RequestFailures failures;
 
-  public RpcLatencyMetrics(PrometheusRegistry registry, Clock clock) {
+  public RpcLatencyMetrics(
+      PrometheusRegistry registry, Clock clock, @Nullable AccessControl access) {
     this.clock = clock;
+    this.failures = new RequestFailures(registry, access);
+    PDGrpc.getServiceDescriptor()
+        .getMethods()
+        .forEach(method ->
+            failures.nameRoute(
+                method.getFullMethodName(), String.valueOf(method.getBareMethodName())));
     this.histogram =
         Histogram.builder()
             .name("grpc_server_handling_seconds")
@@ -62,6 +74,16 @@ public final class RpcLatencyMetrics {
       }
       long startNanos = clock.monotonicNanos();
       var response = unwrap().serve(context, request);
+      var _ =
+          context
+              .log()
+              .whenComplete()
+              .thenAccept(log -> {
+                var code = AccessDecorator.grpcStatus(log);
+                if (code != null && code != Status.Code.OK) {
+                  failures.count(method, code);
+                }
+              });
       var time = histogram.labelValues(method);
       var _ =
           response

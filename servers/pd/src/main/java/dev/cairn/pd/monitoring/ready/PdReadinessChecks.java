@@ -42,7 +42,8 @@ public final class PdReadinessChecks {
       LongSupplier lag,
       BooleanSupplier knowsRegions,
       Supplier<@Nullable TsoClock> tsoClock,
-      WatchedLoops threads) {}
+      WatchedLoops threads,
+      List<ReadyCheck> certificates) {}
 
   public static List<ReadyCheck> of(Dependencies dependencies) {
     var checks = new ArrayList<>(MachineChecks.all());
@@ -75,6 +76,7 @@ public final class PdReadinessChecks {
     checks.add(
         new NamedCheck("clock", SCHEDULING, ADVISORY, () -> clock(dependencies.tsoClock.get())));
     checks.add(ThreadsCheck.of(dependencies.threads));
+    checks.addAll(dependencies.certificates);
     return checks;
   }
 

@@ -1,0 +1,87 @@
+package dev.cairn.dashboard;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.cairn.net.placement.JobLog;
+import dev.cairn.pd.extension.LeaderState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import kvproto.cairnpb.JobRecord;
+
+/// The recent backups and restores, and the jobs that run continuously.
+record JobsView(LeaderState leader, BackupView backup, FeedsView feeds) implements DashboardView {
+  /// A command that is killed cannot record its end.
+  private static final long SILENCE_MILLIS_MAX = 60_000;
+
+  record Jobs(List<Continuous> continuous, List<Run> runs) {}
+
+  /// @param page the dashboard page with the details
+  record Continuous(String kind, String subject, String state, long lagMillis, String page) {}
+
+  record Run(
+      String kind,
+      String subject,
+      String state,
+      long startTime,
+      long elapsedMillis,
+      String phase,
+      int percent) {}
+
+  @Override
+  public Jobs answer(ViewRequest request) {
+    var continuous = new ArrayList<Continuous>();
+    for (var task : backup.answer(request).logTasks()) {
+      var state = task.state().equals("running") ? state(task.lagging()) : task.state();
+      continuous.add(
+          new Continuous("log backup", task.storage(), state, task.lagMillis(), "backup"));
+    }
+    var followers = feeds.answer(request);
+    for (var standby : followers.standbys()) {
+      continuous.add(
+          new Continuous(
+              "standby", standby.id(), state(standby.lagging()), standby.lagMillis(), "feeds"));
+    }
+    for (var store : followers.stores()) {
+      continuous.add(
+          new Continuous(
+              "change feeds",
+              Wording.count(store.streams(), "stream") + " on store " + store.id(),
+              state(store.lagging()),
+              store.lagMillis(),
+              "feeds"));
+    }
+    return new Jobs(
+        continuous,
+        leader.etcdKeys().apply(JobLog.DIRECTORY).reversed().stream()
+            .flatMap(pair -> run(pair.getValue()))
+            .toList());
+  }
+
+  private static String state(boolean lagging) {
+    return lagging ? "lagging" : "running";
+  }
+
+  private Stream<Run> run(ByteString stored) {
+    JobRecord job;
+    try {
+      job = JobRecord.parseFrom(stored);
+    } catch (InvalidProtocolBufferException _) {
+      return Stream.empty();
+    }
+    boolean isSilent =
+        job.getState() == JobRecord.State.RUNNING
+            && leader.clock().wallMillis() - job.getStartUnixMs() - job.getElapsedMs()
+                > SILENCE_MILLIS_MAX;
+    return Stream.of(
+        new Run(
+            job.getKind(),
+            job.getSubject(),
+            isSilent ? "not reporting" : job.getState().name().toLowerCase(Locale.ROOT),
+            job.getStartUnixMs(),
+            job.getElapsedMs(),
+            job.getPhase(),
+            job.getPercent()));
+  }
+}

@@ -1,0 +1,72 @@
+package dev.cairn.dashboard;
+
+import dev.cairn.base.bytes.Key;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/// The stores' failed and slow requests, and the keys that transactions contend for.
+record RequestsView(StoreActivities activities) implements DashboardView {
+  private static final int ROWS_MAX = 50;
+  private static final double NANOS_PER_MILLI = 1e6;
+
+  record Requests(List<Failure> failures, List<Slow> slow, List<Contended> contended) {}
+
+  record Failure(String store, String type, String reason, long count) {}
+
+  record Slow(
+      String store,
+      long time,
+      String type,
+      String region,
+      double millis,
+      String stage,
+      double stageMillis) {}
+
+  record Contended(String store, KeyJson key, String region, long count, long time) {}
+
+  @Override
+  public Requests answer(ViewRequest request) {
+    var failures = new ArrayList<Failure>();
+    var slow = new ArrayList<Slow>();
+    var contended = new ArrayList<Contended>();
+    for (var reported : activities.all()) {
+      var store = reported.store();
+      for (var total : reported.latest().getFailuresList()) {
+        failures.add(new Failure(store, total.getType(), total.getReason(), total.getCount()));
+      }
+      for (var one : reported.latest().getSlowRequestsList()) {
+        slow.add(
+            new Slow(
+                store,
+                one.getUnixMs(),
+                one.getType(),
+                Long.toUnsignedString(one.getRegionId()),
+                one.getNanos() / NANOS_PER_MILLI,
+                one.getLongestStage(),
+                one.getLongestStageNanos() / NANOS_PER_MILLI));
+      }
+      for (var entry : reported.latest().getContendedKeysList()) {
+        // A store that redacts keys sends none.
+        var key =
+            request.isRedacted() || entry.getKey().isEmpty()
+                ? KeyJson.REDACTED
+                : KeyJson.of(Key.of(entry.getKey().toByteArray()), false);
+        contended.add(
+            new Contended(
+                store,
+                key,
+                Long.toUnsignedString(entry.getRegionId()),
+                entry.getCount(),
+                entry.getLastUnixMs()));
+      }
+    }
+    return new Requests(
+        top(failures, Failure::count), top(slow, Slow::time), top(contended, Contended::count));
+  }
+
+  private static <T> List<T> top(List<T> rows, ToLongFunction<T> rank) {
+    return rows.stream().sorted(Comparator.comparingLong(rank).reversed()).limit(ROWS_MAX).toList();
+  }
+}

@@ -1,0 +1,55 @@
+package dev.cairn.dashboard;
+
+import dev.cairn.base.env.Clock;
+import dev.cairn.dashboard.history.StoreSeries;
+import dev.cairn.net.placement.ActivityField;
+import dev.cairn.net.placement.RequestTotals;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import kvproto.cairnpb.StoreActivity;
+import kvproto.pdpb.StoreStats;
+
+/// What the stores have reported of their requests to this PD leader. Thread-safe.
+
+final class StoreActivities {
+  private final Clock clock;
+  private final Map<Long, Reported> stores = new ConcurrentSkipListMap<>();
+
+  /// @param time when `latest` arrived
+  record Reported(String store, long time, StoreActivity latest, StoreSeries series) {}
+
+  StoreActivities(Clock clock) {
+    this.clock = clock;
+  }
+
+  void onStoreHeartbeat(StoreStats stats) {
+    var activity = ActivityField.read(stats);
+    if (activity == null) {
+      stores.remove(stats.getStoreId());
+      return;
+    }
+    long now = clock.wallMillis();
+    var before = stores.get(stats.getStoreId());
+    var series = before == null ? new StoreSeries() : before.series;
+    var totals = RequestTotals.of(stats);
+    if (totals != null) {
+      series.record(now, totals, activity);
+    }
+    stores.put(
+        stats.getStoreId(),
+        new Reported(Long.toUnsignedString(stats.getStoreId()), now, activity, series));
+    stores.values().removeIf(store -> store.time < now - StoreSeries.RETENTION.toMillis());
+  }
+
+  /// By store id.
+  List<Reported> all() {
+    return List.copyOf(stores.values());
+  }
+
+  /// Empty if the store has sent none.
+  StoreActivity latest(long store) {
+    var reported = stores.get(store);
+    return reported == null ? StoreActivity.getDefaultInstance() : reported.latest;
+  }
+}

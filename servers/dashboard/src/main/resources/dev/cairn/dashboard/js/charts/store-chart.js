@@ -1,0 +1,42 @@
+// A chart of one measure of the stores API, with a line for each store.
+import { h } from "../dom.js";
+import { card } from "../widgets.js";
+import { LineChart } from "./line-chart.js";
+import { timeWindow } from "./time-axis.js";
+
+const COLORS = ["read", "write", "ok", "violet", "critical", "muted"];
+
+/**
+ * @param {{measure: string, title: string, note: string, format: (value: ?number) => string, binary?: boolean}} spec
+ * @param {AbortSignal} signal releases the chart
+ * @returns {{element: HTMLElement, show: (answer: any, minutes: number) => void}}
+ */
+export function storeChart(spec, signal) {
+  const holder = h("div");
+  let current = null;
+
+  function create(ids) {
+    current?.replaced.abort();
+    const replaced = new AbortController();
+    const lines = ids.map((id, i) => ({
+      field: id,
+      label: `Store ${id}`,
+      color: COLORS[i % COLORS.length],
+      dashed: (i + Math.floor(i / COLORS.length)) % 2 === 1,
+    }));
+    const chart = new LineChart({ ...spec, lines }, AbortSignal.any([signal, replaced.signal]));
+    holder.replaceChildren(chart.element);
+    return { ids, chart, replaced };
+  }
+
+  return {
+    element: card(spec.title, spec.note, holder),
+    show(answer, minutes) {
+      const ids = answer.stores.map(({ id }) => id);
+      if (current?.ids.join() !== ids.join()) current = create(ids);
+      const lines = answer.stores.map(({ id, values }) => [id, values[spec.measure]]);
+      const series = { time: answer.time, ...Object.fromEntries(lines) };
+      current.chart.show(series, timeWindow(answer, minutes));
+    },
+  };
+}

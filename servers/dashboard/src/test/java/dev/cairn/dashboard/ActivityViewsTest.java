@@ -1,0 +1,103 @@
+package dev.cairn.dashboard;
+
+import static dev.cairn.dashboard.ViewCluster.request;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import dev.cairn.dashboard.history.StoreSeries.Measure;
+import dev.cairn.net.placement.ActivityField;
+import dev.cairn.net.placement.RequestTotals;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import kvproto.cairnpb.ContendedKey;
+import kvproto.cairnpb.JobRecord;
+import kvproto.cairnpb.StoreActivity;
+import kvproto.mvccpb.KeyValue;
+import kvproto.pdpb.StoreStats;
+import org.junit.jupiter.api.Test;
+
+final class ActivityViewsTest {
+  private final ViewCluster cluster = new ViewCluster();
+
+  private void report(long store, long uptimeSeconds, StoreActivity.Builder activity) {
+    var none = Collections.nCopies(RequestTotals.BUCKETS, 0L);
+    cluster
+        .views
+        .activities()
+        .onStoreHeartbeat(
+            StoreStats.newBuilder()
+                .setStoreId(store)
+                .mergeUnknownFields(
+                    new RequestTotals(uptimeSeconds * 1000, 0, 0, none, none).toFields())
+                .mergeUnknownFields(ActivityField.of(activity.build()))
+                .build());
+  }
+
+  @Test
+  void aSteadyErrorRateStaysFlatAcrossARestart() {
+    for (int seconds = 0; seconds < 120; seconds += 3) {
+      report(1, seconds % 60, StoreActivity.newBuilder().setErrors(seconds % 60 * 7L));
+      cluster.pass(Duration.ofSeconds(3));
+    }
+    var line =
+        cluster
+            .views
+            .stores()
+            .answer(request("minutes=5"))
+            .stores()
+            .getFirst()
+            .values()
+            .get(Measure.ERRORS);
+    assertThat(line)
+        .hasSize(60)
+        .filteredOn(JsonNode::isNumber)
+        .hasSizeBetween(23, 25)
+        .allMatch(rate -> rate.asDouble() == 7);
+  }
+
+  @Test
+  void aSharedDiskCountsOnceAndVersionsAreShown() {
+    List.of(1, 2, 3)
+        .forEach(
+            store -> report(store, 1, StoreActivity.newBuilder().setDisk("a").setVersion("1.2")));
+    assertThat(cluster.overview().capacity())
+        .isEqualTo(new OverviewView.Capacity(2000L, 1600L, 400L));
+    assertThat(cluster.views.topology().answer(request("")).stores())
+        .map(StoreJson::cairnVersion)
+        .containsExactly("1.2", "1.2", "1.2", "");
+  }
+
+  @Test
+  void contendedKeysAreRedacted() {
+    report(
+        1,
+        1,
+        StoreActivity.newBuilder()
+            .addContendedKeys(ContendedKey.newBuilder().setKey(ByteString.copyFromUtf8("alice"))));
+    var view = new RequestsView(cluster.views.activities());
+    assertThat(view.answer(request("")).contended().getFirst().key().text()).isEqualTo("alice");
+    assertThat(view.answer(ViewCluster.redacted("")).contended().getFirst().key())
+        .isEqualTo(KeyJson.REDACTED);
+  }
+
+  @Test
+  void aKilledJobDoesNotStayRunning() {
+    cluster.jobs.add(
+        KeyValue.newBuilder()
+            .setValue(
+                JobRecord.newBuilder()
+                    .setStartUnixMs(cluster.clock.wallMillis())
+                    .build()
+                    .toByteString())
+            .build());
+    assertThat(cluster.views.jobs().answer(request("")).runs())
+        .map(JobsView.Run::state)
+        .containsExactly("running");
+    cluster.pass(Duration.ofMinutes(2));
+    assertThat(cluster.views.jobs().answer(request("")).runs())
+        .map(JobsView.Run::state)
+        .containsExactly("not reporting");
+  }
+}

@@ -1,0 +1,51 @@
+package dev.cairn.server.trace;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.env.Clock;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import kvproto.cairnpb.ContendedKey;
+
+/// Finds the keys on which most requests fail because of other transactions, in fixed memory (Misra
+/// and Gries, "Finding repeated elements", 1982). Thread-safe.
+public final class ContendedKeys {
+  private static final int TRACKED_MAX = 128;
+  private static final int REPORTED_MAX = 10;
+  private static final int KEY_BYTES_MAX = 128;
+  private static final Duration RETENTION = Duration.ofMinutes(10);
+
+  private final Clock clock;
+  private final Map<ByteString, ContendedKey.Builder> tracked = new HashMap<>();
+
+  public ContendedKeys(Clock clock) {
+    this.clock = clock;
+  }
+
+  /// Records one failed request.
+  public synchronized void record(ByteString key, long region) {
+    // A copy, as the key may be a part of a large request.
+    var head =
+        ByteString.copyFrom(
+            key.substring(0, Math.min(key.size(), KEY_BYTES_MAX)).asReadOnlyByteBuffer());
+    if (tracked.size() == TRACKED_MAX && !tracked.containsKey(head)) {
+      tracked.values().removeIf(entry -> entry.setCount(entry.getCount() - 1).getCount() == 0);
+      return;
+    }
+    var entry = tracked.computeIfAbsent(head, _ -> ContendedKey.newBuilder().setKey(head));
+    entry.setCount(entry.getCount() + 1).setRegionId(region).setLastUnixMs(clock.wallMillis());
+  }
+
+  /// The most frequent of the keys with a recent failure.
+  public synchronized List<ContendedKey> top() {
+    long oldest = clock.wallMillis() - RETENTION.toMillis();
+    tracked.values().removeIf(entry -> entry.getLastUnixMs() < oldest);
+    return tracked.values().stream()
+        .map(ContendedKey.Builder::build)
+        .sorted(Comparator.comparingLong(ContendedKey::getCount).reversed())
+        .limit(REPORTED_MAX)
+        .toList();
+  }
+}
