@@ -32,6 +32,7 @@
     <module>apps/tools</module>
     <module>apps/cluster</module>
     <module>apps/operator</module>
+    <module>apps/gateway</module>
     <module>testing/testkit</module>
     <module>testing/fuzz</module>
     <module>apps/cli</module>
@@ -111,6 +112,8 @@
     <operator-sdk.version>5.3.2</operator-sdk.version>
     <fabric8.version>7.6.1</fabric8.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <hivemq.version>1.4.2</hivemq.version>
+    <milo.version>1.1.8</milo.version>
   </properties>
 
   <dependencyManagement>

@@ -6,8 +6,9 @@
   <artifactId>cairn-cli</artifactId>
 
   <properties>
-    <!-- Libraries that no server loads. The launcher adds them for the commands that manage a cluster. -->
+    <!-- Libraries that no server loads. The launcher adds them for the commands that need them. -->
     <control.groups>org.apache.sshd,org.bouncycastle,io.javaoperatorsdk,io.fabric8,org.yaml,org.snakeyaml,com.fasterxml.jackson.dataformat,io.github.java-diff-utils</control.groups>
+    <gateway.groups>com.hivemq,org.eclipse.milo,com.digitalpetri,io.reactivex,com.google.dagger,javax.inject,io.opentelemetry.proto</gateway.groups>
   </properties>
   <dependencies>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-sim</artifactId></dependency>
@@ -21,6 +22,7 @@
       <artifactId>cairn-operator</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-gateway</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-embedded</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-functions</artifactId></dependency>
@@ -92,7 +94,7 @@
                 <configuration>
                   <outputDirectory>${project.basedir}/target/cairn/lib</outputDirectory>
                   <includeScope>runtime</includeScope>
-                  <excludeGroupIds>${control.groups}</excludeGroupIds>
+                  <excludeGroupIds>${control.groups},${gateway.groups}</excludeGroupIds>
                   <overWriteSnapshots>true</overWriteSnapshots>
                 </configuration>
               </execution>
@@ -106,6 +108,16 @@
                   <outputDirectory>${project.basedir}/target/cairn/lib/control</outputDirectory>
                   <includeScope>runtime</includeScope>
                   <includeGroupIds>${control.groups}</includeGroupIds>
+                </configuration>
+              </execution>
+              <execution>
+                <id>gateway</id>
+                <phase>package</phase>
+                <goals><goal>copy-dependencies</goal></goals>
+                <configuration>
+                  <outputDirectory>${project.basedir}/target/cairn/lib/gateway</outputDirectory>
+                  <includeScope>runtime</includeScope>
+                  <includeGroupIds>${gateway.groups},org.bouncycastle</includeGroupIds>
                 </configuration>
               </execution>
             </executions>

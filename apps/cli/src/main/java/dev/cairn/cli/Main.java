@@ -16,6 +16,7 @@ import dev.cairn.cli.drill.DrillCommand;
 import dev.cairn.cli.feed.ReplicateCommand;
 import dev.cairn.cli.feed.WatchCommand;
 import dev.cairn.cli.function.FunctionCommand;
+import dev.cairn.cli.gateway.GatewayCommand;
 import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.playground.PlaygroundCommand;
 import dev.cairn.cli.raw.ClusterFlags;
@@ -92,6 +93,7 @@ public final class Main implements Runnable {
           new Subcommand("import", ImportCommand.class),
           new Subcommand("watch", WatchCommand.class),
           new Subcommand("replicate", ReplicateCommand.class),
+          new Subcommand("gateway", GatewayCommand.class),
           new Subcommand("ctl", CtlCommand.class),
           new Subcommand("backup", BackupCommand.class),
           new Subcommand("log", LogBackupCommand.class),

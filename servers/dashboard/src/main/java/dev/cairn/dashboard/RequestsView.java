@@ -4,7 +4,6 @@ import dev.cairn.base.bytes.Key;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.ToLongFunction;
 
 /// The stores' failed and slow requests, and the keys that transactions contend for.
 record RequestsView(StoreActivities activities) implements DashboardView {
@@ -13,7 +12,7 @@ record RequestsView(StoreActivities activities) implements DashboardView {
 
   record Requests(List<Failure> failures, List<Slow> slow, List<Contended> contended) {}
 
-  record Failure(String store, String type, String reason, long count) {}
+  record Failure(String store, String type, String reason, long count, boolean error) {}
 
   record Slow(
       String store,
@@ -34,7 +33,9 @@ record RequestsView(StoreActivities activities) implements DashboardView {
     for (var reported : activities.all()) {
       var store = reported.store();
       for (var total : reported.latest().getFailuresList()) {
-        failures.add(new Failure(store, total.getType(), total.getReason(), total.getCount()));
+        failures.add(
+            new Failure(
+                store, total.getType(), total.getReason(), total.getCount(), total.getIsError()));
       }
       for (var one : reported.latest().getSlowRequestsList()) {
         slow.add(
@@ -63,10 +64,12 @@ record RequestsView(StoreActivities activities) implements DashboardView {
       }
     }
     return new Requests(
-        top(failures, Failure::count), top(slow, Slow::time), top(contended, Contended::count));
+        top(failures, Comparator.comparing(Failure::error).thenComparingLong(Failure::count)),
+        top(slow, Comparator.comparingLong(Slow::time)),
+        top(contended, Comparator.comparingLong(Contended::count)));
   }
 
-  private static <T> List<T> top(List<T> rows, ToLongFunction<T> rank) {
-    return rows.stream().sorted(Comparator.comparingLong(rank).reversed()).limit(ROWS_MAX).toList();
+  private static <T> List<T> top(List<T> rows, Comparator<T> rank) {
+    return rows.stream().sorted(rank.reversed()).limit(ROWS_MAX).toList();
   }
 }

@@ -78,13 +78,18 @@ final class StoreStates {
         reasons(store.id(), scheduling),
         driver.storeTotals(store.id()),
         eviction(store.id(), scheduling),
-        scheduling.health().cpuReasons(store.id()),
+        notes(store.id(), scheduling),
         activities.latest(store.id()));
+  }
+
+  /// A busy machine is a problem only if PD avoids its store.
+  private static List<String> notes(long store, SchedulingCoordinator scheduling) {
+    return scheduling.health().isTrusted(store) ? scheduling.health().cpuReasons(store) : List.of();
   }
 
   private List<String> reasons(long store, SchedulingCoordinator scheduling) {
     var reasons = new ArrayList<>(scheduling.health().reasons(store));
-    reasons.removeAll(scheduling.health().cpuReasons(store));
+    reasons.removeAll(notes(store, scheduling));
     var formatProblem = driver.formatProblem(store);
     if (formatProblem != null) {
       reasons.add(formatProblem);

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.cairn.base.env.Clock;
 import dev.cairn.dashboard.history.StoreSeries;
 import dev.cairn.dashboard.history.StoreSeries.Measure;
-/// Each store's rates over time.
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
+/// Each store's rates over time.
 record StoresView(StoreActivities activities, Clock clock) implements DashboardView {
   private static final int POINTS = 120;
   private static final long STEP_MILLIS_MIN = 5_000;

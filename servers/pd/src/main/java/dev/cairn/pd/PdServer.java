@@ -20,6 +20,7 @@ import dev.cairn.net.debug.DebugRoutes;
 import dev.cairn.net.debug.DiagnosticsService;
 import dev.cairn.net.placement.BackgroundMarker;
 import dev.cairn.net.ready.CertificateChecks;
+import dev.cairn.net.ready.Grade;
 import dev.cairn.net.ready.Readiness;
 import dev.cairn.net.ready.ReadyCheck;
 import dev.cairn.net.ready.ReadyMetrics;
@@ -295,7 +296,7 @@ public final class PdServer implements AutoCloseable {
     if (!own.problem().isEmpty()) {
       log.atError().addKeyValue("reason", own.problem()).log("TLS connections will fail");
     }
-    return CertificateChecks.of(own, env.clock());
+    return CertificateChecks.of(own, Grade.ADVISORY, env.clock());
   }
 
   private static List<ReadyCheck> readinessChecks(

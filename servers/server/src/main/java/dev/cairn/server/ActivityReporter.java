@@ -2,13 +2,13 @@ package dev.cairn.server;
 
 import dev.cairn.base.env.SystemProcess;
 import dev.cairn.net.status.RequestFailures.Kind;
-/// Builds the part of a store heartbeat that only the dashboard reads. Thread-safe.
 import dev.cairn.server.grpc.GrpcMetrics;
 import dev.cairn.server.trace.SlowRequests;
 import kvproto.cairnpb.ContendedKey;
 import kvproto.cairnpb.FailureTotal;
 import kvproto.cairnpb.StoreActivity;
 
+/// Builds the part of a store heartbeat that only the dashboard reads. Thread-safe.
 final class ActivityReporter {
   private static final int FAILURES_PER_KIND_MAX = 12;
 

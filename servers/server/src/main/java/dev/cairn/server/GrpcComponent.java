@@ -146,6 +146,7 @@ final class GrpcComponent implements AutoCloseable {
               eventLoops,
               listen,
               limits,
+              metrics.failures(),
               dependencies
                   .extraServices()
                   .after(

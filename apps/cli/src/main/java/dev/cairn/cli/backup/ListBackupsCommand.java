@@ -83,7 +83,7 @@ final class ListBackupsCommand implements Callable<Integer> {
             : BackupReport.json(
                 location.redactedUrl(), entry.clusterId(), entry.backupTs(), entry.totals());
     if (entry.earliestPoint() != 0) {
-      LogOutput.putTime(node, "earliest_point", entry.earliestPoint());
+      node.put("earliest_point", earliestPoint(entry));
     }
     return node.put("path", path(entry)).put("state", state(entry));
   }
@@ -104,13 +104,15 @@ final class ListBackupsCommand implements Callable<Integer> {
             Long.toUnsignedString(entry.backupTs()),
             totals.transactionalKeys() + totals.rawPairs(),
             BackupReport.size(totals.storedBytes()),
-            // Rounded up, so that `restore point` accepts it.
-            entry.earliestPoint() == 0
-                ? "-"
-                : Timestamps.toInstant(entry.earliestPoint()).plusMillis(1).toString());
+            entry.earliestPoint() == 0 ? "-" : earliestPoint(entry));
       }
     }
     table.lines().forEach(console::say);
+  }
+
+  /// Rounded up, so that `restore point` accepts it.
+  private static String earliestPoint(BackupCatalog.Entry entry) {
+    return Timestamps.toInstant(entry.earliestPoint()).plusMillis(1).toString();
   }
 
   private static String path(BackupCatalog.Entry entry) {

@@ -10,11 +10,11 @@ import dev.cairn.tools.check.RegionCheck;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -51,7 +51,8 @@ import picocli.CommandLine.Spec;
       "  cairn ctl region 4 --check --json"
     })
 final class RegionCtl implements Callable<Integer> {
-  private static final Pattern LONG_KEY = Pattern.compile("^(.{24}).{4,}(.{12})$");
+  private static final int HEAD_BYTES = 14;
+  private static final int TAIL_BYTES = 6;
 
   private final Console console;
 
@@ -116,7 +117,8 @@ final class RegionCtl implements Callable<Integer> {
     var table = new TextTable("ID", "START", "END", "EPOCH", "LEADER", "PEERS", "KEYS", "MIB");
     for (var region : response.has("regions") ? response.path("regions") : List.of(response)) {
       var epoch = region.path("epoch");
-      var bounds = bounds(region, response.has("regions"));
+      var bounds =
+          bounds(region, response.has("regions") && (filter == null || !filter.isUndecodable()));
       table.row(
           region.path("id").asText(),
           bounds.getFirst(),
@@ -150,11 +152,19 @@ final class RegionCtl implements Callable<Integer> {
             .toList();
     boolean decodes = isListed && RegionBounds.decodeInOrder(stored);
     return stored.stream()
-        .map(bound ->
-            new KeyText(false).format((decodes ? RegionBounds.decoded(bound) : bound).bytes()))
-        .map(text -> isListed ? LONG_KEY.matcher(text).replaceFirst("$1...$2") : text)
+        .map(bound -> (decodes ? RegionBounds.decoded(bound) : bound).bytes())
+        .map(key -> isListed ? shortened(key) : new KeyText(false).format(key))
         .map(text -> text.isEmpty() ? "(none)" : text)
         .toList();
+  }
+
+  private static String shortened(byte[] key) {
+    var text = new KeyText(false);
+    return key.length <= HEAD_BYTES + 2 * TAIL_BYTES
+        ? text.format(key)
+        : text.format(Arrays.copyOf(key, HEAD_BYTES))
+            + "..."
+            + text.format(Arrays.copyOfRange(key, key.length - TAIL_BYTES, key.length));
   }
 
   private static String peers(JsonNode region) {

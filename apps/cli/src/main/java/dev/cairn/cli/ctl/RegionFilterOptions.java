@@ -82,4 +82,8 @@ final class RegionFilterOptions {
     }
     return word;
   }
+
+  boolean isUndecodable() {
+    return undecodable;
+  }
 }

@@ -184,7 +184,8 @@ public final class LogSetup {
   /// Limits libraries to warnings and errors.
   private static void limitLibraryLogs(LoggerContext context, Level level) {
     var library = level.isGreaterOrEqual(Level.WARN) ? level : Level.WARN;
-    for (var name : new String[] {"io.grpc", "io.netty", "com.linecorp.armeria"}) {
+    for (var name :
+        new String[] {"io.grpc", "io.netty", "com.linecorp.armeria", "org.eclipse.milo"}) {
       context.getLogger(name).setLevel(library);
     }
     GRPC_CHANNELS.setLevel(java.util.logging.Level.SEVERE);

@@ -3,7 +3,6 @@ package dev.cairn.cli.playground;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 
@@ -13,10 +12,12 @@ final class PortCheck {
   private PortCheck() {}
 
   static void checkAllFree(PlaygroundConfig.Ports ports, int stores) {
-    checkFree(ports.pd(), "PD", "--pd-port", ports.pd());
+    var host = ports.listen(0).host();
+    checkFree(host, ports.pd(), "PD", "--pd-port", ports.pd());
     for (int n = 0; n < stores; n++) {
-      checkFree(ports.store() + n, "store " + (n + 1), "--store-port", ports.store());
+      checkFree(host, ports.store() + n, "store " + (n + 1), "--store-port", ports.store());
       checkFree(
+          host,
           ports.status() + n,
           "the status server of store " + (n + 1),
           "--status-port",
@@ -24,18 +25,28 @@ final class PortCheck {
     }
   }
 
-  static void checkFree(int port, String owner, String flag, int given) {
+  static void checkFree(String host, int port, String owner, String flag, int given) {
     if (port < 1 || port > 65_535) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, flag + " " + given + " leaves no valid port for " + owner);
     }
     try (var socket = new ServerSocket()) {
       socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+      socket.bind(new InetSocketAddress(host, port));
     } catch (IOException e) {
       throw new CairnException(
           ErrorCode.ADDRESS_IN_USE,
-          "port " + port + " for " + owner + " (" + flag + " " + given + ") is in use",
+          "port "
+              + port
+              + " for "
+              + owner
+              + " ("
+              + flag
+              + " "
+              + given
+              + (String.valueOf(e.getMessage()).contains("in use")
+                  ? ") is in use"
+                  : ") cannot be opened on " + host + ": " + e.getMessage()),
           e);
     }
   }

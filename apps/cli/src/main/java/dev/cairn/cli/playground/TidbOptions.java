@@ -49,9 +49,13 @@ final class TidbOptions {
     if (configFile != null && !Files.isRegularFile(configFile)) {
       throw invalid("--db.config " + configFile + " is not a file");
     }
-    PortCheck.checkFree(port(), "TiDB", "--db.port", port());
+    PortCheck.checkFree(TidbProcess.HOST, port(), "TiDB", "--db.port", port());
     PortCheck.checkFree(
-        statusPort(), "the status server of TiDB", "--db.status-port", statusPort());
+        TidbProcess.HOST,
+        statusPort(),
+        "the status server of TiDB",
+        "--db.status-port",
+        statusPort());
   }
 
   /// How to run TiDB in the playground, or null if it runs none.

@@ -12,6 +12,9 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.client.internal.MicrometerMetrics;
 import dev.cairn.client.policy.BreakerState;
 import dev.cairn.client.routing.ClientMetrics.RetryLevel;
+import dev.cairn.gateway.Gateway;
+import dev.cairn.gateway.config.GatewayConfig;
+import dev.cairn.gateway.mapping.Mapping;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
 import dev.cairn.server.StoreServer;
@@ -63,6 +66,7 @@ final class MetricsPageTest {
 
   private static List<Metric> store;
   private static List<Metric> pd;
+  private static List<Metric> gateway;
 
   private record Metric(String name, String type, Set<String> labels, String help) {
     static Metric of(MetricFamilyDescriptor family) {
@@ -113,6 +117,16 @@ final class MetricsPageTest {
     }
   }
 
+  @BeforeAll
+  static void readTheRegistryOfTheGateway() throws ReflectiveOperationException {
+    var config = GatewayConfig.of(ConfigSource.toml("gateway", "otlp.addr = '127.0.0.1:0'"));
+    gateway =
+        registered(
+            (PrometheusRegistry)
+                field(
+                    new Gateway(config, new Mapping(ConfigSource.toml("mapping", ""))), "metrics"));
+  }
+
   @Test
   void pageIsUpToDate() throws IOException {
     PAGE.check(page());
@@ -159,6 +173,7 @@ final class MetricsPageTest {
         .replace("{store}\n", table(store.stream().filter(metric -> !pd.contains(metric))))
         .replace("{pd}\n", table(pd.stream().filter(metric -> !store.contains(metric))))
         .replace("{both}\n", table(store.stream().filter(pd::contains)))
+        .replace("{gateway}\n", table(gateway.stream()))
         .replace("{client}\n", table(clientMetrics()));
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.net.ready.CertificateChecks;
+import dev.cairn.net.ready.Grade;
 import dev.cairn.net.ready.ReadyCheck;
 import dev.cairn.pd.monitoring.ready.PdReadinessChecks;
 import dev.cairn.server.ready.StoreChecks;
@@ -26,7 +27,7 @@ final class ReadinessPageTest {
         new StoreChecks.Dependencies(null, null, null, null, null, null, clock, null, null, null);
     var pd =
         new PdReadinessChecks.Dependencies(
-            null, null, null, null, null, null, CertificateChecks.of(null, clock));
+            null, null, null, null, null, null, CertificateChecks.of(null, Grade.ADVISORY, clock));
 
     var text = fill(PAGE.template(), "store", StoreChecks.of(store));
     PAGE.check(fill(text, "pd", PdReadinessChecks.of(pd)));

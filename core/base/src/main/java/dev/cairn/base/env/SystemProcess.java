@@ -1,12 +1,12 @@
 package dev.cairn.base.env;
 
 import com.sun.management.OperatingSystemMXBean;
-/// What the operating system and the JVM know about this process.
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+/// What the operating system and the JVM know about this process.
 public final class SystemProcess {
   private SystemProcess() {}
 

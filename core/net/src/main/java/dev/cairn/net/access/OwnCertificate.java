@@ -4,6 +4,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.tls.Tls;
 import io.netty.util.NetUtil;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -66,6 +67,14 @@ public record OwnCertificate(Tls tls, List<String> hosts) {
             "lacks the advertised host %s among its subject alternative names %s"
                 .formatted(host, Stream.concat(names.stream(), addresses.stream()).toList()));
       }
+    }
+    try {
+      certificate.checkValidity();
+    } catch (CertificateException _) {
+      problems.add(
+          "is valid only from %s to %s"
+              .formatted(
+                  certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant()));
     }
     var usages = certificate.getExtendedKeyUsage();
     if (usages != null && !usages.contains(ANY_USAGE)) {

@@ -24,13 +24,13 @@ public final class CertificateChecks {
 
   private CertificateChecks() {}
 
-  /// `certificate` and `certificate-expiry`.
-  public static List<ReadyCheck> of(OwnCertificate own, Clock clock) {
+  /// `certificate`, which has the given grade, and `certificate-expiry`.
+  public static List<ReadyCheck> of(OwnCertificate own, Grade grade, Clock clock) {
     return List.of(
         new NamedCheck(
             "certificate",
             Subsystem.RESOURCES,
-            Grade.FULL,
+            grade,
             () -> Finding.unless(own.problem(), Map.of())),
         new NamedCheck(
             "certificate-expiry",

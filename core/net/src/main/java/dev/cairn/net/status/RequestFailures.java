@@ -3,7 +3,6 @@ package dev.cairn.net.status;
 import dev.cairn.net.access.AccessControl;
 import io.grpc.Status;
 import io.prometheus.metrics.core.metrics.Counter;
-/// Counts the failed requests of one server by type and reason. Thread-safe.
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import kvproto.cairnpb.FailureTotal;
 import org.jspecify.annotations.Nullable;
 
+/// Counts the failed requests of one server by type and reason. Thread-safe.
 public final class RequestFailures {
   /// The type of a request that has none of its own, such as an HTTP request.
   private static final String OTHER = "other";
@@ -45,14 +45,19 @@ public final class RequestFailures {
             .register(registry);
     failures.initLabelValues(OTHER, Kind.ERROR.label, DENIED);
     if (access != null) {
-      // Callers choose the route, so it cannot be a label itself.
-      access.onDenial(route -> count(typesByRoute.getOrDefault(route, OTHER), Kind.ERROR, DENIED));
+
+      access.onDenial(route -> count(typeOf(route), Kind.ERROR, DENIED));
     }
   }
 
   /// Gives the denials of a gRPC method their type.
   public void nameRoute(String fullMethodName, String type) {
     typesByRoute.put(fullMethodName, type);
+  }
+
+  /// Callers choose the route, so it cannot be a label itself.
+  public String typeOf(String route) {
+    return typesByRoute.getOrDefault(route, OTHER);
   }
 
   /// `type` and `reason` must come from fixed sets.
@@ -73,6 +78,7 @@ public final class RequestFailures {
             FailureTotal.newBuilder()
                 .setType(point.getLabels().get("type"))
                 .setReason(point.getLabels().get("reason"))
+                .setIsError(kind == Kind.ERROR)
                 .setCount((long) point.getValue())
                 .build())
         .sorted(Comparator.comparingLong(FailureTotal::getCount).reversed())

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.net.access.OwnCertificate;
 import dev.cairn.net.ready.CertificateChecks;
+import dev.cairn.net.ready.Grade;
 import io.netty.pkitesting.CertificateBuilder;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +47,7 @@ final class OwnCertificateTest {
   void anAdvertisedHostMustBeListed(String host, boolean isListed) throws Exception {
     var names =
         new CertificateBuilder()
-            .addSanDnsName("*.db.svc")
+            .addSanDnsName("s0.db.svc")
             .addSanIpAddress("10.0.0.1")
             .addSanIpAddress("0:0:0:0:0:0:0:1");
     assertThat(own(names, host).problem())
@@ -57,6 +59,19 @@ final class OwnCertificateTest {
     assertThat(own(new CertificateBuilder(), "store").problem()).isEmpty();
     assertThatThrownBy(own(new CertificateBuilder(), "127.0.0.1")::require)
         .hasMessageContaining("subject alternative names []");
+  }
+
+  @Test
+  void aWildcardStandsForOneLabel() throws Exception {
+    // In DER, as the builder refuses wildcards.
+    var names =
+        new CertificateBuilder()
+            .addExtensionOctetString(
+                "2.5.29.17",
+                false,
+                "\060\012\202\010*.db.svc".getBytes(StandardCharsets.ISO_8859_1));
+    assertThat(own(names, "s0.db.svc").problem()).isEmpty();
+    assertThat(own(names, "a.s0.db.svc").problem()).contains("[*.db.svc]");
   }
 
   @Test
@@ -77,7 +92,11 @@ final class OwnCertificateTest {
             new CertificateBuilder()
                 .notBefore(Instant.now().minus(Duration.ofDays(daysUsed)))
                 .notAfter(end));
-    assertThat(CertificateChecks.of(own, SystemEnv.create().clock()).getLast().look().isReady())
+    assertThat(
+            CertificateChecks.of(own, Grade.FULL, SystemEnv.create().clock())
+                .getLast()
+                .look()
+                .isReady())
         .isEqualTo(isReady);
     var registry = new PrometheusRegistry();
     CertificateChecks.registerMetric(registry, own.tls());

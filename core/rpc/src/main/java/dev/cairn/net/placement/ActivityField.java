@@ -4,9 +4,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import kvproto.cairnpb.StoreActivity;
 import kvproto.pdpb.StoreStats;
-/// Carries a [StoreActivity] in `StoreStats`, in a field that kvproto does not declare.
 import org.jspecify.annotations.Nullable;
 
+/// Carries a [StoreActivity] in `StoreStats`, in a field that kvproto does not declare.
 public final class ActivityField {
   private static final int FIELD = 50_041;
 

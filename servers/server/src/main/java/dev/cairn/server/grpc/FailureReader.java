@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import kvproto.coprocessor.Response;
-/// Finds out whether, and why, a response of one RPC reports a failure. The reason is the name of
 // the error's field in kvproto. Immutable.
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.BatchGetResponse;
@@ -19,6 +18,7 @@ import kvproto.kvrpcpb.KvPair;
 import kvproto.kvrpcpb.ScanResponse;
 import org.jspecify.annotations.Nullable;
 
+/// Finds out whether, and why, a response of one RPC reports a failure. The reason is the name of
 final class FailureReader {
   private static final Failure REFUSED = new Failure(Kind.ERROR, "refused", ByteString.EMPTY);
   private static final Pattern WORD_START = Pattern.compile("(?<=[a-z])(?=[A-Z])");
@@ -29,6 +29,7 @@ final class FailureReader {
           "key_not_in_region",
           "epoch_not_match",
           "stale_command",
+          "proposal_dropped",
           "store_not_match",
           "max_timestamp_not_synced",
           "read_index_not_ready",
@@ -87,12 +88,25 @@ final class FailureReader {
     if (error.hasRaftEntryTooLarge() && error.getRaftEntryTooLarge().getEntrySize() == 0) {
       return REFUSED;
     }
-    var reason = reason(error, "region_error");
+    // These two have no field of their own.
+    if (error.hasNotLeader() && error.getMessage().contains("has lost its quorum")) {
+      return new Failure(Kind.ERROR, "no_quorum", ByteString.EMPTY);
+    }
+    var reason =
+        reason(
+            error,
+            error.getMessage().startsWith("Raft ProposalDropped")
+                ? "proposal_dropped"
+                : "region_error");
     return new Failure(
         ROUTING.contains(reason) ? Kind.ROUTING : Kind.ERROR, reason, ByteString.EMPTY);
   }
 
-  private static Failure of(KeyError error) {
+  private static @Nullable Failure of(KeyError error) {
+    // That a key exists is an answer.
+    if (error.hasAlreadyExist()) {
+      return null;
+    }
     var key =
         error
             .getLocked()
@@ -101,7 +115,10 @@ final class FailureReader {
             .concat(error.getDeadlock().getLockKey());
     return Refusals.isRefusal(error)
         ? REFUSED
-        : new Failure(Kind.CONTENTION, reason(error, "transaction_state"), key);
+        : new Failure(
+            error.hasAssertionFailed() ? Kind.ERROR : Kind.CONTENTION,
+            reason(error, "transaction_state"),
+            key);
   }
 
   private static String reason(Message error, String fallback) {

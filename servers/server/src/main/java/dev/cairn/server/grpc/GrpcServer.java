@@ -9,6 +9,7 @@ import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.limit.ConnectionLimit;
 import dev.cairn.net.limit.LimitedPort;
 import dev.cairn.net.limit.MessageLimit;
+import dev.cairn.net.status.RequestFailures;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.grpc.access.RequestAuthorizer;
@@ -107,7 +108,11 @@ public final class GrpcServer implements AutoCloseable {
   /// @throws CairnException with ADDRESS_IN_USE if another process listens on the address, or with
   ///   CONFIG_INVALID if binding fails otherwise
   public static GrpcServer start(
-      EventLoops eventLoops, ListenConfig config, Limits limits, List<BindableService> services) {
+      EventLoops eventLoops,
+      ListenConfig config,
+      Limits limits,
+      RequestFailures failures,
+      List<BindableService> services) {
     var listen = config.address;
     var flag = config.flag;
     var health = new HealthStatusManager();
@@ -132,6 +137,7 @@ public final class GrpcServer implements AutoCloseable {
             .channelFactory(connections)
             .addStreamTracerFactory(interceptor)
             .addStreamTracerFactory(streams)
+            .addStreamTracerFactory(new ExhaustionCounter(failures))
             .addServices(checked);
     var access = config.authorizer == null ? null : config.authorizer.access();
     var admission = new ConnectionLimitInterceptor(port, connections, access);

@@ -46,7 +46,9 @@ record RpcEndpoint<Q extends Message, R extends Message>(
         new TenantLimiter.Limited() {
           @Override
           public void run(Consumer<Message> onResponse) {
-            if (!responder.isCancelled()) {
+            if (responder.isCancelled()) {
+              timer.countFailure(Status.Code.CANCELLED);
+            } else {
               handle(request, responder, onResponse);
             }
           }
@@ -102,11 +104,15 @@ record RpcEndpoint<Q extends Message, R extends Message>(
   /// Returns whether the client was sent a response or a failure.
   private boolean respond(Context context, R response, Responder<R> responder) {
     if (responder.failIfUndetermined(response)) {
-      timer.countFailure(Status.Code.UNKNOWN);
+      timer.countFailure(Status.Code.UNAVAILABLE);
       return true;
     }
     var reserved = load.responseQuota().reserve(rpc.refusalForm().apply(response));
-    timer.countIfFailed(context, reserved.response());
+    if (responder.isCancelled()) {
+      timer.countFailure(Status.Code.CANCELLED);
+    } else {
+      timer.countIfFailed(context, reserved.response());
+    }
     return responder.send(reserved.response(), reserved.held());
   }
 }

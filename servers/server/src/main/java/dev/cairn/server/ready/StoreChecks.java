@@ -80,7 +80,7 @@ public final class StoreChecks {
     var checks = new StoreChecks(dependencies);
     var all = new ArrayList<>(MachineChecks.all());
     all.add(ThreadsCheck.of(dependencies.threads));
-    all.addAll(CertificateChecks.of(dependencies.certificate, dependencies.clock));
+    all.addAll(CertificateChecks.of(dependencies.certificate, FULL, dependencies.clock));
     all.addAll(checks.storeChecks());
     all.addAll(HealthChecks.of(dependencies.store));
     return all;

@@ -15,13 +15,15 @@ public final class ContendedKeys {
   private static final int TRACKED_MAX = 128;
   private static final int REPORTED_MAX = 10;
   private static final int KEY_BYTES_MAX = 128;
-  private static final Duration RETENTION = Duration.ofMinutes(10);
+  private static final Duration HALF_LIFE = Duration.ofMinutes(10);
 
   private final Clock clock;
   private final Map<ByteString, ContendedKey.Builder> tracked = new HashMap<>();
+  private long halvedNanos;
 
   public ContendedKeys(Clock clock) {
     this.clock = clock;
+    this.halvedNanos = clock.monotonicNanos();
   }
 
   /// Records one failed request.
@@ -40,7 +42,12 @@ public final class ContendedKeys {
 
   /// The most frequent of the keys with a recent failure.
   public synchronized List<ContendedKey> top() {
-    long oldest = clock.wallMillis() - RETENTION.toMillis();
+    long now = clock.monotonicNanos();
+    if (now - halvedNanos >= HALF_LIFE.toNanos()) {
+      halvedNanos = now;
+      tracked.values().removeIf(entry -> entry.setCount(entry.getCount() / 2).getCount() == 0);
+    }
+    long oldest = clock.wallMillis() - HALF_LIFE.toMillis();
     tracked.values().removeIf(entry -> entry.getLastUnixMs() < oldest);
     return tracked.values().stream()
         .map(ContendedKey.Builder::build)

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.testing.ManualClock;
+import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.net.status.RequestFailures.Kind;
+import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.trace.ContendedKeys;
 import java.time.Duration;
 import kvproto.errorpb.Error;
@@ -45,6 +47,10 @@ final class FailedRequestsTest {
     scan.setRegionError(Error.newBuilder().setNotLeader(NotLeader.getDefaultInstance()));
     assertThat(reader.read(scan.build()))
         .isEqualTo(new FailureReader.Failure(Kind.ROUTING, "not_leader", bytes("")));
+    scan.setRegionError(ErrorMapper.regionError(new RegionError.NoQuorum(1, "")));
+    assertThat(reader.read(scan.build()).kind()).isEqualTo(Kind.ERROR);
+    scan.setRegionError(ErrorMapper.regionError(new RegionError.ProposalDropped("")));
+    assertThat(reader.read(scan.build()).kind()).isEqualTo(Kind.ROUTING);
     scan.setRegionError(
         Error.newBuilder().setFlashbackInProgress(FlashbackInProgress.getDefaultInstance()));
     assertThat(reader.read(scan.build()))

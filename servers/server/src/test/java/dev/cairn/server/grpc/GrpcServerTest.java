@@ -59,6 +59,7 @@ final class GrpcServerTest {
                     store.eventLoops,
                     new GrpcServer.ListenConfig(store.front.address(), "--addr", Tls.NONE),
                     store.limits,
+                    store.grpcMetrics.failures(),
                     List.of())
                 .close())
         .isInstanceOfSatisfying(

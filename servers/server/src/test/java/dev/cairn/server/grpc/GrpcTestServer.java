@@ -185,6 +185,7 @@ final class GrpcTestServer implements AutoCloseable {
             eventLoops,
             new GrpcServer.ListenConfig(new HostPort("127.0.0.1", 0), "--addr", Tls.NONE),
             limits,
+            grpcMetrics.failures(),
             List.of(
                 service,
                 new DeadlockService(detector, transactions::lockWaits),

@@ -23,7 +23,7 @@ public final class CairnProcess extends ChildProcess {
           "/org/apache/maven/",
           "/org/assertj/",
           "/org/awaitility/",
-          "/io/opentelemetry/proto/");
+          "/milo-sdk-server/");
 
   private final List<String> arguments;
   private final List<String> jvmOptions;

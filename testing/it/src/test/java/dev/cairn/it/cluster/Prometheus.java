@@ -18,9 +18,14 @@ public final class Prometheus implements AutoCloseable {
 
   /// Starts Prometheus with the rules file `alerts` and waits until it responds.
   public Prometheus(RealCluster cluster, Path alerts) {
+    this(config(cluster, alerts));
+  }
+
+  /// Starts Prometheus with any configuration.
+  public Prometheus(String config) {
     var home = ExternalProgram.home("prometheus");
     try {
-      Files.writeString(home.resolve("prometheus.yml"), config(cluster, alerts));
+      Files.writeString(home.resolve("prometheus.yml"), config);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -125,6 +125,7 @@ final class AllFeaturesIT {
       nemesis.await("failed requests are counted", cluster::hasCountedFailures, counted -> counted);
       load.stop();
       finalCount = load.functionCounter().settle(shared);
+      load.gateway().verify(shared);
       // These reads also remove the abandoned locks, which would delay the flush.
       for (var keyspace : Keyspace.values()) {
         long from = History.now();

@@ -31,6 +31,7 @@ final class Load implements AutoCloseable {
   private final SplittableRandom random;
   private final Map<ClientKey, CairnClient> clients = new HashMap<>();
   private final FunctionCounter functionCounter = new FunctionCounter();
+  private final GatewayLoad gateway;
   private final Pacer pacer = new Pacer();
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -48,6 +49,7 @@ final class Load implements AutoCloseable {
     this.histories = histories;
     this.progress = progress;
     this.random = random;
+    this.gateway = new GatewayLoad(cluster);
   }
 
   /// Opens the banks and starts the threads.
@@ -62,6 +64,7 @@ final class Load implements AutoCloseable {
     add(Role.WRITER, Keyspace.SHARED, RAW_PAUSE, functionCounter::increments);
     add(Role.READER, Keyspace.SHARED, PAUSE.multipliedBy(3), FunctionCounter::reads);
     add(Role.TENANT, Keyspace.SHARED, PAUSE.multipliedBy(3), FunctionCounter::denials);
+    add(Role.WRITER, Keyspace.SHARED, PAUSE, gateway::exports);
     var counter = new LockedCounter();
     add(Role.WRITER, Keyspace.SHARED, PAUSE, counter::workload);
     add(Role.ADMIN, Keyspace.SHARED, PAUSE, counter::workload);
@@ -160,6 +163,10 @@ final class Load implements AutoCloseable {
     }
   }
 
+  GatewayLoad gateway() {
+    return gateway;
+  }
+
   FunctionCounter functionCounter() {
     return functionCounter;
   }
@@ -184,6 +191,7 @@ final class Load implements AutoCloseable {
     try {
       stop();
     } finally {
+      gateway.close();
       clients.values().forEach(CairnClient::close);
     }
   }

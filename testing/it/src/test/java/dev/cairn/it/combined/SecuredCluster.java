@@ -85,6 +85,16 @@ final class SecuredCluster implements AutoCloseable {
         .keyspace(keyspace.toString());
   }
 
+  String gatewaySettings(Role role, Keyspace keyspace) {
+    return "[cairn]\npd = ['%s']\nkeyspace = '%s'\ntls = { ca-path = '%s', cert-path = '%s', key-path = '%s' }"
+        .formatted(
+            servers.pdAddresses().replace(",", "','"),
+            keyspace,
+            authorityFile(),
+            certificate(role),
+            key(role));
+  }
+
   /// Runs a `cairn` command as the administrator, in this JVM. It must succeed.
   String cairn(String... arguments) {
     var command = run(arguments);

@@ -160,6 +160,7 @@ final class DashboardIT {
         var loser = client.txn().begin()) {
       assertThatThrownBy(() -> client.raw().put("k", "v", Duration.ofMinutes(1)))
           .hasMessageContaining("ttl");
+      assertThat(loser.get("~" + MARKUP_KEY)).isEmpty();
       client.txn().execute(winner -> winner.put("~" + MARKUP_KEY, "1"));
       loser.put("~" + MARKUP_KEY, "2");
       assertThatThrownBy(loser::commit).hasMessageContaining("conflict");

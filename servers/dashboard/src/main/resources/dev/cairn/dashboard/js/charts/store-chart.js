@@ -2,7 +2,7 @@
 import { h } from "../dom.js";
 import { card } from "../widgets.js";
 import { LineChart } from "./line-chart.js";
-import { timeWindow } from "./time-axis.js";
+import { windowUpTo } from "./time-axis.js";
 
 const COLORS = ["read", "write", "ok", "violet", "critical", "muted"];
 
@@ -36,7 +36,10 @@ export function storeChart(spec, signal) {
       if (current?.ids.join() !== ids.join()) current = create(ids);
       const lines = answer.stores.map(({ id, values }) => [id, values[spec.measure]]);
       const series = { time: answer.time, ...Object.fromEntries(lines) };
-      current.chart.show(series, timeWindow(answer, minutes));
+      const reported = answer.time.filter((_, i) =>
+        answer.stores.some(({ values }) => values.CPU[i] !== null),
+      );
+      current.chart.show(series, windowUpTo(answer.meta.time, minutes, reported));
     },
   };
 }

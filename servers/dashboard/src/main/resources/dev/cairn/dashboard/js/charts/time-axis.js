@@ -18,11 +18,18 @@ const TICK_PIXELS_MIN = 84;
  * @returns {TimeWindow}
  */
 export function timeWindow(series, minutes, otherTimes = []) {
-  const to = series.meta.time;
   const firstReport = series.time.find(
     (_, i) => series.readOps[i] !== null || series.writeOps[i] !== null,
   );
-  const earliest = Math.min(firstReport ?? to, to - MINUTE, ...otherTimes);
+  return windowUpTo(series.meta.time, minutes, [firstReport ?? Infinity, ...otherTimes]);
+}
+
+/**
+ * The last minutes before `to`, narrowed to the earliest of `times`.
+ * @type {(to: number, minutes: number, times: number[]) => TimeWindow}
+ */
+export function windowUpTo(to, minutes, times) {
+  const earliest = Math.min(to - MINUTE, ...times);
   return { from: Math.max(earliest, to - minutes * MINUTE), to };
 }
 

@@ -5,7 +5,7 @@ import { rangeChoice } from "../controls.js";
 import { h, patch } from "../dom.js";
 import { count, latency, moment, rate } from "../format.js";
 import { tableCard } from "../table.js";
-import { key, regionLink, storeLink, text } from "../widgets.js";
+import { iconLine, key, regionLink, storeLink, text } from "../widgets.js";
 
 /** @typedef {import("../table.js").Column<any>} Column */
 
@@ -27,7 +27,11 @@ const SHARED = {
 /** @type {Column[]} */
 const FAILURES = [
   SHARED.type,
-  { title: "Reason", kind: "wide", cell: ({ reason }) => text(reason) },
+  {
+    title: "Reason",
+    kind: "wide",
+    cell: ({ reason, error }) => iconLine(error ? "critical" : "neutral", text(reason)),
+  },
   SHARED.store,
   SHARED.count,
 ];
@@ -70,8 +74,8 @@ export function requestsPage(signal) {
     render([series, { failures, slow, contended }], params) {
       charts.forEach((chart) => chart.show(series, Number(range.read(params))));
       const pair = [
-        tableCard("Failures", "Since each store started", FAILURES, failures),
-        tableCard("Contended keys", "Seen in the last 10 minutes", CONTENDED, contended),
+        tableCard("Failures", "Since each store started, errors first", FAILURES, failures),
+        tableCard("Contended keys", "Counts halve every 10 minutes", CONTENDED, contended),
       ];
       patch(
         tables,

@@ -1,0 +1,73 @@
+package dev.cairn.cli.gateway;
+
+import dev.cairn.base.config.ConfigSource;
+import dev.cairn.cli.log.LogSetup;
+import dev.cairn.cli.server.ConfigSourceBuilder;
+import dev.cairn.cli.server.ServerLifecycle;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.gateway.Gateway;
+import dev.cairn.gateway.config.GatewayConfig;
+import dev.cairn.gateway.mapping.Mapping;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/// `cairn gateway`.
+@Command(
+    name = "gateway",
+    mixinStandardHelpOptions = true,
+    description =
+        "Stores device values from MQTT, OPC UA and OpenTelemetry, and serves them to Prometheus.",
+    subcommands = HistoryCommand.class)
+public final class GatewayCommand implements Callable<Integer> {
+  private final Console console;
+
+  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      scope = ScopeType.INHERIT,
+      description = "TOML configuration file. Default: gateway.toml.")
+  private Path file = Path.of("gateway.toml");
+
+  @Option(
+      names = "--config-check",
+      description = "Check the configuration and the mapping, and exit.")
+  private boolean configCheck;
+
+  @Option(names = "--end-with-parent", hidden = true)
+  private boolean endWithParent;
+
+  GatewayCommand(Console console) {
+    this.console = console;
+  }
+
+  GatewayConfig config() {
+    return GatewayConfig.of(ConfigSourceBuilder.read(file, "--config").getFirst());
+  }
+
+  @Override
+  public Integer call() {
+    var config = config();
+    var mapping =
+        config.mapping().isEmpty()
+            ? ConfigSource.toml("mapping", "")
+            : ConfigSourceBuilder.read(file.resolveSibling(config.mapping()), "mapping").getFirst();
+    try (var gateway = new Gateway(config, new Mapping(mapping))) {
+      if (configCheck) {
+        console.say("config check successful");
+        return Exit.OK;
+      }
+      LogSetup.toStandardError("info");
+      if (endWithParent) {
+        ServerLifecycle.exitWithParent();
+      }
+      gateway.start();
+      console.note("serving http://" + config.statusAddr() + "/metrics and /ready");
+      return ServerLifecycle.await(gateway::close, gateway.fatal());
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package dev.cairn.cli.gateway;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.cairn.base.config.DurationText;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.gateway.mapping.Reading;
+import dev.cairn.gateway.storage.DeviceStore;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.TypeConversionException;
+
+/// `cairn gateway history`.
+@SuppressWarnings("FieldCanBeFinal") // picocli sets them
+@Command(
+    name = "history",
+    mixinStandardHelpOptions = true,
+    description = "Prints a device's values, oldest first. Needs no running gateway.")
+final class HistoryCommand implements Callable<Integer> {
+  private final Console console;
+
+  @ParentCommand private @Nullable GatewayCommand parent;
+
+  @Parameters(paramLabel = "DEVICE", description = "Name of the device.")
+  private String device = "";
+
+  @Option(
+      names = "--from",
+      paramLabel = "TIME",
+      converter = TimeConverter.class,
+      description =
+          "Start, inclusive: 2026-03-01T14:30:00Z, or an age such as 15m. Default: the first value.")
+  private Instant from = Instant.EPOCH;
+
+  @Option(
+      names = "--to",
+      paramLabel = "TIME",
+      converter = TimeConverter.class,
+      description = "End, exclusive. Default: no limit.")
+  private Instant to = Instant.MAX;
+
+  @Option(names = "--json", description = "Print JSON Lines.")
+  private boolean json;
+
+  static final class TimeConverter implements ITypeConverter<Instant> {
+    @Override
+    public Instant convert(String text) {
+      try {
+        return text.contains(":")
+            ? Instant.parse(text)
+            : Instant.now().minus(DurationText.parse(text));
+      } catch (DateTimeException | IllegalArgumentException e) {
+        var invalid =
+            new TypeConversionException(
+                "expected a time such as 2026-03-01T14:30:00Z or an age such as 15m, not '"
+                    + text
+                    + "'");
+        invalid.initCause(e);
+        throw invalid;
+      }
+    }
+  }
+
+  HistoryCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    if (!from.isBefore(to)) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, "--from must be before --to");
+    }
+    var cairn = Objects.requireNonNull(parent).config().cairn();
+    try (var client = cairn.client().connect()) {
+      var store = new DeviceStore(client.raw(), cairn.prefix());
+      if (!store.contains(device)) {
+        console.note("cairn: nothing is stored for the device '" + device + "'");
+        return Exit.FAILED;
+      }
+      store.history(device, Reading.toNanos(from), Reading.toNanos(to)).forEach(this::print);
+      return Exit.OK;
+    }
+  }
+
+  private void print(Reading reading) {
+    for (var value : reading.values()) {
+      var series = value.series();
+      var line =
+          JsonNodeFactory.instance
+              .objectNode()
+              .put("time", reading.time().toString())
+              .put("name", series.name())
+              .put("value", value.number());
+      var labels = line.putObject("labels");
+      series.labels().forEach(labels::put);
+      console.say(
+          json
+              ? line.toString()
+              : reading.time() + "\t" + series.name() + "\t" + value.number() + "\t" + labels);
+    }
+    console.checkOutput();
+  }
+}

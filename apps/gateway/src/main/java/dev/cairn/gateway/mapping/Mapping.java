@@ -1,0 +1,115 @@
+package dev.cairn.gateway.mapping;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import dev.cairn.base.config.ConfigBinder;
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.ConfigSource;
+import dev.cairn.base.config.Default;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.TreeMap;
+import org.tomlj.TomlTable;
+
+/// A mapping file, which has the tables `[mqtt.NAME]` and `[opcua.DEVICE]`. Immutable.
+public final class Mapping {
+  private final Map<String, Decoder> decoders = new TreeMap<>();
+  private final List<TopicRule> rules = new ArrayList<>();
+  private final List<Node> nodes = new ArrayList<>();
+
+  /// An OPC UA variable.
+  public record Node(String id, String device, Series series) {}
+
+  /// A table `[opcua.DEVICE]`.
+  record DeviceSettings(
+      @Default("") Map<String, String> values, @Default("") Map<String, String> labels) {}
+
+  /// Throws [CairnException] (CONFIG_INVALID) with the file and line.
+  public Mapping(ConfigSource source) {
+    List.of(new JsonDecoder(), new BinaryDecoder())
+        .forEach(decoder -> decoders.put(decoder.name(), decoder));
+    ServiceLoader.load(Decoder.class).forEach(decoder -> decoders.put(decoder.name(), decoder));
+    var file = (ConfigSource.Document) source;
+    for (var kind : file.root().keySet()) {
+      if (!Set.of("mqtt", "opcua").contains(kind)
+          || !(file.root().get(List.of(kind)) instanceof TomlTable tables)) {
+        throw invalid(file, List.of(kind), "expected a table [mqtt.NAME] or [opcua.DEVICE]");
+      }
+      for (var name : tables.keySet()) {
+        add(file, kind, name);
+      }
+    }
+  }
+
+  private void add(ConfigSource.Document file, String kind, String name) {
+    var path = List.of(kind, name);
+    if (!(file.root().get(path) instanceof TomlTable table)) {
+      throw invalid(file, path, "expected a table [" + kind + ".NAME]");
+    }
+    var settings = new ConfigSource.Document(file.name(), table);
+    try {
+      if (kind.equals("mqtt")) {
+        addRule(ConfigBinder.bind(ConfigRecords.defaults(TopicRule.Settings.class), settings));
+      } else {
+        addDevice(name, ConfigBinder.bind(ConfigRecords.defaults(DeviceSettings.class), settings));
+      }
+    } catch (IllegalArgumentException e) {
+      var invalid = invalid(file, path, String.valueOf(e.getMessage()));
+      invalid.addSuppressed(e);
+      throw invalid;
+    }
+  }
+
+  private void addRule(TopicRule.Settings settings) {
+    var decoder = decoders.get(settings.decoder());
+    if (decoder == null) {
+      throw new IllegalArgumentException(
+          "unknown decoder '" + settings.decoder() + "'; available: " + decoders.keySet());
+    }
+    rules.add(new TopicRule(settings, decoder));
+  }
+
+  private void addDevice(String device, DeviceSettings settings) {
+    Reading.checkDevice(device);
+    checkArgument(!settings.values.isEmpty(), "values needs an entry");
+    settings.values.forEach(
+        (name, id) -> nodes.add(new Node(id, device, new Series(name, settings.labels))));
+  }
+
+  private static CairnException invalid(
+      ConfigSource.Document file, List<String> path, String problem) {
+    var position = file.root().inputPositionOf(path);
+    return new CairnException(
+        ErrorCode.CONFIG_INVALID,
+        file.name()
+            + (position == null ? "" : ":" + position.line())
+            + ": "
+            + String.join(".", path)
+            + ": "
+            + problem);
+  }
+
+  public List<String> topicFilters() {
+    return rules.stream().map(TopicRule::filter).distinct().toList();
+  }
+
+  public List<Node> nodes() {
+    return List.copyOf(nodes);
+  }
+
+  /// Applies the first rule that matches the topic.
+  public Reading map(String topic, byte[] payload) {
+    for (var rule : rules) {
+      var reading = rule.map(topic, payload);
+      if (reading != null) {
+        return reading;
+      }
+    }
+    throw new IllegalArgumentException("no mapping has this topic");
+  }
+}

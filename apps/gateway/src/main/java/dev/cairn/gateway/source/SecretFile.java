@@ -1,0 +1,30 @@
+package dev.cairn.gateway.source;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+
+/// Reads a password or a token.
+final class SecretFile {
+  private SecretFile() {}
+
+  /// The file's first line; empty if `path` is. Throws [CairnException] (CONFIG_INVALID).
+  static String read(String path) {
+    if (path.isEmpty()) {
+      return "";
+    }
+    try (var file = Files.newBufferedReader(Path.of(path))) {
+      var secret = Objects.requireNonNullElse(file.readLine(), "").replace("\uFEFF", "");
+      if (secret.isEmpty()) {
+        throw new CairnException(
+            ErrorCode.CONFIG_INVALID, "the first line of " + path + " is empty");
+      }
+      return secret;
+    } catch (IOException e) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, "cannot read " + path + ": " + e, e);
+    }
+  }
+}

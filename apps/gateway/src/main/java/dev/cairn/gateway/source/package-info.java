@@ -1,0 +1,5 @@
+/// Receives readings over MQTT, OPC UA and OTLP.
+@NullMarked
+package dev.cairn.gateway.source;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,171 @@
+package dev.cairn.gateway.storage;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.collect.Iterables;
+import com.google.common.hash.Hashing;
+import dev.cairn.base.bytes.Printable;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.KeyValue;
+import dev.cairn.client.Range;
+// latest values lie beside the device's history, since together they would be one small, hot
+// Region.
+import dev.cairn.client.RawKv;
+import dev.cairn.gateway.mapping.Reading;
+import dev.cairn.gateway.mapping.Series;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The gateway's raw keys, format version 1. Blocking; every write can be repeated.
+///
+/// ```
+/// PREFIX "v1/" hash "/" device 0x00 "h" nanos id    [value, ...]
+/// PREFIX "v1/" hash "/" device 0x00 "l"             [{"value", "nanos", "ids"}, ...]
+/// PREFIX "v1/index/" device                         "1"
+/// value = {"series": {"name", "labels"}, "number"}
+/// ```
+///
+/// `hash` (Murmur3 of the device), `nanos` and `id` have 8, 16 and 16 hexadecimal digits. The
+public record DeviceStore(RawKv raw, String prefix) {
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final HexFormat HEX = HexFormat.of();
+  private static final int LONG_DIGITS = 16;
+  private static final int BATCH_KEYS = 1_024;
+
+  /// The readings from `fromNanos` up to `toNanos`, oldest first, read as they are used.
+  public Stream<Reading> history(String device, long fromNanos, long toNanos) {
+    int time = base(device).length() + 1;
+    int id = time + LONG_DIGITS;
+    return raw.scan(Range.of(historyKey(device, fromNanos), historyKey(device, toNanos))).stream()
+        .map(pair ->
+            new Reading(
+                device,
+                HexFormat.fromHexDigitsToLong(pair.keyString(), time, id),
+                HexFormat.fromHexDigitsToLong(pair.keyString().substring(id)),
+                List.of(decode(pair, Reading.Value[].class))));
+  }
+
+  public boolean contains(String device) {
+    return !raw.scanKeys(Range.prefix(base(device))).limit(1).toList().isEmpty();
+  }
+
+  /// Fails unless Cairn answers.
+  void ping() {
+    var _ = raw.get(indexKey(""));
+  }
+
+  Iterable<String> devices() {
+    return Iterables.transform(
+        raw.scanKeys(Range.prefix(indexKey(""))),
+        pair -> pair.keyString().substring(indexKey("").length()));
+  }
+
+  void readLatest(BiConsumer<String, Latest> action) {
+    for (var some : Iterables.partition(devices(), BATCH_KEYS)) {
+      var byKey = some.stream().collect(Collectors.toMap(this::latestKey, device -> device));
+      for (var pair :
+          raw.batchGet(
+              byKey.keySet().stream().map(key -> key.getBytes(StandardCharsets.UTF_8)).toList())) {
+        for (var latest : decode(pair, Latest[].class)) {
+          action.accept(Objects.requireNonNull(byKey.get(pair.keyString())), latest);
+        }
+      }
+    }
+  }
+
+  void write(List<Reading> history, Map<String, Map<Series, Latest>> latest) {
+    var pairs = new ArrayList<KeyValue>();
+    var emptied = new ArrayList<String>();
+    history.forEach(reading ->
+        pairs.add(
+            encode(
+                historyKey(reading.device(), reading.nanos()) + HEX.toHexDigits(reading.id()),
+                reading.values())));
+    latest.forEach((device, values) -> {
+      if (values.isEmpty()) {
+        emptied.add(latestKey(device));
+      } else {
+        pairs.add(encode(latestKey(device), values.values()));
+      }
+    });
+    raw.batchPut(pairs);
+    raw.batchDelete(emptied.toArray(String[]::new));
+  }
+
+  /// Must follow the write of the devices' data; see [#deleteBefore].
+  void index(Collection<String> devices) {
+    raw.batchPut(devices.stream().map(device -> KeyValue.of(indexKey(device), "1")).toList());
+  }
+
+  /// Deletes old history, and the index entry of a device that has nothing left.
+  void deleteBefore(String device, long nanos) {
+    for (var some :
+        Iterables.partition(
+            raw.scanKeys(Range.of(historyKey(device, 0), historyKey(device, nanos))), BATCH_KEYS)) {
+      raw.batchDelete(some.stream().map(KeyValue::key).toList());
+    }
+    if (!contains(device)) {
+      raw.delete(indexKey(device));
+      reindexIfWritten(device);
+    }
+  }
+
+  private void reindexIfWritten(String device) {
+    if (contains(device)) {
+      index(List.of(device));
+    }
+  }
+
+  private String base(String device) {
+    return prefix
+        + "v1/"
+        + HEX.toHexDigits(
+            Hashing.murmur3_32_fixed().hashString(device, StandardCharsets.UTF_8).asInt())
+        + "/"
+        + device
+        + "\0";
+  }
+
+  private String historyKey(String device, long nanos) {
+    return base(device) + "h" + HEX.toHexDigits(Math.max(0, nanos));
+  }
+
+  private String latestKey(String device) {
+    return base(device) + "l";
+  }
+
+  private String indexKey(String device) {
+    return prefix + "v1/index/" + device;
+  }
+
+  private static KeyValue encode(String key, Collection<? extends Record> values) {
+    try {
+      return KeyValue.of(key.getBytes(StandardCharsets.UTF_8), JSON.writeValueAsBytes(values));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static <T> T decode(KeyValue pair, Class<T> type) {
+    try {
+      return JSON.readValue(pair.value(), type);
+    } catch (IOException e) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "the value of "
+              + Printable.of(pair.key())
+              + " is not a gateway's record; delete it, or use another prefix",
+          e);
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package dev.cairn.it.combined;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.config.ConfigSource;
+import dev.cairn.client.CairnClient;
+import dev.cairn.gateway.Gateway;
+import dev.cairn.gateway.config.GatewayConfig;
+import dev.cairn.gateway.mapping.Mapping;
+import dev.cairn.gateway.mapping.Reading;
+import dev.cairn.gateway.storage.DeviceStore;
+import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.net.port.FreePorts;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import io.opentelemetry.proto.collector.metrics.v1.MetricsServiceGrpc;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+/// A gateway with the writer's role, and a device that repeats each export until it succeeds.
+final class GatewayLoad implements AutoCloseable {
+  private final long startNanos = Reading.toNanos(Instant.now());
+  private final AtomicInteger acknowledged = new AtomicInteger();
+  private final Gateway gateway;
+  private final ManagedChannel channel;
+
+  GatewayLoad(SecuredCluster cluster) {
+    int port = FreePorts.next();
+    var config =
+        "status-addr = '127.0.0.1:0'\notlp.addr = '127.0.0.1:"
+            + port
+            + "'\n"
+            + cluster.gatewaySettings(Role.WRITER, Keyspace.SHARED);
+    gateway =
+        new Gateway(
+            GatewayConfig.of(ConfigSource.toml("gateway", config)),
+            new Mapping(ConfigSource.toml("mapping", "")));
+    gateway.start();
+    channel = ManagedChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+  }
+
+  Runnable exports(User user) {
+    user.progress().expect("gateway exports");
+    return () -> {
+      if (export()) {
+        user.progress().count("gateway exports");
+      }
+    };
+  }
+
+  private boolean export() {
+    assertThat(gateway.fatal()).isNotDone();
+    var request = ExportMetricsServiceRequest.newBuilder();
+    var device = request.addResourceMetricsBuilder();
+    device
+        .getResourceBuilder()
+        .addAttributesBuilder()
+        .setKey("device.id")
+        .getValueBuilder()
+        .setStringValue("d");
+    device
+        .addScopeMetricsBuilder()
+        .addMetricsBuilder()
+        .setName("n")
+        .getGaugeBuilder()
+        .addDataPointsBuilder()
+        .setTimeUnixNano(startNanos + acknowledged.get())
+        .setAsInt(acknowledged.get());
+    try {
+      var _ =
+          MetricsServiceGrpc.newBlockingStub(channel)
+              .withDeadlineAfter(Load.CALL_TIMEOUT)
+              .export(request.build());
+      acknowledged.incrementAndGet();
+      return true;
+    } catch (StatusRuntimeException e) {
+      assertThat(e.getStatus().getCode())
+          .isIn(Status.Code.DEADLINE_EXCEEDED, Status.Code.CANCELLED);
+      return false;
+    }
+  }
+
+  /// After the load, completes the last export and checks that each is stored once.
+  void verify(CairnClient admin) {
+    RealCluster.awaiting("the last export").until(this::export);
+    assertThat(new DeviceStore(admin.raw(), "gateway/").history("d", 0, Long.MAX_VALUE))
+        .map(reading -> (int) reading.values().getFirst().number())
+        .isEqualTo(IntStream.range(0, acknowledged.get()).boxed().toList());
+  }
+
+  @Override
+  public void close() {
+    channel.shutdownNow();
+    gateway.close();
+  }
+}

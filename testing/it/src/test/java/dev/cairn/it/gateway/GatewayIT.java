@@ -1,0 +1,350 @@
+package dev.cairn.it.gateway;
+
+import static dev.cairn.it.cluster.RealCluster.awaiting;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.protobuf.ByteString;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
+import dev.cairn.gateway.storage.DeviceStore;
+import dev.cairn.it.cluster.CairnClients;
+import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.Command;
+import dev.cairn.it.cluster.Http;
+import dev.cairn.it.cluster.Openssl;
+import dev.cairn.it.cluster.Prometheus;
+import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.net.port.FreePorts;
+import io.opentelemetry.api.common.AttributeKey;
+import io.opentelemetry.api.common.Attributes;
+import io.opentelemetry.exporter.otlp.metrics.OtlpGrpcMetricExporter;
+import io.opentelemetry.sdk.metrics.SdkMeterProvider;
+import io.opentelemetry.sdk.metrics.export.PeriodicMetricReader;
+import io.opentelemetry.sdk.resources.Resource;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.eclipse.milo.opcua.stack.core.types.builtin.StatusCode;
+import org.eclipse.milo.opcua.stack.core.types.enumerated.MessageSecurityMode;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A gateway process with the manual's mapping, between real sources, three stores and Prometheus.
+@EnabledIf(
+    value = "dev.cairn.it.gateway.Broker#isInstalled",
+    disabledReason = "apt-get install mosquitto prometheus")
+final class GatewayIT {
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
+
+  private static final String PASSWORD = "pass word";
+  private static final int DEVICES = 20;
+
+  private final RealCluster cluster = CLUSTER.cluster();
+  private final String status = "127.0.0.1:" + FreePorts.next();
+  private final String prefix = UUID.randomUUID() + "/";
+  private final int opcuaPort = FreePorts.next();
+  private final int otlpPort = FreePorts.next();
+  private final long now = Instant.now().getEpochSecond();
+
+  @TempDir private Path dir;
+  @AutoClose private Broker broker;
+  @AutoClose private OpcuaServer opcua;
+  @AutoClose private CairnProcess gateway;
+  private Mqtt5AsyncClient device;
+
+  @BeforeEach
+  void startAll() throws Exception {
+    new Openssl(dir).issue("server", "server");
+    OpcuaServer.createCertificates(dir);
+    Files.writeString(dir.resolve("password"), PASSWORD + "\n");
+    var examples =
+        Files.readString(Path.of("../../docs/operate/gateway.md")).split("```(toml)?", -1);
+    Files.writeString(dir.resolve("mapping.toml"), examples[3]);
+    broker = new Broker(dir, PASSWORD);
+    device = broker.connectDevice();
+    opcua = new OpcuaServer(dir, opcuaPort, PASSWORD);
+    Files.writeString(
+        dir.resolve("gateway.toml"),
+        "status-addr = '"
+            + status
+            + "'"
+            + examples[1].replace("1883", "" + broker.securePort)
+            + """
+            username = 'gateway'
+            password-path = 'DIR/password'
+            tls = { ca-path = 'DIR/ca.pem', cert-path = 'DIR/server.pem', key-path = 'DIR/server.key' }
+            [opcua]
+            url = 'opc.tcp://127.0.0.1:%d'
+            username = 'gateway'
+            password-path = 'DIR/password'
+            tls = { ca-path = 'DIR/ua-server.pem', cert-path = 'DIR/ua-client.pem', key-path = 'DIR/ua-client.key' }
+            [otlp]
+            addr = '127.0.0.1:%d'
+            token-path = 'DIR/password'
+            tls = { cert-path = 'DIR/server.pem', key-path = 'DIR/server.key' }
+            [cairn]
+            pd = ['%s']
+            prefix = '%s'
+            """
+                .formatted(opcuaPort, otlpPort, cluster.pdAddresses(), prefix)
+                .replace("DIR", dir.toString()));
+    gateway =
+        new CairnProcess(
+            "gateway",
+            dir.resolve("gateway.log"),
+            List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError"),
+            List.of("gateway", "--config=" + dir.resolve("gateway.toml")));
+    gateway.start();
+    awaitReady();
+  }
+
+  @Test
+  void prometheusScrapesAllThreeSourcesWhichReconnect() throws Exception {
+    var label = "a\"} 1\nforged{x=\"\\";
+    publish(
+            "factory/a/press/state",
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("time", now)
+                .put("temp", 21.5)
+                .put("sensor", label)
+                .toString()
+                .getBytes(UTF_8))
+        .join();
+    publish("meters/m1", ByteBuffer.allocate(10).putLong(now * 1000).putShort((short) 2301).array())
+        .join();
+    for (int i = 0; i < 50; i++) {
+      publish("meters/m1", new byte[3]).join();
+    }
+    opcua.set(180, StatusCode.GOOD);
+    export("intruder", "wrong");
+    export("x".repeat(2 << 20), PASSWORD);
+    export("robot", PASSWORD);
+    try (var prometheus =
+        new Prometheus(
+            "scrape_configs: [{job_name: gateway, scrape_interval: 1s, static_configs: [{targets: ['"
+                + status
+                + "']}]}]")) {
+      Map.of(
+              "temperature_celsius{device='press',line='a'}",
+              "21.5",
+              "voltage_volts{device='m1'}",
+              "230.1",
+              "temperature_celsius{device='oven',line='b'}",
+              "180",
+              "parts_made_total{device='robot'}",
+              "7",
+              "cycle_bucket{le='+Inf'}",
+              "1",
+              "cairn_gateway_skipped_total{source='mqtt',reason='undecodable'}",
+              "50",
+              "sgn(cairn_gateway_skipped_total{source='otlp',reason='oversized'})",
+              "1")
+          .forEach((query, value) ->
+              awaiting(query)
+                  .until(() -> prometheus.query(query).at("/0/value/1").asText(), value::equals));
+      assertThat(
+              prometheus
+                  .query("temperature_celsius{device='press'}")
+                  .at("/0/metric/sensor")
+                  .asText())
+          .isEqualTo(label);
+      assertThat(prometheus.query("{device='intruder'}")).isEmpty();
+    }
+    assertThat(gateway.output().lines().filter(line -> line.contains("3 bytes instead of 10")))
+        .hasSizeBetween(1, 10);
+    assertThat(opcua.sessionModes()).containsOnly(MessageSecurityMode.SignAndEncrypt);
+    opcua.set(180, StatusCode.BAD);
+    awaitText("/metrics", "line=\"b\"} NaN");
+    assertSourcesReconnectOnlyToTrustedServers();
+  }
+
+  private void assertSourcesReconnectOnlyToTrustedServers() throws Exception {
+    var trusted = new HashMap<Path, String>();
+    broker.close();
+    opcua.close();
+    awaitText("/ready", "Connection refused\nopcua: Connection refused");
+    for (var name : List.of("ca.pem", "ua-server.pem")) {
+      trusted.put(dir.resolve(name), Files.readString(dir.resolve(name)));
+    }
+    gateway.pause();
+    broker.start();
+    opcua = new OpcuaServer(dir, opcuaPort, PASSWORD);
+    for (var file : trusted.keySet()) {
+      Files.writeString(file, Files.readString(dir.resolve("ua-client.pem")));
+    }
+    gateway.resume();
+    awaitText(
+        "/ready",
+        "mqtt: unable to find valid certification path",
+        "opcua: unable to find valid certification path");
+    assertThat(Http.get("http://" + status + "/ready").status()).isEqualTo(503);
+    for (var file : trusted.entrySet()) {
+      Files.writeString(file.getKey(), file.getValue());
+    }
+    awaitReady();
+    device = broker.connectDevice();
+    publish(DEVICES).join();
+    opcua.set(99, StatusCode.GOOD);
+    awaitText("/metrics", "line=\"b\"} 99.0", "device=\"d0\",line=\"a\"} 20.0");
+  }
+
+  @Test
+  void everyAcknowledgedMessageIsStoredOnceThroughKillsAndAnOutage() {
+    var count = new AtomicInteger();
+    var isDone = new AtomicBoolean();
+    var load =
+        CompletableFuture.runAsync(() -> {
+          while (!isDone.get()) {
+            CompletableFuture.allOf(
+                    IntStream.range(0, DEVICES)
+                        .mapToObj(_ -> publish(count.getAndIncrement()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
+            LockSupport.parkNanos(20_000_000);
+          }
+        });
+    try {
+      killUnderLoad();
+    } finally {
+      isDone.set(true);
+    }
+    load.join();
+    var last = "device=\"d" + (DEVICES - 1) + "\",line=\"a\"} " + (count.get() - 1) + ".0";
+    awaitText("/metrics", last);
+    // The latest values come from Cairn, and redeliveries change neither them nor the history.
+    gateway.kill();
+    gateway.start();
+    IntStream.range(0, DEVICES).forEach(i -> publish(i).join());
+    publish("factory/a/end/state", payload(0)).join();
+    awaitText("/metrics", "device=\"end\"", last);
+    try (var client = CairnClients.patient(cluster.pdAddresses()).connect()) {
+      var store = new DeviceStore(client.raw(), prefix);
+      assertThat(
+              IntStream.range(0, DEVICES)
+                  .boxed()
+                  .flatMap(i -> store.history("d" + i, 0, Long.MAX_VALUE))
+                  .map(reading -> (int) reading.values().getFirst().number())
+                  .sorted()
+                  .toList())
+          .isEqualTo(IntStream.range(0, count.get()).boxed().toList());
+    }
+    assertThat(
+            Command.cairn(
+                    List.of(
+                        "gateway",
+                        "history",
+                        "d0",
+                        "--config=" + dir.resolve("gateway.toml"),
+                        "--from=" + time(DEVICES),
+                        "--to=" + time(2 * DEVICES)))
+                .checkedOutput())
+        .isEqualTo(time(DEVICES) + "\ttemperature_celsius\t20.0\t{\"line\":\"a\"}\n");
+  }
+
+  private void killUnderLoad() {
+    var stored = "cairn_gateway_readings_total{source=\"mqtt\"}";
+    awaitText("/metrics", stored);
+    var leader = cluster.awaitLeader(ByteString.copyFromUtf8(prefix));
+    leader.process().kill();
+    gateway.kill();
+    gateway.start();
+    awaitText("/metrics", stored);
+    cluster.stores().stream()
+        .filter(store -> !store.equals(leader))
+        .findAny()
+        .orElseThrow()
+        .process()
+        .kill();
+    awaiting("the outage is reported").until(() -> !get("/ready").contains("cairn: ok"));
+    // More than the heap, behind messages that cannot be acknowledged.
+    for (int i = 0; i < 80; i++) {
+      publish("meters/large", new byte[4 << 20]).join();
+    }
+    awaiting("the queue is full")
+        .until(() ->
+            get("/metrics").matches("(?s).*\ncairn_gateway_queue_bytes (2\\.9|3\\.)\\d*E7.*"));
+    gateway.kill();
+    gateway.start();
+    awaitText("/metrics", "reason=\"oversized\"");
+    cluster.start();
+    awaitText("/metrics", stored);
+  }
+
+  private Instant time(int number) {
+    return Instant.ofEpochSecond(now - 3_600).plusMillis(number);
+  }
+
+  private byte[] payload(int number) {
+    return ("{\"time\": \"" + time(number) + "\", \"temp\": " + number + "}").getBytes(UTF_8);
+  }
+
+  private CompletableFuture<?> publish(int number) {
+    return publish("factory/a/d" + number % DEVICES + "/state", payload(number));
+  }
+
+  private CompletableFuture<?> publish(String topic, byte[] payload) {
+    return device
+        .publishWith()
+        .topic(topic)
+        .payload(payload)
+        .qos(MqttQos.AT_LEAST_ONCE)
+        .send()
+        .thenAccept(result -> assertThat(result.getError()).isEmpty());
+  }
+
+  private void export(String name, String token) throws IOException {
+    var exporter =
+        OtlpGrpcMetricExporter.builder()
+            .setEndpoint("https://127.0.0.1:" + otlpPort)
+            .setTrustedCertificates(Files.readAllBytes(dir.resolve("ca.pem")))
+            .addHeader("authorization", "Bearer " + token)
+            .setRetryPolicy(null)
+            .setTimeout(RealCluster.DEADLINE)
+            .build();
+    try (var sdk =
+        SdkMeterProvider.builder()
+            .setResource(Resource.create(Attributes.of(AttributeKey.stringKey("device.id"), name)))
+            .registerMetricReader(PeriodicMetricReader.create(exporter))
+            .build()) {
+      sdk.get("test").counterBuilder("parts.made").build().add(7);
+      sdk.get("test").histogramBuilder("cycle").build().record(12);
+      sdk.forceFlush().join(1, TimeUnit.MINUTES);
+    }
+  }
+
+  private void awaitReady() {
+    awaitText("/ready", "cairn: ok\nmqtt: ok\nopcua: ok\notlp: ok");
+  }
+
+  private void awaitText(String path, String... texts) {
+    awaiting(path)
+        .failFast(() -> assertThat(gateway.isAlive()).as(gateway::output).isTrue())
+        .ignoreException(UncheckedIOException.class)
+        .untilAsserted(() -> assertThat(get(path)).as(() -> gateway.logTail(10)).contains(texts));
+  }
+
+  private String get(String path) {
+    return Http.get("http://" + status + path).body();
+  }
+}
