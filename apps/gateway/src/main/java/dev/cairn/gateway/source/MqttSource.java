@@ -1,10 +1,8 @@
 package dev.cairn.gateway.source;
 
-import com.hivemq.client.mqtt.MqttClientSslConfig;
+import com.google.common.base.Throwables;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
@@ -16,23 +14,17 @@ import dev.cairn.gateway.mapping.Reading;
 import dev.cairn.gateway.storage.Inbox;
 import dev.cairn.gateway.storage.Tally;
 import dev.cairn.net.channel.HostPort;
-import dev.cairn.net.tls.Credentials;
 import dev.cairn.net.tls.Tls;
-import io.reactivex.schedulers.Schedulers;
 // write.
 // broker keeps the rest, whatever their size and QoS.
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.TrustManagerFactory;
 
 /// Subscribes with QoS 1 in a persistent MQTT 5 session, and acknowledges each message after its
 ///
@@ -53,6 +45,11 @@ public record MqttSource(
 
   private static final int PROPERTY_BYTES = 64;
   private static final int KEEP_ALIVE_SECONDS = 15;
+  private static final int FALLBACK_SECONDS = 15;
+  private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
+
+  /// The client keeps text both as bytes and as a string.
+  private static final int COPIES = 3;
 
   /// Throws [CairnException] for an unusable setting.
   public MqttSource {
@@ -70,16 +67,70 @@ public record MqttSource(
   @Override
   public void run(Consumer<String> report)
       throws IOException, ExecutionException, InterruptedException {
+    try {
+      subscribe(report);
+    } catch (ExecutionException e) {
+      var reason = String.valueOf(Throwables.getRootCause(e).getMessage());
+      if (!reason.contains("decoding PUBLISH")) {
+        throw e;
+      }
+      report.accept(reason + "; continuing with MQTT 3.1.1 for a while");
+      receiveWithoutProperties(report);
+    }
+  }
+
+  /// A broker may forward a device's invalid properties, which end an MQTT 5 connection at every
+  /// redelivery. MQTT 3.1.1 has none, but no limit on packets either, so it is used only briefly.
+  private void receiveWithoutProperties(Consumer<String> report)
+      throws IOException, ExecutionException, InterruptedException {
     var lost = new CompletableFuture<Void>();
-    var client =
-        builder()
-            .addDisconnectedListener(context -> lost.completeExceptionally(context.getCause()))
-            .buildAsync();
+    var client = new MqttClients(config, lost).version3();
     var _ =
         client
             .toRx()
             .publishes(MqttGlobalPublishFilter.ALL, true)
-            .subscribe(this::receive, lost::completeExceptionally);
+            .subscribe(
+                message ->
+                    receive(
+                        message.getTopic().toString(),
+                        message.getPayload().orElse(EMPTY),
+                        0,
+                        message::acknowledge),
+                lost::completeExceptionally);
+    try {
+      if (client
+          .connectWith()
+          .cleanSession(false)
+          .keepAlive(KEEP_ALIVE_SECONDS)
+          .send()
+          .get()
+          .isSessionPresent()) {
+        report.accept("");
+        lost.get(FALLBACK_SECONDS, TimeUnit.SECONDS);
+      }
+    } catch (TimeoutException _) {
+      // Time to return to MQTT 5.
+    } finally {
+      var _ = client.disconnect();
+    }
+  }
+
+  private void subscribe(Consumer<String> report)
+      throws IOException, ExecutionException, InterruptedException {
+    var lost = new CompletableFuture<Void>();
+    var client = new MqttClients(config, lost).version5();
+    var _ =
+        client
+            .toRx()
+            .publishes(MqttGlobalPublishFilter.ALL, true)
+            .subscribe(
+                message ->
+                    receive(
+                        message.getTopic().toString(),
+                        message.getPayload().orElse(EMPTY),
+                        propertyBytes(message),
+                        message::acknowledge),
+                lost::completeExceptionally);
     try {
       client
           .connectWith()
@@ -112,43 +163,40 @@ public record MqttSource(
     }
   }
 
-  private void receive(Mqtt5Publish message) {
-    int size = message.getPayload().map(ByteBuffer::remaining).orElse(0);
+  private void receive(String topic, ByteBuffer payload, int propertyBytes, Runnable acknowledge) {
+    int heldBytes = payload.remaining() + COPIES * (topic.length() + propertyBytes);
     try {
       // A skipped message is queued too: acknowledgements go in order, so the client holds it as
       // long.
-      inbox.put(
-          new Inbox.Message(
-              NAME, map(message, size), size + headerBytes(message), message::acknowledge));
+      inbox.put(new Inbox.Message(NAME, map(topic, payload), heldBytes, acknowledge));
     } catch (Throwable bug) {
       // If this listener threw, the client would acknowledge the following messages by itself.
       onFatal.accept(bug);
     }
   }
 
-  private static int headerBytes(Mqtt5Publish message) {
-    int bytes =
-        message.getTopic().toString().length()
-            + message.getCorrelationData().map(ByteBuffer::remaining).orElse(0);
+  private static int propertyBytes(Mqtt5Publish message) {
+    int bytes = message.getCorrelationData().map(ByteBuffer::remaining).orElse(0);
     bytes +=
         message.getContentType().toString().length()
             + message.getResponseTopic().toString().length();
     for (var property : message.getUserProperties().asList()) {
       bytes += PROPERTY_BYTES + property.toString().length();
     }
-    // The client keeps text both as bytes and as a string.
-    return 3 * bytes;
+    return bytes;
   }
 
-  private List<Reading> map(Mqtt5Publish message, int size) {
-    var topic = message.getTopic().toString();
+  private List<Reading> map(String topic, ByteBuffer payload) {
+    int size = payload.remaining();
     if (size > config.maxPayload().bytes()) {
       tally.skip(
           NAME, Tally.Reason.OVERSIZED, topic + ": " + size + " bytes exceed mqtt.max-payload");
       return List.of();
     }
+    var bytes = new byte[size];
+    payload.get(payload.position(), bytes);
     try {
-      return List.of(mapping.map(topic, message.getPayloadAsBytes()));
+      return List.of(mapping.map(topic, bytes));
     } catch (RuntimeException | StackOverflowError e) {
       // A plug-in may throw anything.
       tally.skip(
@@ -157,49 +205,5 @@ public record MqttSource(
           topic + ": " + (e instanceof IllegalArgumentException ? e.getMessage() : e));
       return List.of();
     }
-  }
-
-  private Mqtt5ClientBuilder builder() throws IOException {
-    var broker = HostPort.parse(config.addr(), "mqtt.addr");
-    var builder =
-        Mqtt5Client.builder()
-            .identifier(config.clientId())
-            .serverHost(broker.host())
-            .serverPort(broker.port())
-            .executorConfig()
-            .nettyThreads(1)
-            .applicationScheduler(Schedulers.from(Runnable::run))
-            .applyExecutorConfig();
-    if (!config.username().isEmpty()) {
-      builder =
-          builder
-              .simpleAuth()
-              .username(config.username())
-              .password(SecretFile.read(config.passwordPath()).getBytes(StandardCharsets.UTF_8))
-              .applySimpleAuth();
-    }
-    try (var tls = Tls.once(config.tls().toConfig())) {
-      return tls.isOn() ? builder.sslConfig(sslConfig(tls.credentials())) : builder;
-    } catch (GeneralSecurityException e) {
-      throw new IOException("cannot initialize TLS: " + e, e);
-    }
-  }
-
-  private static MqttClientSslConfig sslConfig(Credentials files)
-      throws GeneralSecurityException, IOException {
-    var store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    for (var authority : files.authorities()) {
-      store.setCertificateEntry("ca" + store.size(), authority);
-    }
-    var trust = TrustManagerFactory.getInstance("PKIX");
-    trust.init(store.size() == 0 ? null : store);
-    if (files.key() != null) {
-      store.setKeyEntry(
-          "own", files.key(), new char[0], files.chain().toArray(X509Certificate[]::new));
-    }
-    var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    keys.init(store, new char[0]);
-    return MqttClientSslConfig.builder().trustManagerFactory(trust).keyManagerFactory(keys).build();
   }
 }

@@ -42,7 +42,9 @@ final class Broker implements AutoCloseable {
   }
 
   static boolean isInstalled() {
-    return ExternalProgram.isInstalled("mosquitto") && ExternalProgram.isInstalled("prometheus");
+    return ExternalProgram.isInstalled("mosquitto")
+        && ExternalProgram.isInstalled("mosquitto_pub")
+        && ExternalProgram.isInstalled("prometheus");
   }
 
   /// Starts without sessions.

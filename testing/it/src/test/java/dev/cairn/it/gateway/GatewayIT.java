@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A gateway process with the manual's mapping, between real sources, three stores and Prometheus.
 @EnabledIf(
     value = "dev.cairn.it.gateway.Broker#isInstalled",
-    disabledReason = "apt-get install mosquitto prometheus")
+    disabledReason = "apt-get install mosquitto mosquitto-clients prometheus")
 final class GatewayIT {
   @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
 
@@ -207,6 +207,13 @@ final class GatewayIT {
     publish(DEVICES).join();
     opcua.set(99, StatusCode.GOOD);
     awaitText("/metrics", "line=\"b\"} 99.0", "device=\"d0\",line=\"a\"} 20.0");
+    // MQTT 5 forbids a wildcard here, but Mosquitto forwards it.
+    var _ =
+        Command.run(
+            "mosquitto_pub -h 127.0.0.1 -V 5 -q 1 -t meters/x -m x -D publish response-topic a/# -p "
+                + broker.port);
+    publish(2 * DEVICES).join();
+    awaitText("/metrics", "device=\"d0\",line=\"a\"} 40.0");
   }
 
   @Test

@@ -105,6 +105,6 @@ function tiles({ stores, pds, regions, capacity }) {
 function capacityTile({ total, available, used }) {
   if (!total) return { label: "Free disk space", value: UNKNOWN, note: "No store has reported yet" };
   const full = 1 - available / total;
-  const note = [`of ${bytes(total)} · Cairn uses ${bytes(used)}`, meter(full)];
+  const note = [`of ${bytes(total)}`, h("br"), `Cairn uses ${bytes(used)}`, meter(full)];
   return { label: "Free disk space", value: bytes(available), note, href: link("topology") };
 }
