@@ -29,7 +29,8 @@ public final class DatumWriter {
       case INT -> writeVarint(column.getLong(row), isUnsigned(type));
       case STRING -> writeBytes(column.getBytes(row));
       case DECIMAL -> write(DatumFlag.DECIMAL, padded(column.getDecimal(row), type));
-      case REAL, DATETIME, DURATION, JSON, VECTOR -> writeKey(type, zone, column, row);
+      case REAL -> writeFloat(column.getDouble(row));
+      case DATETIME, DURATION, JSON, VECTOR -> writeKey(type, zone, column, row);
     }
   }
 
@@ -42,7 +43,8 @@ public final class DatumWriter {
     }
     switch (column.type()) {
       case INT -> writeComparable(column.getLong(row), isUnsigned(type));
-      case REAL -> writeFloat(column.getDouble(row));
+      // Zeros of both signs have one key.
+      case REAL -> writeFloat(column.getDouble(row) + 0.0);
       case DECIMAL ->
           write(
               DatumFlag.DECIMAL,
@@ -67,8 +69,8 @@ public final class DatumWriter {
     switch (column.type()) {
       case DATETIME -> writeVarint(column.getDateTime(row).toPacked(), true);
       case DURATION -> writeVarint(column.getLong(row), false);
-      case DECIMAL -> writeKey(type, ZoneOffset.UTC, column, row);
-      case INT, REAL, STRING, JSON, VECTOR -> writeValue(type, ZoneOffset.UTC, column, row);
+      case REAL, DECIMAL -> writeKey(type, ZoneOffset.UTC, column, row);
+      case INT, STRING, JSON, VECTOR -> writeValue(type, ZoneOffset.UTC, column, row);
     }
   }
 
@@ -130,7 +132,7 @@ public final class DatumWriter {
 
   private void writeFloat(double value) {
     long bits = Double.doubleToRawLongBits(value);
-    write(DatumFlag.FLOAT, value >= 0 ? bits | Long.MIN_VALUE : ~bits);
+    write(DatumFlag.FLOAT, bits >= 0 ? bits | Long.MIN_VALUE : ~bits);
   }
 
   private void write(int flag, long value) {

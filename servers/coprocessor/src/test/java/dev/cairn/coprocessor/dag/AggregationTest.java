@@ -166,6 +166,19 @@ class AggregationTest {
   }
 
   @Test
+  void aNegativeZeroKeepsItsSignInAResult() {
+    var negated =
+        Plans.aggregate(ExprType.ScalarFunc, DOUBLE, column(1)).toBuilder()
+            .setSig(ScalarFuncSig.UnaryMinusReal)
+            .build();
+    var query = new Table(DOUBLE).add("0.0").query(hashAggregation(List.of(negated), COUNT_ALL));
+    assertThat(query.returning(BIGINT, DOUBLE).rows())
+        .singleElement()
+        .asString()
+        .startsWith("1,-0");
+  }
+
+  @Test
   void theWeekOfAZeroDayIsNullAsAGroupKey() {
     long packed = ((2024L * 13 + 2) << 5) << 41;
     var bytes = ByteBuffer.allocate(Long.BYTES).putLong(packed).array();
