@@ -38,7 +38,9 @@ public record MqttSource(
     implements Connection {
   public static final String NAME = "mqtt";
 
-  private static final int UNACKNOWLEDGED_MAX = 8_192;
+  /// The highest possible; the inbox is the real limit. Mosquitto 2.0.11 exceeds a lower one when
+  /// it has a backlog, for which the client ends the connection.
+  private static final int UNACKNOWLEDGED_MAX = 65_535;
 
   /// The broker discards a larger packet.
   private static final int PACKET_BYTES_MAX = 16 << 20;

@@ -223,11 +223,7 @@ final class GatewayIT {
     var load =
         CompletableFuture.runAsync(() -> {
           while (!isDone.get()) {
-            CompletableFuture.allOf(
-                    IntStream.range(0, DEVICES)
-                        .mapToObj(_ -> publish(count.getAndIncrement()))
-                        .toArray(CompletableFuture<?>[]::new))
-                .join();
+            publishAll(count, DEVICES);
             LockSupport.parkNanos(20_000_000);
           }
         });
@@ -237,8 +233,15 @@ final class GatewayIT {
       isDone.set(true);
     }
     load.join();
+    // A backlog of several times what the gateway holds.
+    gateway.kill();
+    for (int i = 0; i < 30; i++) {
+      publishAll(count, 50 * DEVICES);
+    }
+    gateway.start();
     var last = "device=\"d" + (DEVICES - 1) + "\",line=\"a\"} " + (count.get() - 1) + ".0";
     awaitText("/metrics", last);
+    assertThat(gateway.output()).doesNotContain("Received more QoS");
     // The latest values come from Cairn, and redeliveries change neither them nor the history.
     gateway.kill();
     gateway.start();
@@ -267,6 +270,13 @@ final class GatewayIT {
                         "--to=" + time(2 * DEVICES)))
                 .checkedOutput())
         .isEqualTo(time(DEVICES) + "\ttemperature_celsius\t20.0\t{\"line\":\"a\"}\n");
+  }
+
+  private void publishAll(AtomicInteger count, int messages) {
+    IntStream.range(0, messages)
+        .mapToObj(_ -> publish(count.getAndIncrement()))
+        .toList()
+        .forEach(CompletableFuture::join);
   }
 
   private void killUnderLoad() {
