@@ -7,9 +7,13 @@ import dev.cairn.base.config.Default;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -23,6 +27,16 @@ final class TopicRule {
   /// The exponent is short, so that no number is expensive to convert.
   private static final Pattern NUMBER =
       Pattern.compile("[-+]?[0-9]{1,40}(\\.[0-9]{1,80})?([eE][-+]?[0-9]{1,3})?");
+
+  /// Also takes an offset without a colon.
+  private static final DateTimeFormatter DATE_TIME =
+      new DateTimeFormatterBuilder()
+          .parseCaseInsensitive()
+          .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+          .parseLenient()
+          .appendOffset("+HH", "Z")
+          .toFormatter(Locale.ROOT)
+          .withResolverStyle(ResolverStyle.STRICT);
 
   enum Unit {
     S(9),
@@ -151,7 +165,7 @@ final class TopicRule {
               .movePointRight(settings.timeUnit.nanosExponent)
               .toBigInteger()
               .longValueExact()
-          : Reading.toNanos(Instant.parse(text));
+          : Reading.toNanos(DATE_TIME.parse(text.replace(' ', 'T'), Instant::from));
     } catch (ArithmeticException | DateTimeException e) {
       throw new IllegalArgumentException(
           "the time is neither in RFC 3339 nor a number in the time-unit: " + text, e);

@@ -42,6 +42,14 @@ public final class MappingTest {
         .containsExactly(new Reading.Value(new Series("v", Map.of("l", "1.10")), 1));
   }
 
+  @ParameterizedTest
+  @CsvSource({"2026-03-01T05:00:00Z", "2026-03-01 10:30:00.000+05:30", "2026-03-01T10:30:00+0530"})
+  void timesAndNanAreReadAsPythonWritesThem(String time) {
+    var reading = map(RULE, "{'t': '" + time + "', 'v': NaN}");
+    assertThat(reading.time()).isEqualTo("2026-03-01T05:00:00Z");
+    assertThat(reading.values().getFirst().number()).isNaN();
+  }
+
   @Test
   void onlyTheSameMessageHasTheSameId() {
     assertThat(map(RULE, "{'t': 1, 'v': 1}"))
