@@ -1,14 +1,13 @@
 package dev.cairn.gateway.source;
 
-import dev.cairn.base.error.CairnException;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
 /// Work that lasts as long as a connection does.
 public interface Connection {
-  /// Connects, and works until that fails. Leaves nothing open. The exceptions and [CairnException]
-  /// lead to another call.
+  /// Connects, and works until that fails. Leaves nothing open. The exceptions and
+  /// [dev.cairn.base.error.CairnException] lead to another call.
   ///
   /// @param report takes an empty string once it works, or a problem that does not end it
   void run(Consumer<String> report) throws IOException, ExecutionException, InterruptedException;

@@ -1,6 +1,5 @@
 package dev.cairn.gateway.storage;
 
-import dev.cairn.base.error.CairnException;
 import dev.cairn.gateway.mapping.Reading;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +40,8 @@ public final class ReadingWriter {
     this.retention = retention;
   }
 
-  /// Writes one batch, or checks that Cairn answers. Throws [CairnException] if it does not.
+  /// Writes one batch, or checks that Cairn answers. Throws [dev.cairn.base.error.CairnException]
+  /// if it does not.
   public void step(DeviceStore store) throws InterruptedException {
     if (!isLoaded) {
       var loaded = latest.update();
