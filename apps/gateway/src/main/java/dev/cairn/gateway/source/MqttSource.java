@@ -38,9 +38,10 @@ public record MqttSource(
     implements Connection {
   public static final String NAME = "mqtt";
 
-  /// The highest possible; the inbox is the real limit. Mosquitto 2.0.11 exceeds a lower one when
-  /// it has a backlog, for which the client ends the connection.
-  private static final int UNACKNOWLEDGED_MAX = 65_535;
+  /// The inbox is the real limit. Mosquitto 2.0.11 exceeds a low one when it has a backlog, for
+  /// which the client ends the connection. The protocol's default, 65,535, is not sent, and
+  /// Mosquitto then allows only 20.
+  private static final int UNACKNOWLEDGED_MAX = 65_534;
 
   /// The broker discards a larger packet.
   private static final int PACKET_BYTES_MAX = 16 << 20;

@@ -40,6 +40,7 @@ final class AllFeaturesIT {
   private final Duration length = Duration.ofMinutes(Long.getLong("it.combined.minutes", 0));
   private final Settings settings = new Settings(seed);
   private String finalCount;
+  private GatewayLoad gateway;
   private final Progress progress = new Progress();
   private final Map<Keyspace, History> histories =
       Map.of(Keyspace.SHARED, new History(), Keyspace.TENANT, new History());
@@ -125,7 +126,8 @@ final class AllFeaturesIT {
       nemesis.await("failed requests are counted", cluster::hasCountedFailures, counted -> counted);
       load.stop();
       finalCount = load.functionCounter().settle(shared);
-      load.gateway().verify(shared);
+      gateway = load.gateway();
+      gateway.verify(shared);
       // These reads also remove the abandoned locks, which would delay the flush.
       for (var keyspace : Keyspace.values()) {
         long from = History.now();
@@ -177,6 +179,9 @@ final class AllFeaturesIT {
     cluster.replace();
     var atEnd = restore(cluster, backups, restorePoints.getLast(), "");
     BulkImport.assertPresent(cluster);
+    try (var client = connect(cluster, Keyspace.SHARED)) {
+      gateway.assertStored(client);
+    }
     assertThat(atEnd.get(Keyspace.SHARED).raw()).containsEntry(FunctionCounter.KEY, finalCount);
     assertThat(cluster.cairn("ctl", "quota"))
         .containsPattern("tenant +- +3000")

@@ -23,6 +23,8 @@ import java.util.stream.IntStream;
 
 /// A gateway with the writer's role, and a device that repeats each export until it succeeds.
 final class GatewayLoad implements AutoCloseable {
+  static final String PREFIX = "gateway/";
+
   private final long startNanos = Reading.toNanos(Instant.now());
   private final AtomicInteger acknowledged = new AtomicInteger();
   private final Gateway gateway;
@@ -87,7 +89,11 @@ final class GatewayLoad implements AutoCloseable {
   /// After the load, completes the last export and checks that each is stored once.
   void verify(CairnClient admin) {
     RealCluster.awaiting("the last export").until(this::export);
-    assertThat(new DeviceStore(admin.raw(), "gateway/").history("d", 0, Long.MAX_VALUE))
+    assertStored(admin);
+  }
+
+  void assertStored(CairnClient admin) {
+    assertThat(new DeviceStore(admin.raw(), PREFIX).history("d", 0, Long.MAX_VALUE))
         .map(reading -> (int) reading.values().getFirst().number())
         .isEqualTo(IntStream.range(0, acknowledged.get()).boxed().toList());
   }

@@ -72,6 +72,9 @@ record RestorePoint(
         .as("the transactional data of %s, restored to %d", keyspace, ts)
         .containsExactlyInAnyOrderEntriesOf(transactional.get(keyspace));
     assertThat(restored.raw().keySet())
-        .allMatch(key -> key.startsWith(Registers.RAW) || key.equals(FunctionCounter.KEY));
+        .allMatch(key ->
+            key.startsWith(Registers.RAW)
+                || key.equals(FunctionCounter.KEY)
+                || key.startsWith(GatewayLoad.PREFIX));
   }
 }

@@ -51,6 +51,7 @@ record User(
     for (var pair : pairs) {
       var name =
           pair.keyString().contains(LockedCounter.PREFIX)
+                  || pair.keyString().contains(GatewayLoad.PREFIX)
               ? HexFormat.of().formatHex(pair.value())
               : pair.keyString().endsWith(FunctionCounter.KEY)
                   ? pair.valueString()

@@ -74,6 +74,7 @@ final class GatewayIT {
 
   @BeforeEach
   void startAll() throws Exception {
+    cluster.start();
     new Openssl(dir).issue("server", "server");
     OpcuaServer.createCertificates(dir);
     Files.writeString(dir.resolve("password"), PASSWORD + "\n");
