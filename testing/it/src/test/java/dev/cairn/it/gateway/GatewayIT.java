@@ -295,18 +295,17 @@ final class GatewayIT {
         .process()
         .kill();
     awaiting("the outage is reported").until(() -> !get("/ready").contains("cairn: ok"));
+    var full = "waiting for Cairn with a full queue";
     // More than the heap, behind messages that cannot be acknowledged.
     for (int i = 0; i < 80; i++) {
       publish("meters/large", new byte[4 << 20]).join();
     }
-    awaiting("the queue is full")
-        .until(() ->
-            get("/metrics").matches("(?s).*\ncairn_gateway_queue_bytes (2\\.9|3\\.)\\d*E7.*"));
+    awaitText("/ready", full);
     gateway.kill();
     gateway.start();
-    awaitText("/metrics", "reason=\"oversized\"");
+    awaitText("/ready", full);
     cluster.start();
-    awaitText("/metrics", stored);
+    awaitText("/metrics", stored, "reason=\"oversized\"");
   }
 
   private Instant time(int number) {
