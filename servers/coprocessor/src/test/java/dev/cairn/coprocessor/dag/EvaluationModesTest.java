@@ -163,6 +163,33 @@ class EvaluationModesTest {
     assertThat(query.returning(json).response().getError().getCode()).isEqualTo(3143);
   }
 
+  @Test
+  void onlyRowCodeOfIfNullTakesAnInvalidJsonPathForNull() {
+    var json = SqlType.of(TypeCode.JSON);
+    var document = typed(json, ScalarFuncSig.CastIntAsJson, call(ScalarFuncSig.AbsInt, column(1)));
+    var ifNull =
+        typed(
+            json,
+            ScalarFuncSig.IfNullJson,
+            typed(json, ScalarFuncSig.JsonExtractSig, document, column(2)),
+            typed(json, ScalarFuncSig.CastIntAsJson, column(1)));
+    var vectorized = call(ScalarFuncSig.CastJsonAsInt, ifNull);
+    var rowByRow = call(ScalarFuncSig.CoalesceInt, vectorized);
+    var table = new Table(BIGINT, TEXT).add("-1,$", "-2,a");
+    assertThat(values(table, BIGINT, rowByRow)).containsExactly("1", "-2");
+    assertThat(
+            table
+                .query(Plans.projection(vectorized))
+                .returning(BIGINT)
+                .response()
+                .getError()
+                .getCode())
+        .isEqualTo(3143);
+    var overflow =
+        new Table(BIGINT, TEXT).add(Long.MIN_VALUE + ",$").query(Plans.projection(rowByRow));
+    assertThat(overflow.returning(BIGINT).response().getError().getCode()).isEqualTo(1690);
+  }
+
   private static List<String> values(Table table, SqlType type, Expr expr) {
     return table.query(Plans.projection(expr)).returning(type).rows();
   }

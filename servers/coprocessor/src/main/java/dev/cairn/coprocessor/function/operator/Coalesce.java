@@ -6,13 +6,18 @@ import dev.cairn.coprocessor.column.Rows;
 import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.expression.FunctionTable;
+import dev.cairn.coprocessor.expression.LenientArgument;
 import dev.cairn.coprocessor.time.DateTime;
 import dev.cairn.coprocessor.type.EvalType;
 import dev.cairn.coprocessor.type.SqlType;
 import java.util.List;
+import java.util.Set;
 
 /// COALESCE and IFNULL. Each argument is evaluated only for the rows that are still NULL.
 final class Coalesce implements Expression {
+  /// The codes for an invalid or forbidden path, too deep a document and a NULL member name.
+  private static final Set<Integer> JSON_ERRORS_AS_NULL = Set.of(3143, 3149, 3153, 3157, 3158);
+
   private final Call call;
   private final Column result;
   private final Rows open = new Rows();
@@ -25,14 +30,27 @@ final class Coalesce implements Expression {
   static void register(FunctionTable table) {
     for (var type : EvalType.values()) {
       table.add(
-          "ifnull",
-          Signatures.of("IfNull", type),
-          call -> new Coalesce(call.expect(type, type, type)));
+          "ifnull", Signatures.of("IfNull", type), call -> ifNull(call.expect(type, type, type)));
       table.add(
           "coalesce",
           Signatures.of("Coalesce", type),
           call -> coalesce(call.expect(type, 1, Integer.MAX_VALUE, _ -> type)));
     }
+  }
+
+  /// TiDB's row code for JSON takes a first argument with one of [#JSON_ERRORS_AS_NULL] for NULL.
+  private static Expression ifNull(Call call) {
+    if (!call.rowByRow() || call.type().evalType() != EvalType.JSON) {
+      return new Coalesce(call);
+    }
+    return new Coalesce(
+        LenientArgument.wrap(
+            call,
+            (error, _, _) -> {
+              if (!JSON_ERRORS_AS_NULL.contains(error.code())) {
+                throw error;
+              }
+            }));
   }
 
   /// Unlike IFNULL, COALESCE gives a DATETIME the fractional digits of its result type.

@@ -2,6 +2,7 @@ package dev.cairn.coprocessor.function.time;
 
 import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.FunctionTable;
+import dev.cairn.coprocessor.expression.LenientArgument;
 import dev.cairn.coprocessor.expression.Row;
 import dev.cairn.coprocessor.expression.ScalarFunction;
 import dev.cairn.coprocessor.number.Reals;

@@ -6,6 +6,7 @@ import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.expression.FailsAsNull;
 import dev.cairn.coprocessor.expression.FunctionTable;
+import dev.cairn.coprocessor.expression.LenientArgument;
 import dev.cairn.coprocessor.expression.Row;
 import dev.cairn.coprocessor.time.DateTime;
 import dev.cairn.coprocessor.time.TimeErrors;
