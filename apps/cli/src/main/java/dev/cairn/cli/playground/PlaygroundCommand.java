@@ -242,7 +242,8 @@ public final class PlaygroundCommand implements Callable<Integer> {
     if (sql != null) {
       console.say("  " + sql.mysqlCommand());
     }
-    var pd = pdPort == 2379 ? "" : " --pd " + config.pdAddress();
+    // Even for the default address, because a saved context may name another cluster.
+    var pd = " --pd " + config.pdAddress();
     if (config.stores().getFirst().storage().apiVersion() == 2) {
       pd += " --keyspace DEFAULT";
     }

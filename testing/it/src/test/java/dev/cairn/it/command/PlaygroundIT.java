@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.client.CairnClient;
 import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Http;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
@@ -63,6 +64,18 @@ final class PlaygroundIT {
       }
       playground.stop(RealCluster.DEADLINE);
       assertThat(playground.output()).contains("--keyspace DEFAULT greeting");
+    }
+  }
+
+  @Test
+  void theSuggestedCommandsReachAnotherHostOnTheDefaultPort() {
+    try (var playground = playground(home, 2379, List.of("--host=127.0.0.7", "--stores=1"))) {
+      playground.start();
+      awaitReady(playground);
+      Command.cairn(List.of("raw", "put", "--pd=127.0.0.7:2379", "greeting", "hello"))
+          .assertSuccess();
+      playground.stop(RealCluster.DEADLINE);
+      assertThat(playground.output()).contains("raw put --pd 127.0.0.7:2379 greeting hello");
     }
   }
 
