@@ -30,7 +30,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -77,6 +76,7 @@ final class GatewayIT {
     cluster.start();
     new Openssl(dir).issue("server", "server");
     OpcuaServer.createCertificates(dir);
+    trust("ca.pem", "ua-server.pem");
     Files.writeString(dir.resolve("password"), PASSWORD + "\n");
     var examples =
         Files.readString(Path.of("../../docs/operate/gateway.md")).split("```(toml)?", -1);
@@ -93,12 +93,12 @@ final class GatewayIT {
             + """
             username = 'gateway'
             password-path = 'DIR/password'
-            tls = { ca-path = 'DIR/ca.pem', cert-path = 'DIR/server.pem', key-path = 'DIR/server.key' }
+            tls = { ca-path = 'DIR/mqtt-ca.pem', cert-path = 'DIR/server.pem', key-path = 'DIR/server.key' }
             [opcua]
             url = 'opc.tcp://127.0.0.1:%d'
             username = 'gateway'
             password-path = 'DIR/password'
-            tls = { ca-path = 'DIR/ua-server.pem', cert-path = 'DIR/ua-client.pem', key-path = 'DIR/ua-client.key' }
+            tls = { ca-path = 'DIR/opcua-ca.pem', cert-path = 'DIR/ua-client.pem', key-path = 'DIR/ua-client.key' }
             [otlp]
             addr = '127.0.0.1:%d'
             token-path = 'DIR/password'
@@ -113,7 +113,8 @@ final class GatewayIT {
         new CairnProcess(
             "gateway",
             dir.resolve("gateway.log"),
-            List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError"),
+            // Only the optimizing compiler uses the processor's AES instructions.
+            List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=4"),
             List.of("gateway", "--config=" + dir.resolve("gateway.toml")));
     gateway.start();
     awaitReady();
@@ -181,28 +182,21 @@ final class GatewayIT {
   }
 
   private void assertSourcesReconnectOnlyToTrustedServers() throws Exception {
-    var trusted = new HashMap<Path, String>();
+    // While the sources are connected, so that no attempt in progress has read the old files.
+    trust("ua-client.pem", "ua-client.pem");
     broker.close();
     opcua.close();
     awaitText("/ready", "Connection refused\nopcua: Connection refused");
-    for (var name : List.of("ca.pem", "ua-server.pem")) {
-      trusted.put(dir.resolve(name), Files.readString(dir.resolve(name)));
-    }
-    gateway.pause();
+
     broker.start();
     opcua = new OpcuaServer(dir, opcuaPort, PASSWORD);
-    for (var file : trusted.keySet()) {
-      Files.writeString(file, Files.readString(dir.resolve("ua-client.pem")));
-    }
-    gateway.resume();
+
     awaitText(
         "/ready",
         "mqtt: unable to find valid certification path",
         "opcua: unable to find valid certification path");
     assertThat(Http.get("http://" + status + "/ready").status()).isEqualTo(503);
-    for (var file : trusted.entrySet()) {
-      Files.writeString(file.getKey(), file.getValue());
-    }
+    trust("ca.pem", "ua-server.pem");
     awaitReady();
     device = broker.connectDevice();
     publish(DEVICES).join();
@@ -271,6 +265,11 @@ final class GatewayIT {
                         "--to=" + time(2 * DEVICES)))
                 .checkedOutput())
         .isEqualTo(time(DEVICES) + "\ttemperature_celsius\t20.0\t{\"line\":\"a\"}\n");
+  }
+
+  private void trust(String forMqtt, String forOpcua) throws IOException {
+    Files.writeString(dir.resolve("mqtt-ca.pem"), Files.readString(dir.resolve(forMqtt)));
+    Files.writeString(dir.resolve("opcua-ca.pem"), Files.readString(dir.resolve(forOpcua)));
   }
 
   private void publishAll(AtomicInteger count, int messages) {
