@@ -15,8 +15,6 @@ import dev.cairn.gateway.storage.Inbox;
 import dev.cairn.gateway.storage.Tally;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.Tls;
-// write.
-// broker keeps the rest, whatever their size and QoS.
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -27,8 +25,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /// Subscribes with QoS 1 in a persistent MQTT 5 session, and acknowledges each message after its
+/// write.
 ///
 /// Messages are handled on the client's network thread. A full inbox blocks that thread, so the
+/// broker keeps the rest, whatever their size and QoS.
 public record MqttSource(
     GatewayConfig.Mqtt config,
     Mapping mapping,

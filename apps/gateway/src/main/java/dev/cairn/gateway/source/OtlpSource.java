@@ -13,7 +13,6 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
-// it responds with UNAVAILABLE, which exporters retry.
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsPartialSuccess;
@@ -34,6 +33,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /// Accepts OpenTelemetry metrics over gRPC, and responds after the write. While the inbox is full
+/// it responds with UNAVAILABLE, which exporters retry.
 public final class OtlpSource implements AutoCloseable {
   public static final String NAME = "otlp";
 

@@ -8,8 +8,6 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.KeyValue;
 import dev.cairn.client.Range;
-// latest values lie beside the device's history, since together they would be one small, hot
-// Region.
 import dev.cairn.client.RawKv;
 import dev.cairn.gateway.mapping.Reading;
 import dev.cairn.gateway.mapping.Series;
@@ -36,6 +34,8 @@ import java.util.stream.Stream;
 /// ```
 ///
 /// `hash` (Murmur3 of the device), `nanos` and `id` have 8, 16 and 16 hexadecimal digits. The
+/// latest values lie beside the device's history, since together they would be one small, hot
+/// Region.
 public record DeviceStore(RawKv raw, String prefix) {
   private static final JsonMapper JSON = new JsonMapper();
   private static final HexFormat HEX = HexFormat.of();

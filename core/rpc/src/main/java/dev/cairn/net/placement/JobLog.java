@@ -2,7 +2,6 @@ package dev.cairn.net.placement;
 
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
-// PD's etcd keys, each a [JobRecord]. Blocking.
 import java.time.Duration;
 import java.util.HexFormat;
 import kvproto.cairnpb.JobRecord;
@@ -12,6 +11,7 @@ import kvproto.etcdserverpb.PutRequest;
 import kvproto.etcdserverpb.RangeRequest;
 
 /// The latest backups and restores, for the dashboard: `/cairn/jobs/<start timestamp in hex>` in
+/// PD's etcd keys, each a [JobRecord]. Blocking.
 public record JobLog(PdClient pd) {
   public static final String DIRECTORY = "/cairn/jobs/";
 

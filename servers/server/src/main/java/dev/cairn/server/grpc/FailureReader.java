@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import kvproto.coprocessor.Response;
-// the error's field in kvproto. Immutable.
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.BatchGetResponse;
 import kvproto.kvrpcpb.KeyError;
@@ -19,6 +18,7 @@ import kvproto.kvrpcpb.ScanResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out whether, and why, a response of one RPC reports a failure. The reason is the name of
+/// the error's field in kvproto. Immutable.
 final class FailureReader {
   private static final Failure REFUSED = new Failure(Kind.ERROR, "refused", ByteString.EMPTY);
   private static final Pattern WORD_START = Pattern.compile("(?<=[a-z])(?=[A-Z])");
