@@ -287,7 +287,8 @@ public final class Decimal implements Comparable<Decimal> {
 
   /// The text with [#scale] fractional digits, as a cast to a string gives it.
   public String toFullString() {
-    return (hiddenSign < 0 ? "-" : "") + value().setScale(scale, RoundingMode.DOWN).toPlainString();
+    return (hiddenSign < 0 || signum() < 0 ? "-" : "")
+        + value().abs().setScale(scale, RoundingMode.DOWN).toPlainString();
   }
 
   /// The text with [#resultScale] fractional digits, as a client sees it.

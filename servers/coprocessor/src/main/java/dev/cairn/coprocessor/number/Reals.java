@@ -52,7 +52,7 @@ public final class Reals {
       context.onTruncation(
           SqlException.outOfRange("DECIMAL", text), SqlException.truncated("DECIMAL", text));
     } else if (parsed.loss() == Inexact.Loss.NOT_A_NUMBER) {
-      throw SqlException.truncated("DECIMAL", text);
+      throw SqlException.truncated("DECIMAL", Double.isNaN(value) ? text : "Inf");
     }
     return parsed.value();
   }

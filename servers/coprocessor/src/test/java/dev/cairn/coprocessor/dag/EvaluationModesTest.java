@@ -7,6 +7,7 @@ import static dev.cairn.coprocessor.dag.Plans.call;
 import static dev.cairn.coprocessor.dag.Plans.column;
 import static dev.cairn.coprocessor.dag.Plans.integer;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.coprocessor.type.SqlType;
 import dev.cairn.coprocessor.type.TypeCode;
@@ -188,6 +189,36 @@ class EvaluationModesTest {
     var overflow =
         new Table(BIGINT, TEXT).add(Long.MIN_VALUE + ",$").query(Plans.projection(rowByRow));
     assertThat(overflow.returning(BIGINT).response().getError().getCode()).isEqualTo(1690);
+  }
+
+  /// A `CASE` with a constant condition is replaced by its branch, which gets the `CASE`'s type.
+  @Test
+  void aRegexpWithABinaryResultMatchesInTheCollationOfItsArguments() {
+    var ignoringCase = TEXT.withCollation(45);
+    var exact = TEXT.withCollation(46);
+    var replace =
+        typed(
+            TEXT.withCollation(SqlType.BINARY_COLLATION),
+            ScalarFuncSig.RegexpReplaceSig,
+            column(1),
+            column(2),
+            column(2));
+    assertThat(values(new Table(ignoringCase, ignoringCase).add("Ab,a"), TEXT, replace))
+        .containsExactly("ab");
+    assertThat(values(new Table(exact, exact).add("Ab,a"), TEXT, replace)).containsExactly("Ab");
+    assertThatThrownBy(() -> values(new Table(exact, ignoringCase).add("Ab,a"), TEXT, replace))
+        .hasMessageContaining("collation binary");
+  }
+
+  @Test
+  void theErrorForAnInfiniteDecimalHasNoSign() {
+    var cast =
+        typed(
+            Plans.DECIMAL,
+            ScalarFuncSig.CastRealAsDecimal,
+            typed(DOUBLE, ScalarFuncSig.Degrees, column(1)));
+    var query = new Table(DOUBLE).add("-1e308").query(Plans.projection(cast));
+    assertThat(query.returning(Plans.DECIMAL).response().getError().getMsg()).endsWith("'Inf'");
   }
 
   private static List<String> values(Table table, SqlType type, Expr expr) {

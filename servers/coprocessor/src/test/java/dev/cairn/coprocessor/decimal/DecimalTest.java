@@ -95,4 +95,10 @@ class DecimalTest {
     assertThat(product.negate()).isEqualByComparingTo(Decimal.of(0));
     assertThat(product.abs().toFullString()).startsWith("0.");
   }
+
+  @Test
+  void aNegativeProductJustBeyondItsScaleKeepsItsSignAsText() {
+    assertThat(Decimal.parse("1e-30").multiply(Decimal.parse("-0.02")).toFullString())
+        .isEqualTo("-0." + "0".repeat(31));
+  }
 }

@@ -57,13 +57,11 @@ public final class RegexpFunctions {
   /// @param matchType the position of the match type
   private static Expression compile(
       Call call, EvalType result, int required, int matchType, Body body) {
-    if (call.type().collation() == SqlType.BINARY_COLLATION) {
-      throw RequestException.unsupported("a regular expression in the collation binary");
-    }
-    var patterns = new PatternCache(Collation.ignoresCase(call.type()), call.context().memory());
+
     var checked =
         call.expect(
             result, required, matchType + 1, i -> i < required || i == matchType ? STRING : INT);
+    var patterns = new PatternCache(ignoresCase(checked, required), call.context().memory());
     RowFunction function =
         row -> {
           if (isNullAt(row, PATTERN) || isNullAt(row, matchType)) {
@@ -85,6 +83,20 @@ public final class RegexpFunctions {
     return alwaysChecksPattern(checked, matchType)
         ? checked.withNulls(function)
         : checked.eager(function);
+  }
+
+  /// TiDB pushes down no binary match, but a call that replaces a `CASE` has that one's result
+  /// type. The first `strings` arguments then tell the collation, if they agree.
+  private static boolean ignoresCase(Call call, int strings) {
+    if (call.type().collation() != SqlType.BINARY_COLLATION) {
+      return Collation.ignoresCase(call.type());
+    }
+    var types = call.arguments().stream().limit(strings).map(Expression::type).toList();
+    if (types.stream().anyMatch(type -> type.collation() == SqlType.BINARY_COLLATION)
+        || types.stream().map(Collation::ignoresCase).distinct().count() > 1) {
+      throw RequestException.unsupported("a regular expression in the collation binary");
+    }
+    return Collation.ignoresCase(types.getFirst());
   }
 
   /// TiDB refuses an invalid constant pattern also in rows with a NULL, unless that is a constant.
