@@ -50,6 +50,8 @@
     <test.jvm.args>--add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
     <!-- Less inlining shortens the warm-up, as in the launcher. The modules with long simulations clear this. -->
     <test.jit.args>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6</test.jit.args>
+    <!-- For modules whose tests mostly start servers, where the optimizing compiler costs more than it saves. -->
+    <test.jit.c1>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit.c1>
     <!-- The default test tier, as JUnit tag expressions; the profiles below select the others (docs/internals/testing.md). -->
     <unit.tags>!(full | soak)</unit.tags>
     <it.tags>smoke &amp; !(full | soak)</it.tags>
@@ -258,7 +260,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.args} -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+            <argLine>${test.jvm.args} -XX:+UseSerialGC ${test.jit.c1}</argLine>
             <groups>${it.tags}</groups>
             <systemPropertyVariables>
               <it.seed>${test.seed}</it.seed>

@@ -9,6 +9,7 @@
     <!-- Libraries that no server loads. The launcher adds them for the commands that need them. -->
     <control.groups>org.apache.sshd,org.bouncycastle,io.javaoperatorsdk,io.fabric8,org.yaml,org.snakeyaml,com.fasterxml.jackson.dataformat,io.github.java-diff-utils</control.groups>
     <gateway.groups>com.hivemq,org.eclipse.milo,com.digitalpetri,io.reactivex,com.google.dagger,javax.inject,io.opentelemetry.proto</gateway.groups>
+    <test.jit.args>${test.jit.c1}</test.jit.args>
   </properties>
   <dependencies>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-sim</artifactId></dependency>

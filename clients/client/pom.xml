@@ -7,6 +7,7 @@
   <properties>
     <java.release>${java.client.release}</java.release>
     <docs.phase>package</docs.phase>
+    <test.jit.args>${test.jit.c1}</test.jit.args>
   </properties>
   <dependencies>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-rpc</artifactId></dependency>

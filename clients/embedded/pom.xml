@@ -8,6 +8,7 @@
     <!-- On a JDK before 25, the servers run in a child process. -->
     <java.release>${java.client.release}</java.release>
     <docs.phase>package</docs.phase>
+    <test.jit.args>${test.jit.c1}</test.jit.args>
   </properties>
   <dependencies>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId></dependency>

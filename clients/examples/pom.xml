@@ -8,6 +8,7 @@
     <java.release>${java.client.release}</java.release>
     <!-- The examples print their results. -->
     <errorprone.options>-Xep:SystemOut:OFF</errorprone.options>
+    <test.jit.args>${test.jit.c1}</test.jit.args>
   </properties>
   <dependencies>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId></dependency>
