@@ -1,6 +1,7 @@
 package dev.cairn.engine.replicated;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.CorruptDataException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -144,6 +145,7 @@ public sealed interface RegionError {
   record ServerBusy(String reason, long backoffMillis, long estimatedWaitMillis)
       implements RegionError {
     private static final long CORRUPTION_BACKOFF_MILLIS = 200;
+    private static final long FORMAT_BACKOFF_MILLIS = 500;
 
     /// For a read that met a corrupt file. A retry reaches a healthy replica once PD has moved the
     /// leader.
@@ -151,6 +153,16 @@ public sealed interface RegionError {
       return new ServerBusy(
           "the data file " + corrupt.file() + " of this replica is corrupt",
           CORRUPTION_BACKOFF_MILLIS);
+    }
+
+    /// For a request that needs a format level to which the cluster is still rising.
+    public static ServerBusy awaiting(FormatLevel level) {
+      return new ServerBusy(
+          "waiting for all members to activate format level "
+              + level
+              + "; see cairn ctl format-level",
+          FORMAT_BACKOFF_MILLIS,
+          0);
     }
 
     /// For callers without a wait estimate: uses the backoff as the estimate.

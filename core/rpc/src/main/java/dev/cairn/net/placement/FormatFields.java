@@ -13,12 +13,14 @@ import dev.cairn.base.format.MemberFormat;
 /// 50001 supported, 50002 marked   in Store (PutStore), StoreStats (StoreHeartbeat),
 ///                                 GetMembersResponse (PD's peer port)
 /// 50003 required,  50004 active   in PutStoreResponse, StoreHeartbeatResponse
+/// 50005 target                    in the same two
 /// ```
 public final class FormatFields {
   private static final int SUPPORTED = 50_001;
   private static final int MARKED = 50_002;
   private static final int REQUIRED = 50_003;
   private static final int ACTIVE = 50_004;
+  private static final int TARGET = 50_005;
 
   private FormatFields() {}
 
@@ -38,6 +40,11 @@ public final class FormatFields {
         .build();
   }
 
+  /// The field for the level that the cluster is rising to.
+  public static UnknownFieldSet ofTarget(FormatLevel target) {
+    return UnknownFieldSet.newBuilder().addField(TARGET, field(target)).build();
+  }
+
   /// The member's report in `message`. Throws [IllegalArgumentException] if a level is invalid.
   public static MemberFormat member(Message message) {
     return new MemberFormat(level(message, SUPPORTED), level(message, MARKED));
@@ -46,6 +53,11 @@ public final class FormatFields {
   /// The cluster's levels in `message`. Throws [IllegalArgumentException] if a level is invalid.
   public static ClusterFormat cluster(Message message) {
     return new ClusterFormat(level(message, REQUIRED), level(message, ACTIVE));
+  }
+
+  /// The level that the cluster is rising to. A PD of 850bf2a7 sends only the required one.
+  public static FormatLevel target(Message message) {
+    return level(message, TARGET).max(level(message, REQUIRED));
   }
 
   private static UnknownFieldSet.Field field(FormatLevel level) {

@@ -122,9 +122,11 @@ public final class FunctionRuntime implements AutoCloseable {
     }
     if (!dependencies.formatGate.allows(FormatLevel.LEVEL_3)) {
       done.accept(
-          new CallOutcome.Failed(
-              "functions need format level 3; finish the upgrade, and see cairn ctl format-level",
-              FunctionResult.getDefaultInstance()));
+          dependencies.formatGate.target().includes(FormatLevel.LEVEL_3)
+              ? new CallOutcome.Refused(RegionError.ServerBusy.awaiting(FormatLevel.LEVEL_3))
+              : new CallOutcome.Failed(
+                  "functions need format level 3; finish the upgrade, and see cairn ctl format-level",
+                  FunctionResult.getDefaultInstance()));
       return;
     }
     // Resolved when it runs, so that a repeat finds its receipt even if the function is gone.

@@ -43,18 +43,19 @@ public final class StoreFormat implements AutoCloseable {
 
   /// Blocks until the directory is marked. PD counts a store that has registered as marked, so this
   /// must return before the store accepts Raft messages.
-  void onRegistered(ClusterFormat cluster) {
+  void onRegistered(ClusterFormat cluster, FormatLevel target) {
     directory.mark(cluster.required());
-    activate(cluster);
+    activate(cluster, target);
   }
 
   /// Does not block; a later heartbeat reports the mark.
-  void onHeartbeat(ClusterFormat cluster) {
+  void onHeartbeat(ClusterFormat cluster, FormatLevel target) {
     marker.require(cluster.required());
-    activate(cluster);
+    activate(cluster, target);
   }
 
-  private void activate(ClusterFormat cluster) {
+  private void activate(ClusterFormat cluster, FormatLevel target) {
+    active.setTarget(target);
     var level = cluster.active().min(directory.markedLevel());
     if (active.raise(level)) {
       log.atInfo()

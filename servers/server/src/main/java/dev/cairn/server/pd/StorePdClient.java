@@ -151,7 +151,7 @@ public final class StorePdClient implements PdGateway {
                 listener.onStoreRemoved();
               }
               if (response != null) {
-                format.onHeartbeat(FormatFields.cluster(response));
+                format.onHeartbeat(FormatFields.cluster(response), FormatFields.target(response));
                 updateEntryLimit(response);
               }
               if (response != null && response.hasRecoveryPlan() && listener != null) {
@@ -442,7 +442,7 @@ public final class StorePdClient implements PdGateway {
     var described =
         self.toBuilder().setId(store).mergeUnknownFields(FormatFields.of(format.report()));
     var response = registration.putStore(described.build());
-    format.onRegistered(FormatFields.cluster(response));
+    format.onRegistered(FormatFields.cluster(response), FormatFields.target(response));
     updateEntryLimit(response);
   }
 }

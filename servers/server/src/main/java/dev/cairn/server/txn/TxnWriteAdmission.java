@@ -3,6 +3,7 @@ package dev.cairn.server.txn;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.mvcc.TxnOutcome;
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.command.Command;
@@ -32,17 +33,17 @@ record TxnWriteAdmission(
     void begin(Consumer<TxnOutcome<R>> done);
   }
 
-  /// Returns an error message if the command would write a format that is not active yet.
+  /// Returns an error message if the command needs a format above the target level.
   @Nullable String validateFormat(Command<?> command) {
-    return command.createsSharedLock() && !format.allows(FormatLevel.LEVEL_2)
+    return command.createsSharedLock() && !format.target().includes(FormatLevel.LEVEL_2)
         ? "shared locks need format level 2, but the cluster is at level "
             + format.active()
             + "; upgrade all members and release any hold (see cairn ctl format-level)"
         : null;
   }
 
-  /// Runs `work` for a command if the queue limit and the quota allow it; otherwise completes with
-  /// ServerIsBusy.
+  /// Runs `work` for a command if the format level, the queue limit and the quota allow it;
+  /// otherwise completes with ServerIsBusy.
   ///
   /// @param addsLocks false for a command that only finishes or keeps a transaction's locks. It
   ///   passes the queue limit, since a rejection would block their keys for longer.
@@ -53,6 +54,10 @@ record TxnWriteAdmission(
       long bytes,
       Work<R> work,
       Consumer<TxnOutcome<R>> done) {
+    if (command.createsSharedLock() && !format.allows(FormatLevel.LEVEL_2)) {
+      done.accept(new TxnOutcome.Refused<>(RegionError.ServerBusy.awaiting(FormatLevel.LEVEL_2)));
+      return;
+    }
     long region = context.getRegionId();
     var busy = addsLocks ? queue.check(region, RequestPriority.of(context)) : null;
     if (busy != null) {

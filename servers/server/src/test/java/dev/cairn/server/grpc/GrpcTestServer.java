@@ -8,6 +8,7 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.format.FormatGate;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.base.testing.ManualClock;
 import dev.cairn.base.tso.Timestamps;
@@ -104,6 +105,20 @@ final class GrpcTestServer implements AutoCloseable {
   volatile long detectorTerm;
 
   volatile FormatLevel formatLevel = FormatLevel.SUPPORTED;
+  volatile FormatLevel targetFormatLevel = FormatLevel.LEVEL_1;
+
+  private final FormatGate formatGate =
+      new FormatGate() {
+        @Override
+        public FormatLevel active() {
+          return formatLevel;
+        }
+
+        @Override
+        public FormatLevel target() {
+          return targetFormatLevel.max(formatLevel);
+        }
+      };
 
   volatile boolean hasRoom = true;
   volatile int slowScore = 1;
@@ -143,8 +158,7 @@ final class GrpcTestServer implements AutoCloseable {
             kv, readPool, readPool, new QueueLoad(env.clock(), 2), admission, env.clock());
     var feedback = new HealthFeedbackSource(() -> 1, () -> slowScore);
     var limit = new MaxTsLimit(env.clock(), this::askPd);
-    var txn =
-        new TxnRpcs.Dependencies(transactions, memoryLocks, readPool, limit, () -> formatLevel);
+    var txn = new TxnRpcs.Dependencies(transactions, memoryLocks, readPool, limit, formatGate);
     var rules = new TxnRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX);
     functions =
         new FunctionRuntime(
@@ -153,7 +167,7 @@ final class GrpcTestServer implements AutoCloseable {
                 kv,
                 format,
                 KEY_BYTES_MAX,
-                () -> formatLevel,
+                formatGate,
                 () -> "",
                 unexpected::add,
                 fatal -> unexpected.add(new IllegalStateException(fatal))),

@@ -302,6 +302,18 @@ final class TransactionsTest {
   }
 
   @Test
+  void aSharedLockMayBeRetriedWhileTheFormatLevelRises() {
+    store.formatLevel = FormatLevel.LEVEL_1;
+    store.targetFormatLevel = FormatLevel.SUPPORTED;
+    var response = calls.kvPessimisticLock(shared(10));
+    assertThat(response.getErrorsList()).isEmpty();
+    assertThat(response.getRegionError().getServerIsBusy().getReason()).contains("format level 2");
+    var exclusive = calls.kvPessimisticLock(pessimistic(20, -1));
+    assertThat(exclusive.hasRegionError()).isFalse();
+    assertThat(exclusive.getErrorsList()).isEmpty();
+  }
+
+  @Test
   void aLockScanListsOnlyTheOldHoldersOfASharedLock() {
     for (long startTs : new long[] {30, 10, 20}) {
       assertThat(calls.kvPessimisticLock(shared(startTs)).getErrorsList()).isEmpty();

@@ -9,10 +9,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.client.CairnClient;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.port.FreePorts;
+import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdPeers;
 import dev.cairn.pd.PdServer;
 import dev.cairn.server.StoreServer;
@@ -23,7 +25,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executors;
 import kvproto.metapb.Store;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,12 +89,47 @@ final class FormatLevelTest {
         assertThat(ctl(first, "format-level"))
             .contains("active 1, required 1, hold 1", store.address().toString());
         assertThat(store.formatGate().active()).isEqualTo(LEVEL_1);
+        try (var client = CairnClient.connect(first.clientAddress().toString())) {
+          assertThatThrownBy(() -> client.functions().add("count", 1))
+              .hasMessageContaining("functions need format level 3");
+        }
         var markers = List.of(marker("a"), marker("b"), marker("store"));
         markers.forEach(marker -> assertThat(marker).content().doesNotContain("format-level"));
 
         ctl(first, "format-level release");
         await().atMost(LocalServers.TIMEOUT).until(() -> store.formatGate().allows(SUPPORTED));
         markers.forEach(marker -> assertThat(marker).content().contains(MARK));
+      }
+    }
+  }
+
+  @Test
+  void aFunctionCallWaitsForANewClusterToActivateItsLevel() throws IOException {
+    try (var first = startPd("a", "");
+        var _ = startPd("b", "http://" + first.clientAddress())) {
+      var late = pdConfig("c", "http://" + first.clientAddress());
+      PdServer.start(env, late).close();
+      try (var store = startStore(first);
+          var client =
+              CairnClient.builder(first.clientAddress().toString())
+                  .timeout(LocalServers.TIMEOUT)
+                  .connect();
+          var impatient =
+              CairnClient.builder(first.clientAddress().toString())
+                  .timeout(Duration.ofSeconds(1))
+                  .connect();
+          var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        var sum = threads.submit(() -> client.functions().add("count", 1));
+        await()
+            .atMost(LocalServers.TIMEOUT)
+            .untilAsserted(() ->
+                assertThatThrownBy(() -> impatient.functions().add("other", 1))
+                    .hasMessageContaining("waiting for all members to activate format level 3"));
+        assertThat(store.formatGate().active()).isEqualTo(LEVEL_1);
+
+        try (var _ = PdServer.start(env, late)) {
+          assertThat(sum).succeedsWithin(LocalServers.TIMEOUT).isEqualTo(1L);
+        }
       }
     }
   }
@@ -114,12 +153,14 @@ final class FormatLevelTest {
   }
 
   private PdServer startPd(String name, String join) throws IOException {
+    return PdServer.start(env, pdConfig(name, join));
+  }
+
+  private PdConfig pdConfig(String name, String join) throws IOException {
     var url = FreePorts.nextUrl();
-    return PdServer.start(
-        env,
-        LocalServers.pd(root.resolve(name))
-            .withName(name)
-            .withPeers(new PdPeers(url, url, "", join)));
+    return LocalServers.pd(root.resolve(name))
+        .withName(name)
+        .withPeers(new PdPeers(url, url, "", join));
   }
 
   private StoreServer startStore(PdServer pd) {

@@ -160,6 +160,7 @@ final class StoreHandler {
 
   private UnknownFieldSet clusterFields(long store) {
     return FormatFields.of(formats.levels()).toBuilder()
+        .mergeFrom(FormatFields.ofTarget(formats.target()))
         .mergeFrom(StoreSettingFields.of(driver.lowestMessageLimit(store)))
         .build();
   }

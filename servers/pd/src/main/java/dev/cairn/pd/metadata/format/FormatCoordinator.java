@@ -39,6 +39,7 @@ public final class FormatCoordinator {
   private final Map<Long, MemberFormat> storeReports = new ConcurrentHashMap<>();
   private final Map<Long, MemberFormat> memberReports = new ConcurrentHashMap<>();
   private volatile ClusterFormat levels;
+  private volatile FormatLevel targetLevel;
 
   /// A coordinator for one term of the PD member `self`, whose data is in `directory`.
   public FormatCoordinator(
@@ -49,11 +50,17 @@ public final class FormatCoordinator {
     this.self = self;
     this.directory = directory;
     this.levels = new ClusterFormat(stored.required(), stored.active());
+    this.targetLevel = limitToHold(FormatLevel.SUPPORTED);
   }
 
   /// The durable levels.
   public ClusterFormat levels() {
     return levels;
+  }
+
+  /// The level that the cluster will reach, unless a node that has not reported yet supports less.
+  public FormatLevel target() {
+    return targetLevel;
   }
 
   /// The level at which an administrator holds the cluster, or null.
@@ -141,10 +148,14 @@ public final class FormatCoordinator {
     raiseActive();
   }
 
-  private void raiseRequired() {
-    var supported = lowest(MemberFormat::supported);
+  private FormatLevel limitToHold(FormatLevel level) {
     var hold = hold();
-    var target = hold == null ? supported : supported.min(hold);
+    return hold == null ? level : level.min(hold);
+  }
+
+  private void raiseRequired() {
+    targetLevel = limitToHold(lowest(MemberFormat::supported, FormatLevel.SUPPORTED));
+    var target = limitToHold(lowest(MemberFormat::supported, FormatLevel.LEVEL_1));
     if (!levels.required().includes(target)) {
       meta.apply(new MetaBatch().put(StoredFormatLevels.REQUIRED, target.number()));
       levels = new ClusterFormat(target, levels.active());
@@ -156,7 +167,7 @@ public final class FormatCoordinator {
   }
 
   private void raiseActive() {
-    var target = lowest(MemberFormat::marked).min(levels.required());
+    var target = lowest(MemberFormat::marked, FormatLevel.LEVEL_1).min(levels.required());
     if (!levels.active().includes(target)) {
       meta.apply(new MetaBatch().put(StoredFormatLevels.ACTIVE, target.number()));
       levels = new ClusterFormat(levels.required(), target);
@@ -165,7 +176,7 @@ public final class FormatCoordinator {
   }
 
   /// Level 1 until there is a store, so that a new cluster can be held or given older stores.
-  private FormatLevel lowest(Function<MemberFormat, FormatLevel> level) {
+  private FormatLevel lowest(Function<MemberFormat, FormatLevel> level, FormatLevel ifUnreported) {
     var all = nodes();
     if (all.stream().noneMatch(node -> node.kind() == ClusterNode.Kind.STORE)) {
       return FormatLevel.LEVEL_1;
@@ -173,7 +184,7 @@ public final class FormatCoordinator {
     var lowest = FormatLevel.SUPPORTED;
     for (var node : all) {
       var report = reportOf(node);
-      lowest = lowest.min(report == null ? FormatLevel.LEVEL_1 : level.apply(report));
+      lowest = lowest.min(report == null ? ifUnreported : level.apply(report));
     }
     return lowest;
   }

@@ -98,6 +98,28 @@ final class FormatCoordinatorTest {
   }
 
   @Test
+  void anOldNodeOrAHoldLowersTheTargetButASilentNodeDoesNot() {
+    report(OLD, UPGRADED);
+    formats.tick();
+    assertThat(formats.target()).isEqualTo(LEVEL_1);
+    report(null, UPGRADED);
+    formats.tick();
+    assertThat(formats.target()).isEqualTo(SUPPORTED);
+    formats.holdAt(LEVEL_1);
+    formats.tick();
+    assertThat(formats.target()).isEqualTo(LEVEL_1);
+    assertThat(newTerm().target()).isEqualTo(LEVEL_1);
+  }
+
+  @Test
+  void aStoreThatRegistersBeforeTheBootstrappingOneLearnsTheTarget() {
+    nodes.set(1, new ClusterNode(ClusterNode.Kind.STORE, 7, "bootstrapping"));
+    formats.admitStore(STORE, UPGRADED, () -> new PutStoreResult.Accepted(List.of()));
+    assertThat(formats.levels()).isEqualTo(new ClusterFormat(LEVEL_1, LEVEL_1));
+    assertThat(formats.target()).isEqualTo(SUPPORTED);
+  }
+
+  @Test
   void aDowngradedStoreWithdrawsItsSupport() {
     report(OLD, UPGRADED);
     formats.admitStore(STORE, OLD, () -> new PutStoreResult.Accepted(List.of()));
