@@ -21,7 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
 /// Reads the [ClusterState] from PD and from each server's `/ready`. It uses only routes that
-/// 850bf2a7 has too.
+/// release 0.2 has too.
 record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
   static final String EVICTION = "evict-leader-scheduler";
   static final String RULE_GROUP = "cairn-edge";

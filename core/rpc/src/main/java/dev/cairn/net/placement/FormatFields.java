@@ -55,7 +55,7 @@ public final class FormatFields {
     return new ClusterFormat(level(message, REQUIRED), level(message, ACTIVE));
   }
 
-  /// The level that the cluster is rising to. A PD of 850bf2a7 sends only the required one.
+  /// The level that the cluster is rising to. A PD of release 0.2 sends only the required one.
   public static FormatLevel target(Message message) {
     return level(message, TARGET).max(level(message, REQUIRED));
   }

@@ -5,7 +5,7 @@ import com.google.protobuf.UnknownFieldSet;
 import java.util.OptionalLong;
 
 /// Carries the settings of a store that concern the other stores, as varint fields that kvproto
-/// does not declare. Releases up to 850bf2a7 neither send nor read them.
+/// does not declare. Releases up to 0.2 neither send nor read them.
 ///
 /// ```
 /// 50031 raw format's code, 50032 message limit   in Store (Bootstrap, PutStore), StoreStats

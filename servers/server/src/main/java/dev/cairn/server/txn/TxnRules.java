@@ -124,7 +124,7 @@ public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax)
     return context.getApiVersion() == APIVersion.V2 ? first == 'x' : first == 'm' || first == 't';
   }
 
-  /// PD of releases up to 850bf2a7 detects API V2 by the words "to a store of API V2 takes keys
+  /// PD of releases up to 0.2 detects API V2 by the words "to a store of API V2 takes keys
   /// of", so they must not change.
   private static String invalidKeyMessage(String command, Context context, byte[] key) {
     return command

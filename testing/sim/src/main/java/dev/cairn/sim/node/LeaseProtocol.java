@@ -7,10 +7,10 @@ import dev.cairn.raft.Message;
 /// code, with the lease in their messages rewritten.
 enum LeaseProtocol {
   CURRENT,
-  /// As a store of 850bf2a7: it announces its lease, but takes it without a promise and withholds
+  /// As a store of release 0.2: it announces its lease, but takes it without a promise and withholds
   /// its vote only for its own election timeout.
   WITHOUT_PROMISES,
-  /// As a store of 78ff326, or a PD member of either release.
+  /// As a store of release 0.1, or a PD member of 0.1 or 0.2.
   UNANNOUNCED,
   /// [Mutant#LEASE_NOT_AWAITED].
   UNDERSTATED,

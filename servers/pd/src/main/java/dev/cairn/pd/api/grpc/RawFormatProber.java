@@ -10,7 +10,7 @@ import kvproto.debugpb.DebugGrpc;
 import kvproto.debugpb.GetStoreInfoRequest;
 import kvproto.debugpb.GetStoreInfoResponse;
 
-/// Asks a store for its raw format, which releases up to 850bf2a7 do not report to PD. Thread-safe.
+/// Asks a store for its raw format, which releases up to 0.2 do not report to PD. Thread-safe.
 public final class RawFormatProber {
   private final ChannelPool channels;
 
