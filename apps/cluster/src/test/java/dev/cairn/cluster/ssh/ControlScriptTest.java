@@ -1,0 +1,155 @@
+package dev.cairn.cluster.ssh;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The commands of `control.sh` that can stop a server or lose its data.
+final class ControlScriptTest {
+  private static final int REFUSED = 3;
+
+  @TempDir private Path root;
+
+  @AutoClose("stopAll")
+  private ScriptHost host;
+
+  private Path store;
+
+  @BeforeEach
+  void install() throws IOException {
+    host = new ScriptHost(root);
+    store = host.install("STORE", "s0");
+  }
+
+  @Test
+  void aStopAsksTheServerToExitAndWaitsForIt() throws IOException {
+    host.install("STORE", "other");
+    host.start("other");
+    host.start("s0");
+    Files.createFile(store.resolve("slow"));
+
+    host.succeed("stop", "s0");
+    host.awaitEvents("s0", "start", "term");
+    assertThat(host.state("s0")).isEqualTo("STOPPING");
+
+    Files.delete(store.resolve("slow"));
+    host.awaitState("s0", "STOPPED");
+    assertThat(host.events("s0")).containsExactly("start", "term");
+    assertThat(store.resolve("data/CAIRN")).exists();
+    assertThat(host.state("other")).isEqualTo("RUNNING");
+  }
+
+  @Test
+  void aServerThatDoesNotExitIsKilled() throws IOException {
+    host.start("s0");
+    Files.createFile(store.resolve("slow"));
+    host.skipSleeps();
+
+    host.succeed("stop", "s0");
+
+    host.awaitState("s0", "STOPPED");
+  }
+
+  @Test
+  void aRemovalWaitsForTheExitAndKeepsTheFiles() throws IOException {
+    host.start("s0");
+    Files.createFile(store.resolve("slow"));
+
+    var retire = host.launch("retire", "s0");
+    ScriptHost.awaiting().until(() -> !retire.isAlive() || host.events("s0").contains("term"));
+    assertThat(host.state("s0")).isEqualTo("STOPPING");
+
+    Files.delete(store.resolve("slow"));
+    assertThat(retire.onExit().join().exitValue()).isZero();
+    assertThat(host.state("s0")).isEqualTo("not installed");
+    try (var removed = Files.list(root.resolve("removed"))) {
+      assertThat(removed).singleElement().matches(kept -> Files.exists(kept.resolve("data/CAIRN")));
+    }
+  }
+
+  @Test
+  void aServerThatHasLostItsDataStartsOnlyOnceItIsBack() throws IOException {
+    host.start("s0");
+    host.succeed("stop", "s0");
+    host.awaitState("s0", "STOPPED");
+    Files.move(store.resolve("data"), root.resolve("unmounted"));
+
+    host.succeed("start", "s0");
+    ScriptHost.awaiting()
+        .until(() -> host.state("s0").contains("lost its data") || host.events("s0").size() > 2);
+    assertThat(host.state("s0")).startsWith("FAILING");
+    assertThat(store.resolve("data")).doesNotExist();
+
+    Files.move(root.resolve("unmounted"), store.resolve("data"));
+    host.awaitEvents("s0", "start", "term", "start");
+    assertThat(host.state("s0")).isEqualTo("RUNNING");
+  }
+
+  @Test
+  void onlyARemovedPdMemberStaysDownAfterItExits() throws IOException {
+    var pd = host.install("PD", "pd0");
+    host.start("pd0");
+    host.start("s0");
+
+    Files.writeString(store.resolve("exit"), "0\n");
+    Files.writeString(pd.resolve("exit"), "1\n");
+    host.awaitEvents("s0", "start", "start");
+    host.awaitEvents("pd0", "start", "start");
+
+    Files.writeString(pd.resolve("exit"), "0\n");
+    host.awaitState("pd0", "STOPPED");
+    assertThat(pd.resolve("enabled")).doesNotExist();
+  }
+
+  @Test
+  void aSecondStartLeavesTheRunningServerAlone() throws IOException {
+    host.start("s0");
+    var pid = Files.readString(store.resolve("pid"));
+
+    host.succeed("start", "s0");
+
+    assertThat(store.resolve("pid")).hasContent(pid);
+    assertThat(host.events("s0")).containsExactly("start");
+  }
+
+  @Test
+  void aBootStartsOnlyTheServersThatShouldRun() throws IOException {
+    host.install("STORE", "stopped");
+    Files.createFile(store.resolve("enabled"));
+
+    host.succeed("boot");
+
+    host.awaitEvents("s0", "start");
+    assertThat(host.state("stopped")).isEqualTo("STOPPED");
+  }
+
+  @Test
+  void theLockIsHeldUntilTheInputOfItsHolderEnds() throws IOException {
+    var holder = host.launch("lock");
+    try (var _ = holder.getOutputStream()) {
+      assertThat(holder.inputReader(UTF_8).readLine()).isEqualTo("locked");
+      var second = host.run("", "lock");
+      assertThat(second.status()).isEqualTo(REFUSED);
+      assertThat(second.output()).startsWith("another 'cairn cluster' command holds");
+    }
+    holder.onExit().join();
+
+    assertThat(host.succeed("lock")).isEqualTo("locked\n");
+  }
+
+  @Test
+  void aWriteWhoseInputEndsEarlyKeepsTheOldFile() throws IOException {
+    assertThat(host.run("whole", "write", "servers/s0/file", "5").status()).isZero();
+
+    assertThat(host.run("par", "write", "servers/s0/file", "7").status()).isNotZero();
+
+    assertThat(store.resolve("file")).hasContent("whole");
+  }
+}
