@@ -1,7 +1,7 @@
 package dev.cairn.it.tidb.random;
 
 import dev.cairn.it.tidb.sql.Outcome;
-import dev.cairn.it.tidb.sql.SqlSession;
+import dev.cairn.it.tidb.sql.StatementRunner;
 
 /// A generated statement, whose result does not depend on the plan or on the order of evaluation.
 ///
@@ -35,11 +35,11 @@ public record Query(
   }
 
   /// Runs the statement with its settings, and leaves the data unchanged.
-  public Outcome run(SqlSession session) {
+  public Outcome run(StatementRunner session) {
     return run(session, sql());
   }
 
-  Outcome run(SqlSession session, String sql) {
+  Outcome run(StatementRunner session, String sql) {
     session.run("SET " + settings);
     if (shape.startsWith("SELECT")) {
       var outcome = session.attempt(sql);

@@ -1,6 +1,5 @@
 package dev.cairn.it.tidb.random;
 
-import dev.cairn.it.tidb.random.Comparison.Verdict;
 import dev.cairn.it.tidb.sql.SqlSession;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -16,10 +15,14 @@ import java.util.regex.Pattern;
 /// | `it.tidb.explain` | `MISMATCH` | a regular expression for the verdicts to reduce and show |
 /// | `it.tidb.quick` | false | finds the same mismatches sooner, but counts `BOTH_STORES_DIFFER` as `SAME` |
 public final class RandomQueries {
-  public static final int COUNT = Integer.getInteger("it.tidb.queries", 20_000);
+  private static final int DEFAULT_COUNT = 20_000;
+  private static final String ALL_FAMILIES = ".*";
+
+  public static final int COUNT = Integer.getInteger("it.tidb.queries", DEFAULT_COUNT);
 
   private static final long SEED = Long.getLong("it.seed", 1);
   private static final long DATA_SEED = Long.getLong("it.tidb.data-seed", SEED);
+  private static final String FAMILIES = System.getProperty("it.tidb.families", ALL_FAMILIES);
   private static final int EXPLAIN_EVERY = 10;
 
   private final SqlSession cairn;
@@ -47,6 +50,15 @@ public final class RandomQueries {
     }
   }
 
+  /// Whether this run has the queries and rows that the list of [Exemptions] is for.
+  public static boolean hasDefaultOptions() {
+    return SEED == 1
+        && DATA_SEED == 1
+        && COUNT == DEFAULT_COUNT
+        && FAMILIES.equals(ALL_FAMILIES)
+        && !Comparison.IS_QUICK;
+  }
+
   /// Selects the database of the random queries, after creating it if it is not complete.
   public static void prepare(SqlSession session) {
     var database = "random_" + DATA_SEED;
@@ -63,17 +75,14 @@ public final class RandomQueries {
   public Report run() {
     prepare(cairn);
     prepare(reference);
-    var generator = new QueryGenerator(SEED, System.getProperty("it.tidb.families", ".*"));
+    var generator = new QueryGenerator(SEED, FAMILIES);
     var shown = System.getProperty("it.tidb.explain", Verdict.MISMATCH.name());
     var reducer = new Reducer(cairn, reference);
+    var rowByRow = new RowByRow(cairn, reference);
     for (int i = 0; i < COUNT; i++) {
       var query = generator.next();
       var comparison = Comparison.of(query, cairn, reference);
-      var verdict =
-          comparison.verdict() == Verdict.MISMATCH
-                  && new RowByRow(cairn, reference).explains(comparison)
-              ? Verdict.ERROR_OF_ANOTHER_ROW
-              : comparison.verdict();
+      var verdict = rowByRow.verdict(comparison);
       report.count(comparison, verdict);
       if (verdict.name().matches(shown)) {
         var reduced = reducer.smallestTerm(comparison);

@@ -1,6 +1,5 @@
 package dev.cairn.it.tidb.random;
 
-import dev.cairn.it.tidb.random.Comparison.Verdict;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,13 +13,15 @@ public final class Report {
   private final Map<Verdict, Integer> verdicts = new EnumMap<>(Verdict.class);
   private final Map<String, Integer> differences = new TreeMap<>();
   private final Map<String, String> examples = new TreeMap<>();
+  private final Exemptions exemptions = new Exemptions();
   private int errors;
   private int explained;
   private int pushedDown;
 
   synchronized void count(Comparison comparison, Verdict verdict) {
     verdicts.merge(verdict, 1, Integer::sum);
-    errors += comparison.unistore().failed() ? 1 : 0;
+    exemptions.add(comparison.query(), verdict);
+    errors += comparison.references().unistore().failed() ? 1 : 0;
   }
 
   synchronized void countPlan(boolean isPushedDown) {
@@ -35,9 +36,14 @@ public final class Report {
     }
   }
 
-  /// The number of queries in which Cairn agrees with neither unistore nor TiDB's own evaluation.
+  /// The number of queries whose outcome on Cairn is none that the references allow.
   public synchronized int mismatches() {
     return verdicts.getOrDefault(Verdict.MISMATCH, 0);
+  }
+
+  /// The queries that passed by an exemption, for use after the run.
+  public Exemptions exemptions() {
+    return exemptions;
   }
 
   /// The number of queries that fail on the reference.

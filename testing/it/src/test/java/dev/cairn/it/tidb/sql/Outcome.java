@@ -7,6 +7,7 @@ import java.util.List;
 /// @param errorCode 0 for success
 public record Outcome(List<String> rows, int errorCode, String message) {
   private static final int UNKNOWN_ERROR = 1105;
+  private static final int FIRST_STORAGE_ERROR = 9000;
   private static final String REGEXP_ERROR = "' from regexp";
 
   /// The same outcome with its rows sorted, for a query whose order is not defined.
@@ -16,6 +17,12 @@ public record Outcome(List<String> rows, int errorCode, String message) {
 
   public boolean failed() {
     return errorCode != 0;
+  }
+
+  /// Whether the error has a code of its own, and is about the statement. A store's internal errors
+  /// and refusals have the code 1105, and an unreachable store gives one from 9000 up.
+  public boolean isSqlError() {
+    return failed() && errorCode != UNKNOWN_ERROR && errorCode < FIRST_STORAGE_ERROR;
   }
 
   /// Whether both have the same rows or the same error. The code 1105 says nothing about the cause,
@@ -33,8 +40,8 @@ public record Outcome(List<String> rows, int errorCode, String message) {
     return message.equals(other.message)
         || (message.endsWith(REGEXP_ERROR)
             && (other.message.endsWith(REGEXP_ERROR)
-                || message.contains(other.message)
-                || message.contains(":" + other.errorCode + "]")));
+                || (!other.message.isEmpty() && message.contains(other.message))
+                || (other.isSqlError() && message.contains(":" + other.errorCode + "]"))));
   }
 
   /// The error, or the first rows that the other outcome lacks.

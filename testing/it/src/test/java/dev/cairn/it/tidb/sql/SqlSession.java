@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /// A connection to a TiDB on loopback. Not thread-safe.
-public final class SqlSession implements AutoCloseable {
+public final class SqlSession implements StatementRunner, AutoCloseable {
   private static final String OPTIONS =
       "&jdbcCompliantTruncation=false&tinyInt1isBit=false&socketTimeout=900000";
 
@@ -44,17 +44,7 @@ public final class SqlSession implements AutoCloseable {
     run("USE " + database);
   }
 
-  /// Runs a statement that must succeed, and returns its rows.
-  public List<String> run(String sql) {
-    var outcome = attempt(sql);
-    if (outcome.failed()) {
-      throw new AssertionError(
-          "error " + outcome.errorCode() + ": " + outcome.message() + "\nin: " + sql);
-    }
-    return outcome.rows();
-  }
-
-  /// Runs a statement that may fail. Columns are joined by `|`; a write returns its row count.
+  @Override
   public Outcome attempt(String sql) {
     try (var statement = connection.createStatement()) {
       statement.setEscapeProcessing(false);
