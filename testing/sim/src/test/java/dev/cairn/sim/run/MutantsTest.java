@@ -5,24 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.sim.fault.FaultKind;
 import dev.cairn.sim.node.ClusterTopology;
 import dev.cairn.sim.node.Mutant;
+import dev.cairn.sim.node.Violation;
 import dev.cairn.sim.workload.WorkloadKind;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks that the simulator detects every mutant. docs/internals/testing.md lists how soon.
+/// Checks that the simulator detects every mutant, by an invariant that [Detector] names for it.
 @ExtendWith(QuietLogsExtension.class)
 final class MutantsTest {
   private static final Logger log = LoggerFactory.getLogger(MutantsTest.class);
@@ -100,6 +103,27 @@ final class MutantsTest {
     };
   }
 
+  /// The seed at which the search starts, because it is known to detect the mutant. It only saves
+  /// time: if it stops detecting, the search goes on through all seeds of the bound.
+  private static int firstSeed(Mutant mutant) {
+    return switch (mutant) {
+      case ETCD_BEFORE_QUORUM,
+          WATCH_FORGETS,
+          ETCD_LEASE_SHORT,
+          COMMIT_TOO_EARLY,
+          ROLLBACK_LOST,
+          READ_WITHOUT_LOCK,
+          CONFIRM_BEFORE_READ,
+          UNDETERMINED_AS_STALE ->
+          2;
+      case PROMISE_ASSUMED, TSO_RESET, NEVER_WAKES, GUARD_NOT_ASKED, TRANSFER_WAITS_FOR_LEADER -> 3;
+      case INGEST_WITHOUT_FILE -> 5;
+      case LOCKS_LEFT_BEHIND -> 6;
+      case OWN_TIMEOUT_ONLY, ETCD_WITHOUT_LEASE -> 7;
+      default -> 1;
+    };
+  }
+
   private static SimulationSettings scenario(Mutant mutant) {
     var settings = SimulationSettings.of(1).with(mutant);
     if (mutant == Mutant.NEVER_WAKES) {
@@ -139,15 +163,7 @@ final class MutantsTest {
   }
 
   private static void assertDetected(Mutant mutant) {
-    var bound = bound(mutant);
-    var settings = scenario(mutant).with(bound.faults());
-    var failed =
-        LongStream.rangeClosed(1, bound.seeds())
-            .mapToObj(seed -> Simulation.run(settings.with(seed), null))
-            .filter(run -> run.violation().isPresent())
-            .findFirst();
-    assertThat(failed).as("%s within %d seeds", mutant, bound.seeds()).isPresent();
-    var result = failed.get();
+    var result = search(mutant);
     log.info(
         "{} is detected by seed {}: {}",
         mutant.label(),
@@ -159,6 +175,41 @@ final class MutantsTest {
       SimulationAssertions.assertNoViolation(Simulation.run(control, null));
       cleanRuns.add(control);
     }
+  }
+
+  /// The first run in which one of the mutant's invariants is violated.
+  private static SimulationResult search(Mutant mutant) {
+    var bound = bound(mutant);
+    var settings = scenario(mutant).with(bound.faults());
+    var others = new ArrayList<String>();
+    for (int tried = 0; tried < bound.seeds(); tried++) {
+      long seed = (firstSeed(mutant) - 1L + tried) % bound.seeds() + 1;
+      var result = Simulation.run(settings.with(seed), null);
+      var violation = result.violation();
+      if (violation.filter(found -> Detector.detects(mutant, found)).isPresent()) {
+        return result;
+      }
+      violation.ifPresent(
+          found -> others.add(seed + ": " + found.invariant() + ": " + found.description()));
+    }
+    throw new AssertionError(
+        "%s is not caught by %s within %d seeds; other violations, by seed: %s"
+            .formatted(mutant, Detector.of(mutant), bound.seeds(), others));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+  void aMereCrashDetectsNoMutant(Mutant mutant) {
+    assertThat(List.of(Detector.STORE_FAILURE, "no unexpected exception"))
+        .map(invariant -> new Violation(invariant, "store1: NullPointerException", List.of()))
+        .noneMatch(crash -> Detector.detects(mutant, crash));
+  }
+
+  @Test
+  void anotherMutantsInvariantDoesNotCount() {
+    var overlap = new Violation("leases never overlap", "two stores hold a lease", List.of());
+    assertThat(Detector.detects(Mutant.LEASE_TOO_LONG, overlap)).isTrue();
+    assertThat(Detector.detects(Mutant.ACK_BEFORE_QUORUM, overlap)).isFalse();
   }
 
   @Test
