@@ -14,10 +14,30 @@
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
-    <!-- Brings the product modules onto the class path of the architecture tests. -->
-    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-embedded</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-sim</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-tools</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-mvcc</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId><scope>test</scope></dependency>
+    <!-- The architecture tests read every module's target/classes. These entries make Maven build all modules first; with the type pom, they add no classes. -->
+    <dependency>
+      <groupId>dev.cairn</groupId><artifactId>cairn-cli</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.cairn</groupId><artifactId>cairn-spring-boot-starter</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.cairn</groupId><artifactId>cairn-examples</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.cairn</groupId><artifactId>cairn-benchmarks</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.cairn</groupId><artifactId>cairn-runner</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>

@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /// Checks that time, randomness, threads and files come only from `base.env`, so that the simulator
@@ -41,48 +42,71 @@ final class EnvironmentAccessTest {
           "java.util.UUID", Set.of("randomUUID"),
           "java.nio.channels.FileChannel", Set.of("open"));
 
+  private static final Exemptions EXEMPT =
+      Exemptions.of(
+          // The system's implementations of the interfaces.
+          "base.env",
+          // The command line side of backup and restore, which never runs in the simulator.
+          "backup.cluster",
+          // These talk to real clusters and never run in the simulator.
+          "cli",
+          "tools",
+          "embedded",
+          "net.http",
+          "net.proxy",
+          "client.internal",
+          "benchmarks",
+          // The profiler measures the real process in real time.
+          "net.debug",
+          // Contract test suites start their own threads.
+          "testkit.contract",
+          // These drive real servers and keep their certificates. The planner is not exempt.
+          "cluster.cert",
+          "cluster.control",
+          "cluster.ssh",
+          "operator",
+          // The gateway is a client process. It stamps readings, waits and reads secrets for real.
+          "gateway.Reconnector",
+          "gateway.mapping.Reading",
+          "gateway.mapping.TopicRule",
+          "gateway.source.OpcuaSource",
+          "gateway.source.SecretFile",
+          "gateway.storage.ReadingWriter",
+          "gateway.storage.Retention",
+          "gateway.storage.Tally",
+          // The examples are written as an application would be.
+          "examples",
+          // The test runner starts and times JVMs.
+          "runner");
+
+  /// Nonces and tokens cannot come from a source that may be seeded.
+  private static final Exemptions MAY_USE_SECURE_RANDOM =
+      Exemptions.of("backup.storage.BackupCipher", "net.placement.StoreToken");
+
   private static ArchRule rule(String root) {
-    var environment =
-        new DescribedPredicate<JavaAccess<?>>("the system's clock, randomness, threads or files") {
-          @Override
-          public boolean test(JavaAccess<?> access) {
-            String owner = access.getTargetOwner().getName();
-            String name = access.getTarget().getName();
-            // Nonces and tokens cannot come from a source that may be seeded.
-            if (owner.equals("java.security.SecureRandom")
-                && Set.of(root + ".backup.storage.BackupCipher", root + ".net.placement.StoreToken")
-                    .contains(access.getOriginOwner().getName())) {
-              return false;
-            }
-            return TYPES.contains(owner)
-                || access.getTarget().getFullName().equals("java.util.Random.<init>()")
-                || CALLS.getOrDefault(owner, Set.of()).contains(name)
-                || (owner.startsWith("java.time.") && readsTheClock(access.getTarget()));
-          }
-        };
+    var mustBeSeeded = MAY_USE_SECURE_RANDOM.othersUnder(root);
     return noClasses()
-        .that()
-        .resideInAPackage(root + "..")
-        .and()
-        .resideOutsideOfPackages(
-            root + ".base.env..",
-            root + ".cli..",
-            // The command line side of backup and restore, which never runs in the simulator.
-            root + ".backup.cluster..",
-            // These talk to real clusters and never run in the simulator.
-            root + ".tools..",
-            root + ".embedded..",
-            root + ".net.http..",
-            root + ".net.proxy..",
-            root + ".client.internal..",
-            root + ".it..",
-            root + ".benchmarks..",
-            // The profiler measures the real process in real time.
-            root + ".net.debug..",
-            // Contract test suites start their own threads.
-            root + ".testkit.contract..")
+        .that(EXEMPT.othersUnder(root))
         .should()
-        .accessTargetWhere(environment);
+        .accessTargetWhere(
+            DescribedPredicate.<JavaAccess<?>>describe(
+                "the system's clock, randomness, threads or files",
+                access ->
+                    usesTheSystem(access)
+                        && (!usesSecureRandom(access)
+                            || mustBeSeeded.test(access.getOriginOwner()))));
+  }
+
+  private static boolean usesTheSystem(JavaAccess<?> access) {
+    String owner = access.getTargetOwner().getName();
+    return TYPES.contains(owner)
+        || access.getTarget().getFullName().equals("java.util.Random.<init>()")
+        || CALLS.getOrDefault(owner, Set.of()).contains(access.getTarget().getName())
+        || (owner.startsWith("java.time.") && readsTheClock(access.getTarget()));
+  }
+
+  private static boolean usesSecureRandom(JavaAccess<?> access) {
+    return access.getTargetOwner().getName().equals("java.security.SecureRandom");
   }
 
   private static boolean readsTheClock(AccessTarget target) {
@@ -92,6 +116,19 @@ final class EnvironmentAccessTest {
   @Test
   void timeRandomnessThreadsAndFilesComeOnlyFromBaseEnv() {
     ArchitectureClasses.checkProduct(rule(ArchitectureClasses.ROOT));
+  }
+
+  @Test
+  void noExemptionIsStale() {
+    assertNoneIsStale(EXEMPT, EnvironmentAccessTest::usesTheSystem);
+    assertNoneIsStale(MAY_USE_SECURE_RANDOM, EnvironmentAccessTest::usesSecureRandom);
+  }
+
+  private static void assertNoneIsStale(Exemptions exemptions, Predicate<JavaAccess<?>> forbidden) {
+    exemptions.assertNoneIsStale(
+        ArchitectureClasses.ROOT,
+        ArchitectureClasses.product(),
+        type -> type.getAccessesFromSelf().stream().anyMatch(forbidden));
   }
 
   @Test

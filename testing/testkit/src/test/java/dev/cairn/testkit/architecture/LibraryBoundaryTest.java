@@ -1,73 +1,84 @@
 package dev.cairn.testkit.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
-import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Checks that RocksDB, gRPC and protobuf types are used only in the packages that adapt them.
 final class LibraryBoundaryTest {
-  private static final String ROCKSDB = "org.rocksdb..";
-  private static final String GRPC = "io.grpc..";
-  private static final String[] PROTOBUF = {"kvproto..", "com.google.protobuf.."};
+  private static final List<Library> LIBRARIES =
+      List.of(
+          new Library(resideInAnyPackage("org.rocksdb.."), Exemptions.of("engine.rocks")),
+          new Library(
+              resideInAnyPackage("io.grpc.."),
+              Exemptions.of(
+                  "net",
+                  "multiraft.transport.grpc",
+                  "server.grpc",
+                  "pd.api.grpc",
+                  "backup.cluster",
+                  "client",
+                  "tools",
+                  "cli",
+                  // OTLP is a gRPC service.
+                  "gateway.source.OtlpSource")),
+          new Library(
+              resideInAnyPackage("kvproto..", "com.google.protobuf.."),
+              Exemptions.of(
+                  "engine.metapb",
+                  "net",
+                  "multiraft.transport.grpc",
+                  "mvcc",
+                  "store",
+                  "pd",
+                  "dashboard",
+                  "coprocessor",
+                  "client",
+                  "cdc",
+                  "functions",
+                  "backup",
+                  "server",
+                  "tools",
+                  "cli",
+                  "embedded",
+                  "sim",
+                  "benchmarks",
+                  // It reads the log backup's status, which `backup.cluster` returns as a message.
+                  "cluster.control.Controller",
+                  // OTLP's messages are protobuf.
+                  "gateway.source.OtlpReadings",
+                  // These join a large scrape from ByteStrings, without copying it.
+                  "gateway.Gateway",
+                  "gateway.storage.LatestValues")));
 
-  private static ArchRule rule(String root) {
-    return CompositeArchRule.of(only(root, "RocksDB", new String[] {ROCKSDB}, "engine.rocks.."))
-        .and(
-            only(
-                root,
-                "gRPC",
-                new String[] {GRPC},
-                "net..",
-                "multiraft.transport.grpc..",
-                "server.grpc..",
-                "pd.api.grpc..",
-                "backup.cluster..",
-                "client..",
-                "tools..",
-                "cli.."))
-        .and(
-            only(
-                root,
-                "protobuf types",
-                PROTOBUF,
-                "engine.metapb..",
-                "net..",
-                "multiraft.transport.grpc..",
-                "mvcc..",
-                "store..",
-                "pd..",
-                "dashboard..",
-                "coprocessor..",
-                "client..",
-                "cdc..",
-                "functions..",
-                "backup..",
-                "server..",
-                "tools..",
-                "cli..",
-                "embedded..",
-                "sim..",
-                "testkit..",
-                "it..",
-                "benchmarks.."));
+  private record Library(DescribedPredicate<JavaClass> types, Exemptions users) {
+    ArchRule rule(String root) {
+      return noClasses().that(users.othersUnder(root)).should().dependOnClassesThat(types);
+    }
+
+    boolean isUsedBy(JavaClass user) {
+      return user.getDirectDependenciesFromSelf().stream()
+          .anyMatch(dependency -> types.test(dependency.getTargetClass()));
+    }
   }
 
-  private static ArchRule only(String root, String what, String[] library, String... packages) {
-    String[] allowed =
-        Arrays.stream(packages).map(name -> root + "." + name).toArray(String[]::new);
-    return noClasses()
-        .that()
-        .resideInAPackage(root + "..")
-        .and()
-        .resideOutsideOfPackages(allowed)
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage(library)
-        .as(what + " only in " + String.join(", ", packages));
+  private static ArchRule rule(String root) {
+    return CompositeArchRule.of(LIBRARIES.stream().map(library -> library.rule(root)).toList());
+  }
+
+  @Test
+  void everyListedPackageUsesItsLibrary() {
+    var classes = ArchitectureClasses.product();
+    assertThat(LIBRARIES)
+        .allSatisfy(library ->
+            library.users.assertNoneIsStale(ArchitectureClasses.ROOT, classes, library::isUsedBy));
   }
 
   @Test

@@ -9,8 +9,9 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -19,19 +20,14 @@ import org.junit.jupiter.api.Test;
 
 /// Checks that each module uses only the modules that the table allows.
 final class ModuleDependencyTest {
-  private static final String[] SERVER = {
-    "base",
-    "raft",
-    "engine",
-    "net",
-    "multiraft",
-    "mvcc",
-    "store",
-    "coprocessor",
-    "cdc",
-    "functions",
-    "backup"
-  };
+  /// The packages whose module is not the first part of their name.
+  private static final Map<String, String> MODULE_OF_PACKAGE =
+      Map.of(
+          "net.channel", "rpc",
+          "net.placement", "rpc",
+          "net.tls", "rpc",
+          "net.txn", "rpc",
+          "spring", "spring-boot-starter");
 
   /// The modules that each module may use. Generated code is covered by [LibraryBoundaryTest].
   private static final Map<String, Set<String>> TABLE = table();
@@ -41,31 +37,37 @@ final class ModuleDependencyTest {
     table.put("base", Set.of());
     table.put("raft", Set.of());
     table.put("engine", Set.of("base"));
-    table.put("net", Set.of("base"));
-    table.put("multiraft", Set.of("raft", "engine", "net", "base"));
+    table.put("rpc", Set.of("base"));
+    table.put("net", Set.of("rpc", "base"));
+    table.put("multiraft", Set.of("raft", "engine", "net", "rpc", "base"));
     table.put("mvcc", Set.of("engine", "base"));
     table.put("store", Set.of("multiraft", "raft", "engine", "base"));
-    table.put("pd", Set.of("multiraft", "raft", "engine", "net", "base"));
-    table.put("dashboard", Set.of("pd", "engine", "net", "base"));
+    table.put("pd", Set.of("multiraft", "raft", "engine", "net", "rpc", "base"));
+    table.put("dashboard", Set.of("pd", "engine", "net", "rpc", "base"));
     table.put("coprocessor", Set.of("mvcc", "engine", "base"));
-    table.put("client", Set.of("net", "base"));
+    table.put("client", Set.of("rpc", "base"));
     table.put("functions", Set.of("engine", "base"));
     table.put("cdc", Set.of("store", "mvcc", "engine", "base"));
-    table.put("backup", Set.of("store", "mvcc", "client", "engine", "net", "base"));
-    table.put("server", Set.of(SERVER));
+    table.put("backup", Set.of("store", "mvcc", "client", "engine", "net", "rpc", "base"));
+    var server = new TreeSet<>(table.keySet());
+    server.removeAll(Set.of("pd", "dashboard", "client"));
+    table.put("server", server);
     var all = new ArrayList<>(table.keySet());
     table.put("embedded", Set.copyOf(all));
     table.put("sim", Set.copyOf(all));
-    table.put("testkit", Set.copyOf(all));
+    table.put("testkit", Set.of("store", "multiraft", "raft", "engine", "base"));
     // Only the consistency check may use the last three, see below.
-    table.put("tools", Set.of("client", "net", "base", "server", "store", "engine"));
-    all.add("embedded");
-    all.add("sim");
-    all.add("tools");
-    table.put("cli", Set.copyOf(all));
-    all.add("cli");
-    table.put("it", Set.copyOf(all));
+    table.put("tools", Set.of("client", "net", "rpc", "base", "server", "store", "engine"));
+    table.put("cluster", Set.of("tools", "backup", "client", "net", "rpc", "base"));
+    table.put("operator", Set.of("cluster", "tools", "backup", "client", "net", "rpc", "base"));
+    table.put("gateway", Set.of("client", "net", "rpc", "base"));
+    table.put("spring-boot-starter", Set.of("client", "base"));
+    table.put("examples", Set.of("client", "base"));
+    table.put("runner", Set.of());
+    all.addAll(List.of("embedded", "tools"));
     table.put("benchmarks", Set.copyOf(all));
+    all.addAll(List.of("sim", "cluster", "operator", "gateway"));
+    table.put("cli", Set.copyOf(all));
     return table;
   }
 
@@ -110,7 +112,14 @@ final class ModuleDependencyTest {
 
   private static String module(String root, JavaClass owner) {
     String below = owner.getPackageName().substring(root.length());
-    return below.isEmpty() ? "" : below.substring(1).split("\\.", -1)[0];
+    if (below.isEmpty()) {
+      return "";
+    }
+    var parts = below.substring(1).split("\\.", -1);
+    String module = MODULE_OF_PACKAGE.getOrDefault(parts[0], parts[0]);
+    return parts.length == 1
+        ? module
+        : MODULE_OF_PACKAGE.getOrDefault(parts[0] + "." + parts[1], module);
   }
 
   @Test
@@ -154,29 +163,41 @@ final class ModuleDependencyTest {
   }
 
   @Test
-  void allModulesExceptCliAreChecked() {
-    var seen = new TreeSet<String>();
-    ArchitectureClasses.PRODUCT.forEach(
-        javaClass -> seen.add(module(ArchitectureClasses.ROOT, javaClass)));
-    assertThat(seen)
-        .containsAll(
-            Arrays.asList(
-                "base",
-                "raft",
-                "engine",
-                "net",
-                "multiraft",
-                "mvcc",
-                "backup",
-                "store",
-                "pd",
-                "dashboard",
-                "server",
-                "client",
-                "embedded",
-                "sim",
-                "tools",
-                "testkit"));
+  void theTableHasExactlyTheModulesOfTheRootPomThatHaveMainCode() {
+    assertThat(MavenModule.withMainCode())
+        .extracting(MavenModule::name)
+        .containsExactlyInAnyOrderElementsOf(TABLE.keySet());
+  }
+
+  /// The rules select classes by package, so they would miss or misjudge one in a foreign package.
+  @Test
+  void everyModulesClassesAreImportedAndInItsOwnPackages() {
+    var byFile = new TreeMap<Path, JavaClass>();
+    for (var type : ArchitectureClasses.product()) {
+      byFile.put(Path.of(type.getSource().orElseThrow().getUri()), type);
+    }
+    for (var module : MavenModule.withMainCode()) {
+      assertThat(byFile.keySet().stream().filter(file -> file.startsWith(module.classes())))
+          .as("the classes of %s", module.name())
+          .isNotEmpty()
+          .map(byFile::get)
+          .allMatch(
+              type ->
+                  isUnder(ArchitectureClasses.ROOT, type)
+                      && module(ArchitectureClasses.ROOT, type).equals(module.name()),
+              "in a package of that module");
+    }
+  }
+
+  @Test
+  void theGatewayTheStarterAndTheExamplesDoNotUseTheClientsInternals() {
+    ArchitectureClasses.checkProduct(
+        noClasses()
+            .that()
+            .resideInAnyPackage("dev.cairn.gateway..", "dev.cairn.spring..", "dev.cairn.examples..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("dev.cairn.client.internal.."));
   }
 
   @Test
