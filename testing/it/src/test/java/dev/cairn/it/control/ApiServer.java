@@ -1,6 +1,7 @@
 package dev.cairn.it.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.cairn.cluster.cert.CertificateDirectory;
 import dev.cairn.it.cluster.Command;
@@ -19,8 +20,7 @@ import java.util.List;
 import java.util.UUID;
 
 /// etcd, kube-apiserver and two of Kubernetes' controllers, on loopback.
-final class ApiServer implements AutoCloseable {
-  static final String NAMESPACE = "shop";
+final class ApiServer implements KubernetesApi {
   private final List<ExternalProgram> programs = new ArrayList<>();
   private final int port = FreePorts.next();
   private final Path home;
@@ -29,7 +29,11 @@ final class ApiServer implements AutoCloseable {
     this.home = home;
   }
 
-  void start() throws IOException {
+  @Override
+  public void start() throws IOException {
+    for (var program : List.of("etcd", "kubectl", "kube-apiserver", "kube-controller-manager")) {
+      assumeTrue(ExternalProgram.isInstalled(program), program + " is not installed");
+    }
     var certificates = new CertificateDirectory(home);
     certificates.createAuthority(Duration.ofDays(1));
     certificates.issue("api", "api", List.of("127.0.0.1"), Duration.ofDays(1));
@@ -53,21 +57,31 @@ final class ApiServer implements AutoCloseable {
         .failFast(() ->
             programs.forEach(
                 program -> assertThat(program.isAlive()).as(program.logTail(5)).isTrue()))
-        .untilAsserted(() -> kubectl("", "get", "--raw=/readyz"));
+        .untilAsserted(() -> kubectl("get", "--raw=/readyz"));
     run(
         "kube-controller-manager --secure-port=0 --leader-elect=false --controllers=disruption,serviceaccount --kubeconfig="
             + config);
-    kubectl("", "create", "namespace", NAMESPACE);
-    kubectl("", "label", "namespace", NAMESPACE, "pod-security.kubernetes.io/enforce=restricted");
+    kubectl("create", "namespace", NAMESPACE);
+    kubectl("label", "namespace", NAMESPACE, "pod-security.kubernetes.io/enforce=restricted");
+    kubectl("apply", "--warnings-as-errors", "-f", MANIFESTS.toString());
+    kubectl(
+        "apply", "--warnings-as-errors", "--dry-run=server", "-k", "../../deploy/kubernetes-roles");
+    kubectl("wait", "--for=condition=Established", "crd", "--all");
   }
 
-  KubernetesClient client() {
+  @Override
+  public Path operatorKubeconfig() throws IOException {
+    return kubeconfig("operator", kubectl("create", "token", "cairn-operator").strip());
+  }
+
+  @Override
+  public KubernetesClient client() {
     return new KubernetesClientBuilder()
         .withConfig(Config.fromKubeconfig(home.resolve("admin").toFile()))
         .build();
   }
 
-  String kubectl(String input, String... arguments) {
+  private String kubectl(String... arguments) {
     var line =
         new ArrayList<>(
             List.of(
@@ -75,10 +89,10 @@ final class ApiServer implements AutoCloseable {
                 "--kubeconfig=" + home.resolve("admin"),
                 "--cache-dir=" + home.resolve("cache")));
     line.addAll(List.of(arguments));
-    return Command.run(line, input).checkedOutput();
+    return Command.run(line, "").checkedOutput();
   }
 
-  Path kubeconfig(String name, String token) throws IOException {
+  private Path kubeconfig(String name, String token) throws IOException {
     return Files.writeString(
         home.resolve(name),
         """

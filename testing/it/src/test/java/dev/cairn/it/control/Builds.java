@@ -1,42 +1,73 @@
 package dev.cairn.it.control;
 
-import dev.cairn.base.format.FormatLevel;
+import dev.cairn.cli.Main;
 import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.upgrade.ReleasedBuild;
-import java.nio.file.Path;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 
-/// The two builds between which the tests upgrade.
+/// The command lines that run a build of Cairn, for launchers that the tests do not start
+/// themselves.
 final class Builds {
-  private static final ReleasedBuild RELEASED = new ReleasedBuild("850bf2a7", FormatLevel.LEVEL_2);
   static final String STORE_CONFIG =
       """
       memory-usage-limit = "1GiB"
       storage = { api-version = 2, enable-ttl = true, reserve-space = "0B" }
       """;
 
+  /// PD learns of changes sooner, and a busy machine does not look like a slow disk. Release 0.2
+  /// lacks the disk settings.
+  static final String SHORT_TEST_STORE_CONFIG =
+      STORE_CONFIG
+          + """
+          raftstore.pd-store-heartbeat-tick-interval = "1s"
+          disk = { slow-threshold = "30s", hang-threshold = "2m" }
+          """;
+
   private Builds() {}
 
-  static String released() {
-    return RELEASED.classPath();
+  /// `cairn` of release 0.2.
+  static List<String> released() {
+    return cairn(ReleasedBuild.RELEASE_0_2.classPath());
   }
 
-  static String current() {
-    return CairnProcess.classPath();
+  /// `cairn` of this build.
+  static List<String> current() {
+    return cairn(CairnProcess.classPath());
   }
 
-  static List<String> java(String classPath, Class<?> main) {
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-Xmx256m",
-        "-XX:MaxDirectMemorySize=128m",
-        "-XX:+UseSerialGC",
-        "-XX:TieredStopAtLevel=1",
-        "-XX:-UsePerfData",
-        "--enable-native-access=ALL-UNNAMED",
-        "--sun-misc-unsafe-memory-access=allow",
-        "-cp",
-        classPath,
-        main.getName());
+  /// A class of the tests, with this build on its class path.
+  static List<String> testProgram(Class<?> main) {
+    var line = new ArrayList<>(current());
+    var location = main.getProtectionDomain().getCodeSource().getLocation();
+    var classes = new File(URI.create(location.toString()));
+    int classPath = line.indexOf("-cp") + 1;
+    line.set(classPath, line.get(classPath) + File.pathSeparator + classes);
+    line.set(line.indexOf(Main.class.getName()), main.getName());
+    return line;
+  }
+
+  /// The command line of a [CairnProcess], which includes its AOT cache.
+  private static List<String> cairn(String classPath) {
+    try {
+      var printed = Files.createTempFile("cairn-it-", ".line");
+      try (var process = new CairnProcess("printf", printed, List.of())) {
+        process.useClassPath(classPath);
+        process.launchWith(List.of("printf", "%s\\n"));
+        process.start();
+        process.awaitExit(RealCluster.DEADLINE);
+        return process.output().lines().toList();
+      } finally {
+        Files.delete(printed);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -1,24 +1,30 @@
 package dev.cairn.it.upgrade;
 
 import dev.cairn.it.cluster.RealCluster;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 
 /// Makes numbered writes on a thread of its own and remembers which were acknowledged. Each number
 /// is written once, so a later write cannot hide the loss of an earlier one.
 final class AcknowledgedWrites implements AutoCloseable {
-  private static final int PROGRESS = 50;
+  /// @param pause between two writes
+  /// @param progress the number of writes for which [#awaitProgress] waits
+  record Pace(Duration pause, int progress) {}
 
+  private final Pace pace;
   private final Queue<Integer> acknowledged = new ConcurrentLinkedQueue<>();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
   private volatile boolean stopping;
 
-  AcknowledgedWrites(IntConsumer write) {
+  AcknowledgedWrites(Pace pace, IntConsumer write) {
+    this.pace = pace;
     thread.execute(() -> run(write));
   }
 
@@ -31,11 +37,12 @@ final class AcknowledgedWrites implements AutoCloseable {
         // Not acknowledged, so it may or may not have happened.
         failures.add(failed.toString());
       }
+      LockSupport.parkNanos(pace.pause().toNanos());
     }
   }
 
   void awaitProgress() {
-    int target = acknowledged.size() + PROGRESS;
+    int target = acknowledged.size() + pace.progress();
     RealCluster.awaiting("more writes after " + this).until(() -> acknowledged.size() >= target);
   }
 

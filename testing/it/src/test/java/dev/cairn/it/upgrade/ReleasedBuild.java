@@ -1,74 +1,110 @@
 package dev.cairn.it.upgrade;
 
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.ExternalProgram;
+import dev.cairn.it.cluster.Member;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
-/// The jars of a release.
-public final class ReleasedBuild {
+/// The jars of a release. They are built from git history once per machine, and kept in
+/// `cairn/releases/COMMIT` under `$XDG_CACHE_HOME` or `~/.cache`. `-Dcairn.released.COMMIT=DIR`
+/// names a built checkout to use instead.
+public enum ReleasedBuild {
+  RELEASE_0_1("78ff326", FormatLevel.LEVEL_1, "cli"),
+  RELEASE_0_2("850bf2a7", FormatLevel.LEVEL_2, "cli"),
+  RELEASE_0_3("a6ffdb3b", FormatLevel.LEVEL_3, "apps/cli");
+
   private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(30);
+  private static final Path REPOSITORY = Path.of("../..");
 
   private final String commit;
-  private final FormatLevel level;
-  private final String property;
-  private String classPath = "";
+  private final int level;
+  private final String lib;
 
-  public ReleasedBuild(String commit, FormatLevel level) {
+  ReleasedBuild(String commit, FormatLevel level, String cliModule) {
     this.commit = commit;
-    this.level = level;
-    this.property = "cairn.released." + commit;
+    this.level = level.number();
+    this.lib = cliModule + "/target/cairn/lib";
+  }
+
+  static ReleasedBuild latest() {
+    return List.of(values()).getLast();
   }
 
   /// The highest format level that the release supports.
   FormatLevel level() {
-    return level;
+    return new FormatLevel(level);
   }
 
-  /// The class path of the built checkout that `-Dcairn.released.COMMIT` names. Without that
-  /// property the release is built from git history, in `target`.
+  /// The class path of its servers. Skips the test if the release must be built, and git or the
+  /// history is missing.
   public synchronized String classPath() {
+    var checkout = System.getProperty(property(), "");
     try {
-      if (classPath.isEmpty()) {
-        classPath = locate();
-      }
-      return classPath;
+      var jars = checkout.isEmpty() ? cachedJars() : Path.of(checkout, lib);
+      assertThat(jars).as("the jars of %s; run ./cairn build in its checkout", commit).isDirectory();
+      return jars.toAbsolutePath().resolve("*").toString();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private String locate() throws IOException {
-    var named = System.getProperty(property, "");
-    var lib = (named.isEmpty() ? build() : Path.of(named)).resolve("cli/target/cairn/lib");
-    assertThat(lib).as("the jars of %s; run ./cairn build in its checkout", commit).isDirectory();
-    return lib.toAbsolutePath().resolve("*").toString();
+  /// The directory appears only when it is complete. Other test JVMs wait for the lock.
+  private Path cachedJars() throws IOException {
+    var cache = Files.createDirectories(userCache().resolve("cairn/releases")).toAbsolutePath();
+    var jars = cache.resolve(commit);
+    try (var lockFile = FileChannel.open(cache.resolve(commit + ".lock"), CREATE, WRITE);
+        var _ = lockFile.lock()) {
+      if (!Files.isDirectory(jars)) {
+        var checkout = cache.resolve(commit + ".build");
+        build(checkout);
+        Files.move(checkout.resolve(lib), jars, ATOMIC_MOVE);
+        Member.deleteTree(checkout);
+      }
+    }
+    return jars;
   }
 
-  private Path build() throws IOException {
-    var checkout = Files.createDirectories(Path.of("target", "release-" + commit)).toAbsolutePath();
-    var archive = checkout + ".tar";
-    run(Path.of("../.."), "git", "archive", "--output", archive, commit);
-    // The files get the commit's time, so the launcher reuses an earlier build.
+  private static Path userCache() {
+    var named = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
+    return named.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(named);
+  }
+
+  private void build(Path checkout) throws IOException {
+    assumeTrue(ExternalProgram.isInstalled("git"), "git is not installed");
+    assumeTrue(
+        Command.run("git cat-file -e " + commit).code() == 0,
+        "the git history lacks %s; fetch it, or name a built checkout with -D%s=DIR"
+            .formatted(commit, property()));
+    // An interrupted build may have left files.
+    Member.deleteTree(checkout);
+    var archive = Files.createDirectory(checkout).resolve("source.tar").toString();
+    run(REPOSITORY, "git", "archive", "--output", archive, commit);
     run(checkout, "tar", "-xf", archive);
     run(checkout, checkout.resolve("cairn").toString(), "build");
-    return checkout;
   }
 
-  private void run(Path directory, String... command) {
+  private String property() {
+    return "cairn.released." + commit;
+  }
+
+  private static void run(Path directory, String... command) {
     var builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     try (var program = ExternalProgram.start(builder)) {
-      assertThat(program.awaitExit(BUILD_TIMEOUT))
-          .as(
-              "%s (needs the full git history and mvn; or name a built checkout with -D%s=DIR):%n%s",
-              String.join(" ", command), property, program.output())
-          .isZero();
+      program.awaitSuccess(BUILD_TIMEOUT);
     }
   }
 }

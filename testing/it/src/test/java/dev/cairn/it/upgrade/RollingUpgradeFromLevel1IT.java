@@ -1,17 +1,18 @@
 package dev.cairn.it.upgrade;
 
-import dev.cairn.base.format.FormatLevel;
 import dev.cairn.it.cluster.ClusterExtension;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The rolling upgrade from 78ff326.
+/// The rolling upgrade from release 0.1.
 @Tag("soak")
 final class RollingUpgradeFromLevel1IT extends RollingUpgradeScenario {
-  private static final ReleasedBuild RELEASE = new ReleasedBuild("78ff326", FormatLevel.LEVEL_1);
+  private static final ReleasedBuild RELEASE = ReleasedBuild.RELEASE_0_1;
 
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(() -> releasedCluster(RELEASE));
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(() -> MixedCluster.releasedCluster(RELEASE, List.of()));
 
   RollingUpgradeFromLevel1IT() {
     super(RELEASE, CLUSTER.cluster());

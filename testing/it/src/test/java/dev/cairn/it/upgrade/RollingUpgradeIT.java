@@ -2,7 +2,6 @@ package dev.cairn.it.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.base.format.FormatLevel;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
@@ -10,13 +9,14 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The rolling upgrade from 850bf2a7, with a log backup that both versions write.
+/// The rolling upgrade from release 0.2, with a log backup that both versions write.
 @Tag("soak")
 final class RollingUpgradeIT extends RollingUpgradeScenario {
-  private static final ReleasedBuild RELEASE = new ReleasedBuild("850bf2a7", FormatLevel.LEVEL_2);
+  private static final ReleasedBuild RELEASE = ReleasedBuild.RELEASE_0_2;
 
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(() -> releasedCluster(RELEASE));
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(() -> MixedCluster.releasedCluster(RELEASE, List.of()));
 
   RollingUpgradeIT() {
     super(RELEASE, CLUSTER.cluster());

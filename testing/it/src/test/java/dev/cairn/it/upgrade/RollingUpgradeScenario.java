@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.client.Range;
 import dev.cairn.it.cluster.CairnClients;
-import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.port.FreePorts;
@@ -17,91 +16,72 @@ import kvproto.pdpb.GetGCSafePointRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
-/// Upgrades three PDs and three stores from a release, one at a time and under load.
+/// Upgrades three PDs and three stores from a release below format level 3, one at a time and under
+/// load.
 abstract class RollingUpgradeScenario {
-  private static final String MARK = "format-level=" + FormatLevel.SUPPORTED;
-
   private final ReleasedBuild release;
   private final RealCluster cluster;
+  private final MixedCluster mixed;
 
   RollingUpgradeScenario(ReleasedBuild release, RealCluster cluster) {
     this.release = release;
     this.cluster = cluster;
-  }
-
-  static RealCluster releasedCluster(ReleasedBuild release) {
-    var classPath = release.classPath();
-    var cluster = RealCluster.withPds(3, 3);
-    cluster.members().forEach(member -> member.process().useClassPath(classPath));
-    startPds(cluster);
-    return cluster;
-  }
-
-  /// Before the stores: a released store exits if it finds no PD in time, and six JVMs start slowly
-  /// on a small machine.
-  private static void startPds(RealCluster cluster) {
-    cluster.pds().forEach(pd -> pd.process().start());
-    RealCluster.awaiting("a PD leader")
-        .until(() -> {
-          cluster.channels().retryNow();
-          return !cluster.pdView().leader().isEmpty();
-        });
+    this.mixed = new MixedCluster(release, cluster);
   }
 
   @Test
   void noAcknowledgedWriteIsLost(TestReporter reporter) {
     // GC runs at both levels, since level 2 changes what it writes.
-    ctl("config set gc-life-time 30s");
-    ctl("config set merge-schedule-limit 0");
+    mixed.ctl("config set gc-life-time 30s");
+    mixed.ctl("config set merge-schedule-limit 0");
     var stores = cluster.stores();
-    try (var load = new UpgradeLoad(cluster)) {
+    try (var load = UpgradeLoad.withBank(cluster)) {
       load.awaitProgress();
       beforeUpgrade();
-      upgrade(stores.get(0), load);
-      cluster.pds().forEach(pd -> upgrade(pd, load));
-      upgrade(stores.get(1), load);
+      mixed.upgrade(stores.get(0), load);
+      cluster.pds().forEach(pd -> mixed.upgrade(pd, load));
+      mixed.upgrade(stores.get(1), load);
       awaitGcRounds();
-      assertReleasedLevel();
+      mixed.assertReleasedLevel();
 
-      ctl("format-level hold " + release.level());
-      assertWatchedAcross(() -> upgrade(stores.get(2), load));
-      assertReleasedLevel();
-      assertThatThrownBy(this::increment).hasMessageContaining("need format level 3");
+      mixed.ctl("format-level hold " + release.level());
+      assertWatchedAcross(() -> mixed.upgrade(stores.get(2), load));
+      mixed.assertReleasedLevel();
+      assertThatThrownBy(mixed::increment).hasMessageContaining("need format level 3");
       var pd = cluster.pdLeader();
-      downgrade(stores.get(0), load);
-      downgrade(pd, load);
-      ctl("format-level release");
-      upgrade(stores.get(0), load);
-      assertReleasedLevel();
+      mixed.downgrade(stores.get(0), load);
+      mixed.downgrade(pd, load);
+      mixed.ctl("format-level release");
+      mixed.upgrade(stores.get(0), load);
+      mixed.assertReleasedLevel();
 
-      upgrade(pd, load);
-      RealCluster.awaiting("the format level to rise")
-          .until(() -> ctl("format-level").contains("active " + FormatLevel.SUPPORTED));
+      mixed.upgrade(pd, load);
+      mixed.awaitActiveLevel(FormatLevel.SUPPORTED);
       awaitGcRounds();
       load.awaitProgress();
-      assertThat(increment()).isEqualTo(1);
+      assertThat(mixed.increment()).isEqualTo(1);
       load.stop();
       load.verify(cluster);
       afterLoad(load);
 
-      if (levelRises()) {
+      if (mixed.levelRises()) {
         assertReleasedBinaryCannotJoin();
         assertReleasedBinaryRefusesTheDirectories();
       } else {
-        assertAllAlive();
+        mixed.assertAllAlive();
         cluster.members().forEach(member -> member.process().kill());
       }
-      startPds(cluster);
+      mixed.startPds();
       cluster.start();
       load.verify(cluster);
-      ctl("region --check");
+      mixed.ctl("region --check");
       reporter.publishEntry("load", load.toString());
     }
   }
 
   /// A watch waits while a released store leads its Region, and misses nothing.
   private void assertWatchedAcross(Runnable lastUpgrade) {
-    ctl("config set gc-life-time 10m");
+    mixed.ctl("config set gc-life-time 10m");
     try (var client = CairnClients.patient(cluster.pdAddresses()).connect();
         var watch = client.watch(Range.prefix("watched"))) {
       assertThat(watch.poll(Duration.ofSeconds(1))).isEmpty();
@@ -110,13 +90,7 @@ abstract class RollingUpgradeScenario {
       assertThat(watch.poll(RealCluster.DEADLINE).orElseThrow().changes())
           .hasToString("[watched=1]");
     }
-    ctl("config set gc-life-time 30s");
-  }
-
-  private long increment() {
-    try (var client = CairnClients.patient(cluster.pdAddresses()).connect()) {
-      return client.functions().add("counter", 1);
-    }
+    mixed.ctl("config set gc-life-time 30s");
   }
 
   /// Starts features that only this release has.
@@ -124,29 +98,6 @@ abstract class RollingUpgradeScenario {
 
   /// Checks those features, once all members are upgraded and the load has stopped.
   void afterLoad(UpgradeLoad load) {}
-
-  private void upgrade(Member member, UpgradeLoad load) {
-    member.process().useCurrentBuild();
-    restart(member, load);
-  }
-
-  private void downgrade(Member member, UpgradeLoad load) {
-    member.process().useClassPath(release.classPath());
-    restart(member, load);
-  }
-
-  private void restart(Member member, UpgradeLoad load) {
-    assertAllAlive();
-    member.process().stop(RealCluster.DEADLINE);
-    cluster.start();
-    RealCluster.awaiting(member.name() + " is ready")
-        .until(() -> member.status("/ready?level=full") == 200);
-    load.awaitProgress();
-  }
-
-  private void assertAllAlive() {
-    assertThat(cluster.members()).allMatch(member -> member.process().isAlive(), "alive");
-  }
 
   /// Waits for two safe point advances: stores run GC for the first during the wait for the second.
   private void awaitGcRounds() {
@@ -157,22 +108,6 @@ abstract class RollingUpgradeScenario {
           seen.add(cluster.pdView().stub().getGCSafePoint(request.build()).getSafePoint());
           return seen.size() > 2;
         });
-  }
-
-  private boolean levelRises() {
-    return !release.level().equals(FormatLevel.SUPPORTED);
-  }
-
-  private void assertReleasedLevel() {
-    RealCluster.awaiting("every member's report")
-        .until(() -> !ctl("format-level").contains("unknown"));
-    assertThat(ctl("format-level"))
-        .contains("active " + release.level() + ", required " + release.level());
-    if (levelRises()) {
-      for (var member : cluster.members()) {
-        assertThat(member.dataDir().resolve("CAIRN")).content().doesNotContain(MARK);
-      }
-    }
   }
 
   private void assertReleasedBinaryCannotJoin() {
@@ -191,12 +126,12 @@ abstract class RollingUpgradeScenario {
   }
 
   private void assertReleasedBinaryRefusesTheDirectories() {
-    assertAllAlive();
+    mixed.assertAllAlive();
     cluster.members().forEach(member -> member.process().kill());
     // The first release knows no levels, and quotes the file.
     var level =
         release.level().equals(FormatLevel.LEVEL_1)
-            ? MARK
+            ? MixedCluster.MARK
             : "at format level " + FormatLevel.SUPPORTED;
     for (var member : cluster.members()) {
       assertReleasedBinaryFails(member, "data directory " + member.dataDir(), level);
@@ -212,12 +147,5 @@ abstract class RollingUpgradeScenario {
       assertThat(process.awaitExit(RealCluster.DEADLINE)).isEqualTo(1);
       assertThat(process.output().substring(before)).contains(messages);
     }
-  }
-
-  /// The output of `cairn ctl`, retried while PD has no leader.
-  private String ctl(String arguments) {
-    return RealCluster.awaiting("ctl " + arguments)
-        .until(() -> Ctl.run(cluster, arguments.split(" ", -1)), command -> command.code() == 0)
-        .output();
   }
 }

@@ -7,36 +7,52 @@ import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.OfficialBank;
 import dev.cairn.it.load.OfficialTransaction;
+import dev.cairn.it.upgrade.AcknowledgedWrites.Pace;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// Raw puts, transactions over two Regions, and bank transfers, all by the official client. The
-/// transfers also leave old versions for GC to delete.
+/// Raw puts, transactions over two Regions, and optionally bank transfers, all by the official
+/// client.
 final class UpgradeLoad implements AutoCloseable {
   private static final long LOCK_TTL_MILLIS = 3_000;
 
   private final OfficialClient rawClient;
   private final OfficialClient txnClient;
-  private final OfficialBank bank;
+  private final @Nullable OfficialBank bank;
   private final AcknowledgedWrites puts;
   private final AcknowledgedWrites transactions;
 
-  UpgradeLoad(RealCluster cluster) {
+  /// At full speed. The transfers also leave old versions for GC to delete.
+  static UpgradeLoad withBank(RealCluster cluster) {
+    return new UpgradeLoad(cluster, new Pace(Duration.ZERO, 50), true);
+  }
+
+  /// A few writes of each kind per second, without transfers.
+  static UpgradeLoad paced(RealCluster cluster) {
+    return new UpgradeLoad(cluster, new Pace(Duration.ofMillis(100), 8), false);
+  }
+
+  private UpgradeLoad(RealCluster cluster, Pace pace, boolean hasBank) {
     txnClient = OfficialClient.connectTransactional(cluster.pdAddresses());
     txnClient
         .session()
         .splitRegionAndScatter(Stream.of("g", "n", "t").map(key -> key.getBytes(UTF_8)).toList());
     cluster.awaitReplicated();
     rawClient = OfficialClient.connect(cluster.pdAddresses());
-    bank = new OfficialBank(txnClient, List.of("a", "g", "n", "t"));
-    bank.start();
+    bank = hasBank ? new OfficialBank(txnClient, List.of("a", "g", "n", "t")) : null;
+    if (bank != null) {
+      bank.start();
+    }
     puts =
         new AcknowledgedWrites(
+            pace,
             number -> rawClient.raw().put(rawKey(number), ByteString.copyFromUtf8(value(number))));
     transactions =
-        new AcknowledgedWrites(number ->
+        new AcknowledgedWrites(pace, number ->
             new OfficialTransaction(
                     txnClient, txnClient.timestamp(), txnPairs(number), LOCK_TTL_MILLIS)
                 .prewrite()
@@ -58,14 +74,18 @@ final class UpgradeLoad implements AutoCloseable {
   void awaitProgress() {
     puts.awaitProgress();
     transactions.awaitProgress();
-    bank.awaitProgress();
+    if (bank != null) {
+      bank.awaitProgress();
+    }
   }
 
   /// Stops writing, and checks the bank's total.
   void stop() {
     puts.close();
     transactions.close();
-    bank.check();
+    if (bank != null) {
+      bank.check();
+    }
   }
 
   /// Reads every acknowledged write from a cluster, with new clients.
@@ -90,7 +110,9 @@ final class UpgradeLoad implements AutoCloseable {
 
   @Override
   public void close() {
-    bank.close();
+    if (bank != null) {
+      bank.close();
+    }
     puts.close();
     transactions.close();
     rawClient.close();
@@ -99,6 +121,7 @@ final class UpgradeLoad implements AutoCloseable {
 
   @Override
   public String toString() {
-    return "raw puts: %s; transactions: %s; bank: %s".formatted(puts, transactions, bank);
+    return "raw puts: %s; transactions: %s".formatted(puts, transactions)
+        + (bank == null ? "" : "; bank: " + bank);
   }
 }

@@ -1,0 +1,87 @@
+package dev.cairn.it.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.it.hosts.NetworkExtension;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// The operator against a [FakeApiServer], with one PD and under load.
+final class ShortOperatorIT {
+  @RegisterExtension static final NetworkExtension NETWORK = new NetworkExtension();
+  private static final String ADDED_STORE = OperatedCluster.hostName("db-store-3");
+
+  @Test
+  void deploysGrowsShrinksAndChangesTheImageWithoutAClientError() throws Exception {
+    var network = NETWORK.network();
+    var images = Map.of("old", Builds.current(), "new", Builds.current());
+    try (var api = new FakeApiServer(network.home());
+        var cluster = new OperatedCluster(api, network, images)) {
+      cluster.deploy("old", 1, Builds.SHORT_TEST_STORE_CONFIG);
+      assertThat(cluster.takePodEvents()).noneMatch(event -> event.startsWith("stop"));
+      try (var pd = cluster.pdAdmin();
+          var load =
+              StrictLoad.startWithLongTimeouts(
+                  network.addHost("client"),
+                  OperatedCluster.PD_ADDRESS,
+                  cluster.credentials("app"))) {
+        grow(cluster, pd);
+        shrinkOnlyAfterTheDrain(cluster, pd);
+        refuseAnInvalidSpec(cluster);
+        replacePodsOneAtATime(cluster);
+        pd.assertNoLeadersAreEvicted();
+        load.verify();
+      }
+    }
+  }
+
+  private static void grow(OperatedCluster cluster, PdAdmin pd) {
+    cluster.patch("{\"store\": {\"replicas\": 4}}");
+    cluster.awaitReady();
+    assertThat(cluster.takePodEvents()).containsExactly("start db-store-3", "ready db-store-3");
+    pd.moveReplicaTo(ADDED_STORE);
+  }
+
+  private static void shrinkOnlyAfterTheDrain(OperatedCluster cluster, PdAdmin pd) {
+    pd.pauseDraining();
+    cluster.patch("{\"store\": {\"replicas\": 3}}");
+    cluster.await("Ready", "False", PdAdmin.DRAINING_PAUSED);
+    assertThat(cluster.takePodEvents()).as("Pod events before the drain").isEmpty();
+    assertThat(cluster.removedVolumes()).isEmpty();
+
+    pd.resumeDraining();
+    cluster.awaitReady();
+    assertThat(pd.state(ADDED_STORE)).isEqualTo("Tombstone");
+    assertThat(cluster.takePodEvents()).containsExactly("stop db-store-3");
+    assertThat(cluster.removedVolumes()).hasSize(1);
+    assertThat(cluster.removedVolumes().getFirst().resolve("data/CAIRN")).exists();
+  }
+
+  private static void refuseAnInvalidSpec(OperatedCluster cluster) {
+    cluster.patch("{\"pd\": {\"config\": \"name = 'x'\"}, \"image\": \"new\"}");
+    cluster.await("Blocked", "True", "cannot be set");
+    assertThat(cluster.takePodEvents()).as("Pod events with an invalid spec").isEmpty();
+  }
+
+  private static void replacePodsOneAtATime(OperatedCluster cluster) {
+    cluster.patch("{\"pd\": {\"config\": \"\"}}");
+    cluster.awaitReady();
+    assertThat(cluster.images()).hasSize(4).containsOnly("new");
+    var events = cluster.takePodEvents();
+    var order =
+        events.stream()
+            .filter(event -> event.startsWith("stop "))
+            .map(event -> event.substring("stop ".length()))
+            .toList();
+    assertThat(order)
+        .startsWith("db-pd-0")
+        .containsExactlyInAnyOrder("db-pd-0", "db-store-0", "db-store-1", "db-store-2");
+    assertThat(events)
+        .containsExactlyElementsOf(
+            order.stream()
+                .flatMap(pod -> Stream.of("stop " + pod, "start " + pod, "ready " + pod))
+                .toList());
+  }
+}

@@ -1,0 +1,84 @@
+package dev.cairn.it.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.hosts.NetworkExtension;
+import java.io.IOException;
+import java.nio.file.Files;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// `cairn cluster` on hosts with OpenSSH, with one PD and under load.
+final class ShortSshClusterIT {
+  @RegisterExtension static final NetworkExtension NETWORK = new NetworkExtension();
+  private static final String WAIT = "--wait=" + RealCluster.DEADLINE.toSeconds() + "s";
+
+  @AutoClose private final SshSite site = new SshSite(NETWORK.network());
+
+  @Test
+  void deploysRemovesAndRestartsAStoreWithoutAClientError() throws Exception {
+    site.startHosts(4);
+    site.pack("cairn", Builds.current());
+    writeTopology(4, "");
+    site.trust("user");
+    assertThat(site.cluster("deploy", "--yes").output()).contains("host key");
+    site.trust("host");
+    site.cluster("deploy", "--yes", WAIT).assertSuccess();
+    try (var pd = new PdAdmin(site.host(0), site.credentials("admin"));
+        var load =
+            StrictLoad.startWithLongTimeouts(
+                site.host(0), site.pdAddresses(1), site.issueAppCertificate())) {
+      removeOnlyAfterTheDrain(pd);
+      load.awaitProgress();
+      restartOnlyTheChangedStore();
+      pd.assertNoLeadersAreEvicted();
+      load.verify();
+    }
+  }
+
+  private void removeOnlyAfterTheDrain(PdAdmin pd) throws IOException {
+    var host = site.host(3).ipv4();
+    pd.moveReplicaTo(host);
+    pd.pauseDraining();
+    var process = pid(3);
+    writeTopology(3, "");
+    // A command can also give up earlier, if another store is not ready for a moment.
+    RealCluster.awaiting("a command that waits for the drain")
+        .until(
+            () -> site.cluster("apply", "--yes", "--wait=1s"),
+            apply -> apply.code() == 0 || apply.output().contains(PdAdmin.DRAINING_PAUSED));
+    assertThat(site.removedServers(3)).as("removed before the drain").isEmpty();
+    assertThat(site.directory(3).resolve("servers/s3/enabled")).exists();
+    assertThat(pid(3)).isEqualTo(process);
+
+    pd.resumeDraining();
+    site.cluster("apply", "--yes", WAIT).assertSuccess();
+    assertThat(pd.state(host)).isEqualTo("Tombstone");
+    assertThat(site.directory(3).resolve("servers")).isEmptyDirectory();
+    assertThat(site.removedServers(3)).hasSize(1);
+    assertThat(site.removedServers(3).getFirst().resolve("data/CAIRN")).exists();
+  }
+
+  private void restartOnlyTheChangedStore() throws IOException {
+    var before = pid(1);
+    writeTopology(3, "[store.s1.config]\nserver.shutdown-wait = '4s'");
+    var steps = site.cluster("apply", "--yes", WAIT).checkedOutput().lines().toList();
+    assertThat(steps)
+        .containsSubsequence(
+            "move leaders off s1", "stop s1 for a restart", "start s1", "allow leaders on s1")
+        .filteredOn(step -> step.startsWith("stop "))
+        .containsOnly("stop s1 for a restart");
+    assertThat(pid(1)).isNotEqualTo(before);
+    assertThat(site.cluster("apply", "--dry-run").checkedOutput()).contains("no changes");
+  }
+
+  private String pid(int store) throws IOException {
+    return Files.readString(site.directory(store).resolve("servers/s" + store + "/pid"));
+  }
+
+  private void writeTopology(int stores, String more) throws IOException {
+    site.writeTopology("cairn", 1, stores, Builds.SHORT_TEST_STORE_CONFIG, more);
+  }
+}

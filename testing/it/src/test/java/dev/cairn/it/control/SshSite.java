@@ -1,0 +1,159 @@
+package dev.cairn.it.control;
+
+import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.cairn.cluster.cert.CertificateDirectory;
+import dev.cairn.it.cluster.Command;
+import dev.cairn.it.cluster.ExternalProgram;
+import dev.cairn.it.hosts.Host;
+import dev.cairn.it.hosts.Network;
+import dev.cairn.net.tls.TlsConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Hosts with OpenSSH, and the files that `cairn cluster` needs for them. Host number N runs the
+/// servers `pdN` and `sN`.
+final class SshSite implements AutoCloseable {
+  private static final String SSHD = "/usr/sbin/sshd";
+
+  /// Each host has its own `root` directory, and a PID namespace that ends its servers with it.
+  private static final String HOST_SCRIPT =
+      """
+      cd "$0" && mkdir -p root "$1" && mount --bind "$1" root
+      mount -t tmpfs none /run && mkdir /run/sshd
+      "$3" -D -e -f /dev/null -h "$0/host" -o "ListenAddress $2" -o "SetEnv HOME=$0" \\
+        -o "AuthorizedKeysFile $0/user.pub" -o "StrictModes no" -o "PasswordAuthentication no" &
+      read -r
+      """;
+
+  private final List<Host> hosts = new ArrayList<>();
+  private final List<ExternalProgram> daemons = new ArrayList<>();
+  private final Network network;
+  private final Path home;
+
+  SshSite(Network network) {
+    this.network = network;
+    this.home = network.home();
+  }
+
+  /// Skips the test if OpenSSH is missing.
+  void startHosts(int count) throws IOException {
+    assumeTrue(Files.isExecutable(Path.of(SSHD)), SSHD + " is not installed");
+    assumeTrue(ExternalProgram.isInstalled("ssh-keygen"), "ssh-keygen is not installed");
+    for (var key : List.of("host", "user")) {
+      Command.run(List.of("ssh-keygen", "-t", "ed25519", "-N", "", "-f", home + "/" + key), "")
+          .assertSuccess();
+    }
+    for (int i = 0; i < count; i++) {
+      var host = network.addHost("node" + i);
+      hosts.add(host);
+      var line = new ArrayList<>(List.of("unshare", "--pid", "--kill-child", "--mount-proc"));
+      line.addAll(
+          List.of("bash", "-ec", HOST_SCRIPT, home.toString(), host.name(), host.ipv4(), SSHD));
+      daemons.add(host.start(line.toArray(String[]::new)));
+      daemons.getLast().awaitOutput("Server listening");
+    }
+    trust("host");
+  }
+
+  Host host(int number) {
+    return hosts.get(number);
+  }
+
+  /// The cluster's directory on that host.
+  Path directory(int number) {
+    return home.resolve(host(number).name());
+  }
+
+  /// The client addresses of the first PD members.
+  String pdAddresses(int members) {
+    return hosts.stream().limit(members).map(host -> host.ipv4() + ":2379").collect(joining(","));
+  }
+
+  /// Makes `host`, or the wrong key `user`, the known key of all hosts.
+  void trust(String key) throws IOException {
+    Files.writeString(
+        home.resolve("known"),
+        hosts.stream().map(Host::ipv4).collect(joining(","))
+            + " "
+            + Files.readString(home.resolve(key + ".pub")));
+  }
+
+  /// Creates a release whose launcher runs this command line.
+  void pack(String release, List<String> cairn) throws IOException {
+    var launcher = Files.createDirectory(home.resolve(release)).resolve("cairn");
+    Files.writeString(launcher, "#!/bin/sh\nexec '" + String.join("' '", cairn) + "' \"$@\"\n");
+    Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
+    var archive = home.resolve(release + ".tar").toString();
+    Command.run(List.of("tar", "-C", home.toString(), "-cf", archive, release), "").assertSuccess();
+  }
+
+  /// Writes the topology file, with TLS and the role `app`.
+  ///
+  /// @param more further tables
+  void writeTopology(String release, int members, int stores, String storeConfig, String more)
+      throws IOException {
+    var text =
+        new StringBuilder(
+            """
+            release = "%s.tar"
+            directory = "%s/root/"
+            ssh = { key = "user", known-hosts = "known" }
+            roles.app = "read-write"
+            listen = "0.0.0.0"
+            environment.NOTE = "it's $(text)"
+            [store-config]
+            %s
+            """
+                .formatted(release, home, storeConfig));
+    for (int i = 0; i < stores; i++) {
+      var host = i + "]\nhost = '" + host(i).ipv4() + "'\n";
+      text.append("[store.s" + host).append(i < members ? "[pd.pd" + host : "");
+    }
+    Files.writeString(topology(), text + more);
+  }
+
+  Path topology() {
+    return home.resolve("topology.toml");
+  }
+
+  /// Runs `cairn cluster` on the topology file, in this JVM.
+  Command cluster(String... arguments) {
+    var line = new ArrayList<>(List.of(arguments));
+    line.addFirst("cluster");
+    line.add(topology().toString());
+    return Command.cairn(line);
+  }
+
+  /// Issues a certificate for the role `app`, after the deployment.
+  TlsConfig issueAppCertificate() {
+    Command.cairn(List.of("cert", "issue", "app", "--dir=" + home.resolve("certs")))
+        .assertSuccess();
+    return credentials("app");
+  }
+
+  TlsConfig credentials(String role) {
+    return new CertificateDirectory(home.resolve("certs")).config(role);
+  }
+
+  /// The directories of the servers that have been removed from that host.
+  List<Path> removedServers(int number) throws IOException {
+    var removed = directory(number).resolve("removed");
+    if (!Files.exists(removed)) {
+      return List.of();
+    }
+    try (var directories = Files.list(removed)) {
+      return directories.toList();
+    }
+  }
+
+  @Override
+  public void close() {
+    daemons.forEach(ExternalProgram::close);
+  }
+}

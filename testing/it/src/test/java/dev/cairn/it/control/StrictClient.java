@@ -1,0 +1,56 @@
+package dev.cairn.it.control;
+
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.KeyValue;
+import dev.cairn.client.Range;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The process of a [StrictLoad]. It has no test libraries on its class path.
+@SuppressWarnings("SystemOut") // the test reads it
+final class StrictClient {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(5);
+
+  /// Leaves CPU time for the servers.
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  private StrictClient() {}
+
+  /// The arguments are PD's addresses, the CA, the certificate, its key, and optionally a timeout.
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    var builder =
+        CairnClient.builder(arguments[0])
+            .connectTimeout(CONNECT_TIMEOUT)
+            .tls(Path.of(arguments[1]), Path.of(arguments[2]), Path.of(arguments[3]))
+            .keyspace("DEFAULT");
+    if (arguments.length > 4) {
+      var timeout = Duration.parse(arguments[4]);
+      builder.timeout(timeout).requestTimeout(timeout);
+    }
+    try (var client = builder.connect()) {
+      var written = new ArrayList<String>();
+      while (System.in.available() == 0) {
+        var key = "%08d".formatted(written.size());
+        client.raw().put(key, key);
+        client.txn().execute(txn -> txn.put(key, key));
+        written.add(key);
+        System.out.println("wrote " + written.size());
+        Thread.sleep(PAUSE);
+      }
+      check(client.raw().scan(Range.prefix("0")), written);
+      check(client.txn().snapshot().scan(Range.prefix("0")), written);
+      System.out.println("verified " + written.size());
+    }
+  }
+
+  private static void check(Iterable<KeyValue> pairs, List<String> written) {
+    var read = new ArrayList<String>();
+    pairs.forEach(pair -> read.add(pair.valueString()));
+    if (!read.equals(written)) {
+      throw new AssertionError("wrote " + written.size() + " values, but read " + read);
+    }
+  }
+}

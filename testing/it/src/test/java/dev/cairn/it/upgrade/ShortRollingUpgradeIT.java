@@ -1,0 +1,56 @@
+package dev.cairn.it.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.format.FormatLevel;
+import dev.cairn.it.cluster.ClusterExtension;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// The rolling upgrade from the latest release, under a light load. It holds whether or not this
+/// build has a higher format level.
+final class ShortRollingUpgradeIT {
+  private static final ReleasedBuild RELEASE = ReleasedBuild.latest();
+
+  /// So that a released store does not take a busy machine for a slow disk.
+  private static final List<String> STORE_ARGUMENTS =
+      List.of("--set", "disk.slow-threshold=30s", "--set", "disk.hang-threshold=2m");
+
+  @RegisterExtension
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(() -> MixedCluster.releasedCluster(RELEASE, STORE_ARGUMENTS));
+
+  @Test
+  void noAcknowledgedWriteIsLostInAnUpgradeWithADowngrade(TestReporter reporter) {
+    var cluster = CLUSTER.cluster();
+    var mixed = new MixedCluster(RELEASE, cluster);
+    var first = cluster.stores().getFirst();
+    mixed.ctl("config set merge-schedule-limit 0");
+    mixed.awaitActiveLevel(RELEASE.level());
+    try (var load = UpgradeLoad.paced(cluster)) {
+      load.awaitProgress();
+      assertThat(mixed.increment()).isEqualTo(1);
+      mixed.upgrade(first, load);
+      cluster.pds().forEach(pd -> mixed.upgrade(pd, load));
+      assertThat(mixed.increment()).isEqualTo(2);
+
+      // The release reads what this build has written, and alone keeps the level from rising.
+      mixed.downgrade(first, load);
+      cluster.stores().stream().skip(1).forEach(store -> mixed.upgrade(store, load));
+      assertThat(mixed.increment()).isEqualTo(3);
+      mixed.assertReleasedLevel();
+
+      mixed.upgrade(first, load);
+      mixed.awaitActiveLevel(FormatLevel.SUPPORTED);
+      load.awaitProgress();
+      assertThat(mixed.increment()).isEqualTo(4);
+      load.stop();
+      load.verify(cluster);
+      mixed.ctl("region --check");
+      mixed.assertAllAlive();
+      reporter.publishEntry("load", load.toString());
+    }
+  }
+}
