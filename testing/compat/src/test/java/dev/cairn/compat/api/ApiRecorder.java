@@ -32,18 +32,20 @@ import javassist.bytecode.ClassFile;
 /// api.jar          the public types and all types in their signatures, without code
 /// type-names.txt   the types that only have to keep their names
 /// kvproto.txt      see KvprotoListing
+/// names.txt        see PublicNames
 /// ```
 final class ApiRecorder {
   private static final Pattern PUBLIC =
       Pattern.compile(
-          "dev\\.cairn\\.((client|embedded|raft|net\\.ready)\\..*|cli\\.raw\\.(Cluster|RawClient)"
-              + "|cli\\.txn\\.GrpcTxnCluster|server\\.StoreServer|pd\\.PdServer)");
+          "dev\\.cairn\\.((client|embedded|raft|spring|net\\.ready)\\..*"
+              + "|cli\\.raw\\.(Cluster|RawClient)|cli\\.txn\\.GrpcTxnCluster"
+              + "|server\\.StoreServer|pd\\.PdServer|gateway\\.mapping\\.Decoder)");
 
   /// The packages and types that are marked "Not a public API". Members that name one are left out.
   private static final Pattern INTERNAL =
       Pattern.compile(
-          "dev\\.cairn\\.(.*\\.internal\\..*|client\\.routing\\..*|client\\.txn\\.ScanOverlay"
-              + "|pd\\.metadata\\.raft\\.RaftTimingConfig"
+          "dev\\.cairn\\.(.*\\.internal\\..*|client\\.(routing|feed)\\..*"
+              + "|client\\.txn\\.ScanOverlay|pd\\.metadata\\.raft\\.RaftTimingConfig"
               + "|(server|pd)\\.config\\.\\w+Extension(\\$.*)?)");
 
   private static final Pattern KEEPS_NAME = Pattern.compile("dev\\.cairn\\.(base|engine|net)\\..*");
@@ -54,13 +56,14 @@ final class ApiRecorder {
 
   private ApiRecorder() {}
 
-  /// Arguments: the output directory, then Cairn's jars, which must also be on the class path.
+  /// Arguments: the output directory, the release's checkout, and then Cairn's jars, which must
+  /// also be on the class path.
   static void main(String[] arguments) throws Exception {
     var out = Path.of(arguments[0]);
     var recorder = new ApiRecorder();
     var names = new ArrayList<String>();
     var kvproto = new ArrayList<String>();
-    for (var name : classNames(List.of(arguments).subList(1, arguments.length))) {
+    for (var name : classNames(List.of(arguments).subList(2, arguments.length))) {
       if (PUBLIC.matcher(name).matches()) {
         recorder.add(name);
       } else if (KEEPS_NAME.matcher(name).matches() && isVisible(recorder.pool.get(name))) {
@@ -74,6 +77,7 @@ final class ApiRecorder {
     }
     Files.write(out.resolve("type-names.txt"), names);
     Files.write(out.resolve("kvproto.txt"), kvproto);
+    Files.write(out.resolve("names.txt"), PublicNames.of(Path.of(arguments[1])));
     Files.write(out.resolve("api.jar"), jar(recorder.api.values()));
   }
 
@@ -115,11 +119,11 @@ final class ApiRecorder {
   }
 
   private void add(String name) throws NotFoundException {
+    if (!name.startsWith("dev.cairn.") || isInternal(name) || api.containsKey(name)) {
+      return;
+    }
     var type = pool.get(name);
-    if (!name.startsWith("dev.cairn.")
-        || isInternal(name)
-        || api.containsKey(name)
-        || !isVisible(type)) {
+    if (!isVisible(type)) {
       return;
     }
     api.put(name, type);

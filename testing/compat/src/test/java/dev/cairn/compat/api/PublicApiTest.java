@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import javassist.ClassPool;
 import javassist.CtNewMethod;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 @ParameterizedClass
 @FieldSource("dev.cairn.compat.data.Releases#ALL")
 final class PublicApiTest {
+  private static final Pattern SPRING = Pattern.compile("org\\.springframework\\..*");
+
   private final ClassPool current = new ClassPool(true);
   private final Path release;
 
@@ -89,6 +92,8 @@ final class PublicApiTest {
     var comparison = new JarArchiveComparatorOptions();
     comparison.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
     comparison.setNoAnnotations(true);
+    // Only the starter's own jar is on the class path.
+    comparison.getIgnoreMissingClasses().setIgnoreMissingClassRegularExpression(List.of(SPRING));
     var changes =
         new ArrayList<>(
             new JarArchiveComparator(comparison)

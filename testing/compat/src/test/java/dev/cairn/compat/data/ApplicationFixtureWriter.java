@@ -18,7 +18,7 @@ import kvproto.kvrpcpb.Mutation;
 import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PessimisticLockRequest;
 
-/// Writes what a cluster of 850bf2a7 or later leaves behind when an application uses it; run by
+/// Writes what a cluster of release 0.2 or later leaves behind when an application uses it; run by
 /// `testing/compat/record-release` on a release's jars. There is one directory per raw format:
 ///
 /// ```

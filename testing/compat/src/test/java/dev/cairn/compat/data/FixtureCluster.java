@@ -44,11 +44,18 @@ final class FixtureCluster implements AutoCloseable {
   final Cluster client;
 
   FixtureCluster(Path root, RawFormat format, Instant pdTime, Instant storeTime) {
+    this(root, format, pdTime, storeTime, "");
+  }
+
+  /// @param storeTables further TOML tables for the store
+  FixtureCluster(
+      Path root, RawFormat format, Instant pdTime, Instant storeTime, String storeTables) {
     this.format = format;
     pd = PdServer.start(LocalServers.envAt(pdTime), LocalServers.pd(root.resolve("pd")));
     store =
         StoreServer.start(
-            LocalServers.envAt(storeTime), LocalServers.store(root.resolve("store"), pd, format));
+            LocalServers.envAt(storeTime),
+            LocalServers.store(root.resolve("store"), pd, format, storeTables));
     client = Cluster.connect(List.of(pd.clientAddress()), LocalServers.TIMEOUT, 1);
   }
 

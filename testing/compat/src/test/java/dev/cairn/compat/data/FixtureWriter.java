@@ -9,6 +9,7 @@ import static dev.cairn.compat.data.FixtureCluster.rawKey;
 import static dev.cairn.compat.data.FixtureCluster.txnKey;
 import static dev.cairn.compat.data.LocalServers.ctl;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.cairn.cli.terminal.Console;
@@ -46,10 +47,7 @@ final class FixtureWriter {
 
   /// Writes into the working directory, by relative paths.
   static void main() throws IOException {
-    Thread.setDefaultUncaughtExceptionHandler((_, failure) -> {
-      Console.system().note("cannot write the fixture: " + failure);
-      Runtime.getRuntime().halt(1);
-    });
+    haltOnFailure();
     for (var format : RawFormat.values()) {
       var root = Path.of(format.name());
       try (var cluster = new FixtureCluster(root, format, WRITTEN, WRITTEN)) {
@@ -70,6 +68,15 @@ final class FixtureWriter {
       cluster.client.close();
     }
     Runtime.getRuntime().halt(0);
+  }
+
+  /// The threads of a cluster that is left running would keep the process alive.
+  static void haltOnFailure() {
+    Thread.setDefaultUncaughtExceptionHandler((_, failure) -> {
+      Console.system()
+          .note("cannot write the fixture: " + Throwables.getStackTraceAsString(failure));
+      Runtime.getRuntime().halt(1);
+    });
   }
 
   private void configure() {

@@ -32,7 +32,7 @@ import kvproto.metapb.Store;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The format level with real PDs and stores. A request without a level stands for 78ff326.
+/// The format level with real PDs and stores. A request without a level stands for release 0.1.
 final class FormatLevelTest {
   private static final String MARK = "format-level=" + SUPPORTED;
 

@@ -19,7 +19,7 @@ import java.time.Instant;
 import java.util.List;
 
 /// Settings and commands for servers in this JVM, on loopback ports that the system chooses.
-final class LocalServers {
+public final class LocalServers {
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private LocalServers() {}
@@ -29,6 +29,11 @@ final class LocalServers {
   }
 
   static StoreServerConfig store(Path directory, PdServer pd, RawFormat format) {
+    return store(directory, pd, format, "");
+  }
+
+  /// @param tables further TOML tables
+  static StoreServerConfig store(Path directory, PdServer pd, RawFormat format, String tables) {
     var toml =
         """
         [server]
@@ -44,7 +49,7 @@ final class LocalServers {
         target-file-size = "1MiB"
         """
             .formatted(format == RawFormat.V2 ? 2 : 1, format.hasExpiry());
-    return ConfigBinder.bind(StoreServerConfig.DEFAULT, ConfigSource.toml("store.toml", toml))
+    return ConfigBinder.bind(StoreServerConfig.DEFAULT, ConfigSource.toml("store.toml", toml + tables))
         .withDataDir(directory)
         .withPdEndpoints(List.of(pd.clientAddress()));
   }
@@ -58,16 +63,20 @@ final class LocalServers {
     return new Env(clock, system.dice(), system.disk(), system.loops());
   }
 
-  /// The output of `cairn ctl`; see [#cairn].
+  /// The output of `cairn ctl`; see [#cairn(String)].
   static String ctl(PdServer pd, String arguments) {
     return cairn(pd, "ctl " + arguments);
   }
 
-  /// The output of a `cairn` command. Throws [IllegalStateException] with the output if it fails.
+  /// The output of a `cairn` command for this cluster; see [#cairn(String)].
   static String cairn(PdServer pd, String arguments) {
+    return cairn(arguments + " --pd " + pd.clientAddress());
+  }
+
+  /// The output of a `cairn` command. Throws [IllegalStateException] with the output if it fails.
+  public static String cairn(String line) {
     var output = new StringWriter();
     var writer = new PrintWriter(output, true);
-    var line = arguments + " --pd " + pd.clientAddress();
     if (Main.run(new Console(writer, writer), line.split(" ", -1)) != 0) {
       throw new IllegalStateException(line + ": " + output);
     }

@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import kvproto.kvrpcpb.ScanLockRequest;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Reads the backups, exports, saved metadata and saga records that [ApplicationFixtureWriter]
 /// wrote with each release.
+@Tag("full")
 @ParameterizedClass
 @MethodSource("fixtures")
 final class ReleasedApplicationTest {

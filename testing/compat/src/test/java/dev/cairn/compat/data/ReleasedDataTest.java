@@ -8,7 +8,6 @@ import static dev.cairn.compat.data.FixtureCluster.bytes;
 import static dev.cairn.compat.data.FixtureCluster.rawKey;
 import static dev.cairn.compat.data.FixtureCluster.txnKey;
 import static dev.cairn.compat.data.LocalServers.ctl;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,12 +32,14 @@ import kvproto.kvrpcpb.RawGetKeyTTLRequest;
 import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.metapb.StoreLabel;
 import kvproto.pdpb.GetGCStateRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Opens the data directories that [FixtureWriter] wrote with each release.
+@Tag("full")
 final class ReleasedDataTest {
   private static final List<String> PHASES = List.of("flushed", "tail");
 
@@ -51,10 +52,11 @@ final class ReleasedDataTest {
   void allDataIsReadableAndTheLevelRises(String release, RawFormat format, @TempDir Path temp)
       throws IOException {
     var root = Releases.unpack(release, "data.zip", format, temp);
-    assertThat(sstContents(root.resolve("store")))
+    assertThat(String.join("", Releases.contents(root.resolve("store"), ".sst")))
         .contains("value of a/flushed")
         .doesNotContain("value of a/tail");
-    assertThat(sstContents(root.resolve("pd"))).doesNotContain("etcd value tail");
+    assertThat(String.join("", Releases.contents(root.resolve("pd"), ".sst")))
+        .doesNotContain("etcd value tail");
     // PD's clock is behind the writer's, so only the stored bound keeps timestamps increasing.
     try (var cluster =
         new FixtureCluster(root, format, WRITTEN, WRITTEN.plus(Duration.ofHours(2)))) {
@@ -179,16 +181,5 @@ final class ReleasedDataTest {
                 .setKey(key)
                 .setVersion(timestamp)
                 .build());
-  }
-
-  /// Freshly flushed SST files are not compressed, so values can be searched for.
-  private static String sstContents(Path directory) throws IOException {
-    var text = new StringBuilder();
-    try (var files = Files.walk(directory)) {
-      for (var file : files.filter(path -> path.toString().endsWith(".sst")).toList()) {
-        text.append(Files.readString(file, ISO_8859_1));
-      }
-    }
-    return text.toString();
   }
 }

@@ -1,0 +1,5 @@
+/// Reads the files that a release's commands keep outside a cluster. See docs/operate/upgrades.md.
+@NullMarked
+package dev.cairn.compat.files;
+
+import org.jspecify.annotations.NullMarked;
