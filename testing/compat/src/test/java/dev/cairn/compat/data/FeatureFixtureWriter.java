@@ -93,14 +93,16 @@ final class FeatureFixtureWriter {
         """
         {"group_id": "pd", "id": "archive", "index": 1, "override": true,
          "role": "voter", "count": 1, %s}
-        """;
-    run("ctl rule set " + Files.writeString(ROOT.resolve("rule.json"), rule.formatted(range)));
+        """
+            .formatted(range);
+    run("ctl rule set " + Files.writeString(ROOT.resolve("rule.json"), rule));
     var label =
         """
         {"id": "tier", "labels": [{"key": "tier", "value": "cold"}],
          "rule_type": "key-range", "data": [{%s}]}
-        """;
-    FeatureData.regionLabel(cluster, label.formatted(range));
+        """
+            .formatted(range);
+    FeatureData.regionLabel(cluster, label);
   }
 
   private void writeBackups() {
