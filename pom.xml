@@ -8,6 +8,7 @@
   <packaging>pom</packaging>
 
   <modules>
+    <module>testing/runner</module>
     <module>core/proto</module>
     <module>core/base</module>
     <module>core/raft</module>
@@ -47,7 +48,8 @@
     <!-- For cairn-client and the modules that it depends on. Their tests use the servers' release. -->
     <java.client.release>17</java.client.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
-    <test.jvm.args>--add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <!-- The first three keep JDK 25 quiet about the simulator, JNI (RocksDB) and Unsafe (Netty). -->
+    <test.jvm.args>--add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:MetaspaceSize=128m -Xms256m</test.jvm.args>
     <!-- Less inlining shortens the warm-up, as in the launcher. The modules with long simulations clear this. -->
     <test.jit.args>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6</test.jit.args>
     <!-- For modules whose tests mostly start servers, where the optimizing compiler costs more than it saves. -->
@@ -55,14 +57,17 @@
     <!-- The default test tier, as JUnit tag expressions; the profiles below select the others (docs/internals/testing.md). -->
     <unit.tags>!(full | soak)</unit.tags>
     <it.tags>smoke &amp; !(full | soak)</it.tags>
-    <it.remaining.phase>none</it.remaining.phase>
+    <!-- The directory of an AOT cache for the JVMs that integration tests start. It pays off only over many starts. -->
+    <it.startup-cache/>
+    <!-- The longest pause, in milliseconds, between two calls of a thread that makes load. -->
+    <it.load-pause>20</it.load-pause>
     <test.seed>1</test.seed>
     <docs.phase>none</docs.phase>
     <test-jar.phase>package</test-jar.phase>
     <!-- The S3 server of the tests. The module backup fetches it, except in the default and soak tiers. -->
     <s3proxy.phase>none</s3proxy.phase>
     <s3proxy.directory>${maven.multiModuleProjectDirectory}/servers/backup/target/s3proxy</s3proxy.directory>
-    <errorprone.plugin>-Xplugin:ErrorProne @${maven.multiModuleProjectDirectory}/.mvn/errorprone.config ${errorprone.options}</errorprone.plugin>
+    <!-- A module's additions to build/errorprone.options. -->
     <errorprone.options/>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -81,7 +86,6 @@
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <checkstyle.version>12.3.1</checkstyle.version>
     <gjf.version>2.0.0</gjf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -241,18 +245,16 @@
           </configuration>
         </plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
+        <plugin><artifactId>maven-help-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <!-- These two run the tests of a bare `mvn verify`. ./cairn test uses testing/runner instead. -->
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- -ea is surefire's default; the rest keeps JDK 25 quiet about JNI (RocksDB) and Unsafe (Netty). -->
-            <argLine>${test.jvm.args} -XX:+UseParallelGC ${test.jit.args}</argLine>
+            <argLine>${test.jvm.args} ${test.jit.args}</argLine>
             <groups>${unit.tags}</groups>
-            <systemPropertyVariables>
-              <cairn.seed>${test.seed}</cairn.seed>
-              <cairn.s3proxy>${s3proxy.directory}/s3proxy.jar</cairn.s3proxy>
-            </systemPropertyVariables>
+            <systemPropertiesFile>${project.build.directory}/test.properties</systemPropertiesFile>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -260,12 +262,9 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.args} -XX:+UseSerialGC ${test.jit.c1}</argLine>
+            <argLine>${test.jvm.args} ${test.jit.args}</argLine>
             <groups>${it.tags}</groups>
-            <systemPropertyVariables>
-              <it.seed>${test.seed}</it.seed>
-              <cairn.s3proxy>${s3proxy.directory}/s3proxy.jar</cairn.s3proxy>
-            </systemPropertyVariables>
+            <systemPropertiesFile>${project.build.directory}/test.properties</systemPropertiesFile>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
           <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
@@ -275,7 +274,8 @@
           <version>3.16.0</version>
           <configuration>
             <release>${java.release}</release>
-            <showWarnings>true</showWarnings>
+            <!-- The lint reports them. -->
+            <showWarnings>false</showWarnings>
             <parameters>true</parameters>
           </configuration>
         </plugin>
@@ -304,7 +304,8 @@
       <id>full</id>
       <properties>
         <unit.tags>!soak</unit.tags>
-        <it.remaining.phase>verify</it.remaining.phase>
+        <it.tags>!(soak | tidb)</it.tags>
+        <it.startup-cache>${maven.multiModuleProjectDirectory}/testing/it/target/startup-cache</it.startup-cache>
         <s3proxy.phase>process-test-resources</s3proxy.phase>
       </properties>
     </profile>
@@ -313,6 +314,7 @@
       <properties>
         <unit.tags>soak | seeded</unit.tags>
         <it.tags>soak | seeded</it.tags>
+        <it.load-pause>0</it.load-pause>
         <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
         <test.seed>${maven.build.timestamp}</test.seed>
       </properties>
@@ -334,11 +336,10 @@
     <profile>
       <id>named-integration-tests</id>
       <activation><property><name>it.test</name></property></activation>
-      <properties><it.tags/><it.remaining.phase>none</it.remaining.phase><s3proxy.phase>process-test-resources</s3proxy.phase></properties>
+      <properties><it.tags/><s3proxy.phase>process-test-resources</s3proxy.phase></properties>
     </profile>
 
-    <!-- The launcher's build: no lint and no tests. It has its own directory, so that a later build with lint does not
-         take its classes for already checked. -->
+    <!-- The launcher's build: no lint and no tests. It has its own directory, so that it does not replace the jars of running tests. -->
     <profile>
       <id>quick</id>
       <activation><property><name>quick</name></property></activation>
@@ -386,57 +387,47 @@
         </plugins>
       </build>
     </profile>
-    <!-- Error Prone runs inside Maven's JVM, where .mvn/jvm.config gives it access to javac. -->
+    <!-- What the tests and the lint need to know about each module. -->
     <profile>
-      <id>lint</id>
+      <id>test-settings</id>
       <activation><property><name>!quick</name></property></activation>
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs>
-                <arg>-Xlint:all,-processing,-serial,-exports,-requires-automatic</arg>
-                <arg>-Werror</arg>
-                <arg>-Xdoclint:all,-missing</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-              </annotationProcessorPaths>
-            </configuration>
+            <artifactId>maven-resources-plugin</artifactId>
             <executions>
               <execution>
-                <id>default-compile</id>
+                <id>test-properties</id>
+                <phase>generate-test-resources</phase>
+                <goals><goal>copy-resources</goal></goals>
                 <configuration>
-                  <compilerArgs combine.children="append"><arg>${errorprone.plugin}</arg></compilerArgs>
-                </configuration>
-              </execution>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compilerArgs combine.children="append">
-                    <arg>${errorprone.plugin} -Xep:NullAway:OFF -Xep:RequireExplicitNullMarking:OFF</arg>
-                  </compilerArgs>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <overwrite>true</overwrite>
+                  <propertiesEncoding>UTF-8</propertiesEncoding>
+                  <resources>
+                    <resource>
+                      <directory>${maven.multiModuleProjectDirectory}/build</directory>
+                      <includes><include>test.properties</include></includes>
+                      <filtering>true</filtering>
+                    </resource>
+                  </resources>
                 </configuration>
               </execution>
             </executions>
           </plugin>
           <plugin>
-            <artifactId>maven-checkstyle-plugin</artifactId>
-            <version>3.6.0</version>
-            <dependencies>
-              <dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>${checkstyle.version}</version></dependency>
-            </dependencies>
-            <configuration>
-              <configLocation>${maven.multiModuleProjectDirectory}/build/checkstyle.xml</configLocation>
-              <includeTestSourceDirectory>true</includeTestSourceDirectory>
-              <!-- Not the generated sources. -->
-              <sourceDirectories><sourceDirectory>${project.build.sourceDirectory}</sourceDirectory></sourceDirectories>
-            </configuration>
-            <executions><execution><id>size</id><phase>validate</phase><goals><goal>check</goal></goals></execution></executions>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-classpath</id>
+                <phase>generate-test-resources</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/test-classpath.txt</outputFile>
+                  <excludeTypes>pom</excludeTypes>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
@@ -459,21 +450,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <fork>true</fork>
-              <compilerArgs combine.children="append">
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              </compilerArgs>
-            </configuration>
+            <configuration><fork>true</fork></configuration>
           </plugin>
         </plugins>
       </build>

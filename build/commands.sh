@@ -12,14 +12,14 @@ maven() {
   local mvn=mvn
   command -v mvn >/dev/null || mvn=$home/mvnw
   local options="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
-  # The compilers run inside Maven's JVM. Error Prone is reloaded for each module, so the optimizing JIT compiler never pays off.
+  # A build is too short for the optimizing JIT compiler to pay off.
   options+=" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:InitialRAMPercentage=10 -XX:MaxRAMPercentage=50"
   [[ "${MAVEN_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *-XX:+Use*GC* ]] || options+=" -XX:+UseParallelGC"
   (cd "$home" && JAVA_HOME=$jdk MAVEN_OPTS="$options ${MAVEN_OPTS:-}" exec "$mvn" -B -ntp "$@")
 }
 
 run_tests() {
-  local tier= tidb arguments=(verify)
+  local tier= tidb arguments=() selects_modules=
   while (($#)); do
     case $1 in
       --full | --soak)
@@ -35,20 +35,37 @@ run_tests() {
         [[ -f $tidb && -x $tidb ]] || die "--tidb $tidb is not an executable file; give the path of a tidb-server"
         [[ $tidb == /* ]] || tidb=$PWD/$tidb
         arguments+=(-Ptidb "-Dit.tidb=$tidb" -pl :cairn-it -am)
+        selects_modules=1
         ;;
       -h | --help)
         echo "Usage: cairn test [--full | --soak | --tidb PATH] [MAVEN ARGUMENTS]
   (default)    Lint, unit tests, fixed simulator seeds and one real cluster.
   --full       The default tier, the remaining integration tests, all mutants and the dashboard's JavaScript checks.
   --soak       Fresh seeds, long runs and large loads.
-  --tidb PATH  Only the SQL tests, with this tidb-server. They need sysbench, go-tpc and cc."
+  --tidb PATH  Only the SQL tests, with this tidb-server. They need sysbench, go-tpc and cc.
+Examples of Maven arguments:
+  -Dtest=LeaseTest,'*PageTest'   Only these tests, whatever their tier, and no Error Prone.
+  -pl :cairn-store -am           Only this module and those that it needs.
+  -DskipTests                    Only the lint.
+  -Dtest.jobs=N                  Run N test classes at once."
         return
         ;;
-      *) arguments+=("$1") ;;
+      *)
+        [[ $1 != -pl* && $1 != --projects* ]] || selects_modules=1
+        arguments+=("$1")
+        ;;
     esac
     shift
   done
-  maven "${arguments[@]}"
+  # The runner takes the modules that have this file for those of the build.
+  rm -rf "$home"/*/*/target/test.properties "$home/target/test-run"
+  maven package ${arguments:+"${arguments[@]}"} ${selects_modules:+-pl :cairn-runner} -DskipTests
+  local runner=$home/testing/runner/target
+  tier=${tier:---default}
+  exec "$jdk/bin/java" "@$home/build/javac-access.options" -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=128m \
+    -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6 \
+    -cp "$runner/classes:$(<"$runner/test-classpath.txt")" dev.cairn.runner.TestRun \
+    "$home" "${tier#--}" "$SECONDS" ${arguments:+"${arguments[@]}"}
 }
 
 is_built() {
@@ -105,13 +122,40 @@ pack_linked_files() {
   done
 }
 
+project_version() {
+  local line element='^<version>(.*)</version>'
+  while read -r line; do
+    [[ $line =~ $element ]] && { echo "${BASH_REMATCH[1]}"; return; }
+  done <"$home/pom.xml"
+  die "$home/pom.xml has no version"
+}
+
+# Releases 0.1 to 0.3 all had the Maven version 0.1.0-SNAPSHOT, so the libraries are installed under that version too.
+install_libraries() {
+  local version old=0.1.0-SNAPSHOT directory file copy repository_file=$home/target/local-repository
+  version=$(project_version)
+  maven install -pl :cairn-client,:cairn-embedded,:cairn-spring-boot-starter -am -Dquick -Pdocs \
+    help:evaluate -Dexpression=settings.localRepository "-Doutput=$repository_file" "$@"
+  for directory in "$(<"$repository_file")"/dev/cairn/*/"$version"; do
+    [[ -d $directory ]] || die "Maven installed nothing in ${directory%/*/*}"
+    rm -rf "${directory%/*}/$old"
+    mkdir "${directory%/*}/$old"
+    for file in "$directory"/*; do
+      copy=${file##*/}
+      copy=${directory%/*}/$old/${copy/$version/$old}
+      case $file in
+        *.jar) cp "$file" "$copy" ;;
+        *) sed "s/${version//./\\.}/$old/g" "$file" >"$copy" ;;
+      esac
+    done
+  done
+  echo "cairn: installed the libraries as $version and as $old" >&2
+}
+
 release() {
   is_built || build
-  local version line name target=$home/apps/cli/target element='^<version>(.*)</version>'
-  while read -r line; do
-    [[ $line =~ $element ]] && { version=${BASH_REMATCH[1]}; break; }
-  done <"$home/pom.xml"
-  name=cairn-$version
+  local name target=$home/apps/cli/target
+  name=cairn-$(project_version)
   rm -rf "${target:?}/$name"
   mkdir -p "$target/$name"
   cp -R "$out/lib" "$home/cairn" "$home/LICENSE" "$home"/{README,ARCHITECTURE,CONTRIBUTING,CHANGELOG,THIRD-PARTY}.md \
@@ -131,7 +175,7 @@ build_command() {
     test) run_tests "$@" ;;
     format) maven -q spotless:apply "$@" ;;
     build) is_built || build ;;
-    install) maven install -pl :cairn-client,:cairn-embedded,:cairn-spring-boot-starter -am -Dquick -Pdocs "$@" ;;
+    install) install_libraries "$@" ;;
     release) release ;;
   esac
 }

@@ -12,23 +12,9 @@
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
   </dependencies>
   <build>
-    <!-- Generated code is not linted, so the quick build and the test build share these classes. -->
+    <!-- These classes take long to compile, so the quick build and the test build share them. -->
     <directory>${project.basedir}/target</directory>
     <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <showWarnings>false</showWarnings>
-              <compilerArgs combine.self="override"/>
-              <annotationProcessorPaths combine.self="override"/>
-              <proc>none</proc>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId></plugin>
     </plugins>
   </build>

@@ -13,15 +13,4 @@
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <!-- No main classes here, so the directory for them, which is on the test class path, does not exist. -->
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs combine.children="append"><arg>-Xlint:-path</arg></compilerArgs>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

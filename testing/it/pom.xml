@@ -4,12 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.cairn</groupId><artifactId>cairn</artifactId><version>0.4.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>cairn-it</artifactId>
-  <properties>
-    <!-- How many test classes of the full tier run at the same time. -->
-    <it.forks>2</it.forks>
-    <!-- The directory of the child JVMs' AOT cache, which pays off only over many starts. -->
-    <it.startup-cache/>
-  </properties>
+  <properties><test.jit.args>${test.jit.c1} -Xms1g</test.jit.args></properties>
   <dependencies>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-proto</artifactId><scope>test</scope></dependency>
@@ -34,49 +29,7 @@
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
-    <plugins>
-      <!-- No main classes here, so the directory for them, which is on the test class path, does not exist. -->
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs combine.children="append"><arg>-Xlint:-path</arg></compilerArgs>
-        </configuration>
-      </plugin>
-      <!-- Classes named ...IT start processes; they run in `verify`. -->
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <it.startup-cache>${it.startup-cache}</it.startup-cache>
-            <it.cairn.version>${project.version}</it.cairn.version>
-            <it.boot3>${spring-boot.version}</it.boot3>
-            <it.boot4>${spring-boot4.version}</it.boot4>
-            <it.maven>${maven.home}/bin/mvn</it.maven>
-            <it.maven.repository>${settings.localRepository}</it.maven.repository>
-          </systemPropertyVariables>
-        </configuration>
-        <executions>
-          <!-- The default execution runs one class at a time. The full tier adds this one, whose classes overlap. -->
-          <execution>
-            <id>remaining</id>
-            <phase>${it.remaining.phase}</phase>
-            <goals><goal>integration-test</goal><goal>verify</goal></goals>
-            <configuration>
-              <groups>(!smoke | full) &amp; !(soak | tidb)</groups>
-              <forkCount>${it.forks}</forkCount>
-              <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-remaining.xml</summaryFile>
-              <!-- Only for speed: most long classes are early in this order. -->
-              <runOrder>alphabetical</runOrder>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
+    <!-- Classes named ...IT run in `verify`. -->
+    <plugins><plugin><artifactId>maven-failsafe-plugin</artifactId></plugin></plugins>
   </build>
-  <profiles>
-    <profile>
-      <id>full</id>
-      <properties><it.startup-cache>${project.build.directory}/startup-cache</it.startup-cache></properties>
-    </profile>
-  </profiles>
 </project>

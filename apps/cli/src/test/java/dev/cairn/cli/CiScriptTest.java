@@ -8,8 +8,6 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// `.ci/run`, with a package manager that installs nothing and a launcher that copies reports.
 final class CiScriptTest {
@@ -20,9 +18,8 @@ final class CiScriptTest {
     box = new ScriptSandbox(dir);
     box.script(".ci/run", ScriptSandbox.source(".ci/run"));
     box.script("tools/apt-get", "");
-    box.script("cairn", "echo \"cairn $*\"; mkdir -p testing/it; cp -R reports testing/it/target");
-    box.write("reports/surefire-reports/TEST-ATest.xml", "<testcase/>");
-    box.write("reports/failsafe-reports/TEST-AnIT.xml", "<testcase/>");
+    box.script("cairn", "echo \"cairn $*\"; mkdir target; cp -R reports target/test-run");
+    box.write("reports/skipped.txt", "");
   }
 
   @Test
@@ -38,16 +35,21 @@ final class CiScriptTest {
         .doesNotContain("cairn test");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"surefire", "failsafe"})
-  void aSkippedTestFails(String plugin) throws IOException, InterruptedException {
-    box.write("reports/" + plugin + "-reports/TEST-Other.xml", "<skipped message=\"no etcd\"/>");
-    assertThat(box.fails(".ci/run")).contains("TEST-Other.xml", "no etcd", "were skipped");
+  @Test
+  void aSkippedTestFails() throws IOException, InterruptedException {
+    box.write("reports/skipped.txt", "EtcdctlIT putsAndGets(): no etcd\n");
+    assertThat(box.fails(".ci/run")).contains("EtcdctlIT", "no etcd", "were skipped");
+  }
+
+  @Test
+  void aFailedTestFails() throws IOException, InterruptedException {
+    box.script("cairn", "mkdir target; cp -R reports target/test-run; exit 1");
+    assertThat(box.fails(".ci/run")).isEmpty();
   }
 
   @Test
   void missingReportsFail() throws IOException, InterruptedException {
-    Files.delete(box.path("reports/failsafe-reports/TEST-AnIT.xml"));
-    assertThat(box.fails(".ci/run")).contains("could not read the test reports");
+    Files.delete(box.path("reports/skipped.txt"));
+    assertThat(box.fails(".ci/run")).contains("could not read the list of skipped tests");
   }
 }

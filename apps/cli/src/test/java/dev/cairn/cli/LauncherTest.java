@@ -38,6 +38,7 @@ final class LauncherTest {
             .replaceFirst("system_jdks=\\([^)]*\\)", "system_jdks=(/nowhere)"));
     box.write("build/commands.sh", ScriptSandbox.source("build/commands.sh"));
     box.script("tools/mvn", "mkdir -p apps/cli/target/cairn/lib; " + PRINT_ARGUMENTS);
+    box.write("testing/runner/target/test-classpath.txt", "junit.jar");
     box.write("pom.xml", "<project>\n  <version>1.2.3</version>\n</project>\n");
   }
 
@@ -135,10 +136,13 @@ final class LauncherTest {
   @Test
   void aTierSelectsItsProfileAndOtherArgumentsGoToMaven() throws IOException, InterruptedException {
     javaHome("25");
-    assertThat(box.succeeds("cairn", "test")).endsWith("verify\n");
-    assertThat(box.succeeds("cairn", "test", "--soak")).endsWith("verify\n-Psoak\n");
+    assertThat(box.succeeds("cairn", "test"))
+        .contains("package\n-DskipTests\n")
+        .matches("(?s).*TestRun\n.*\ndefault\n\\d+\n");
+    assertThat(box.succeeds("cairn", "test", "--soak")).contains("package\n-Psoak\n", "\nsoak\n");
     assertThat(box.succeeds("cairn", "test", "--full", "-Dtest=A, B*"))
-        .endsWith("verify\n-Pfull\n-Dtest=A, B*\n");
+        .contains("package\n-Pfull\n-Dtest=A, B*\n-DskipTests\n", "\nfull\n")
+        .endsWith("\n-Dtest=A, B*\n");
     assertThat(box.fails("cairn", "test", "--full", "--soak")).contains("takes one tier");
   }
 
@@ -148,7 +152,8 @@ final class LauncherTest {
     javaHome("25");
     var executable = box.path("tools/mvn").toString();
     assertThat(box.succeeds("cairn", "test", "--tidb", executable, "-q"))
-        .endsWith("verify\n-Ptidb\n-Dit.tidb=" + executable + "\n-pl\n:cairn-it\n-am\n-q\n");
+        .contains("package\n-Ptidb\n-Dit.tidb=" + executable + "\n-pl\n:cairn-it\n-am\n-q\n")
+        .contains("\n-pl\n:cairn-runner\n");
     assertThat(box.fails("cairn", "test", "--tidb")).contains("needs the path of a tidb-server");
     assertThat(box.fails("cairn", "test", "--tidb=missing"))
         .contains("--tidb missing is not an executable file");
@@ -157,11 +162,31 @@ final class LauncherTest {
   }
 
   @Test
-  void installPassesItsArgumentsToMaven() throws IOException, InterruptedException {
+  void installPassesItsArgumentsToMavenAndAlsoProvidesTheVersionOfTheFirstReleases()
+      throws IOException, InterruptedException {
     javaHome("25");
+    box.write("target/local-repository", box.path("a b").toString());
+    var client = "a b/dev/cairn/cairn-client/";
+    box.write(client + "1.2.3/cairn-client-1.2.3.pom", "<version>1.2.3</version> 1-2-3\n");
+    box.write(client + "1.2.3/cairn-client-1.2.3.jar", "classes of 1.2.3");
+    box.write(client + "0.1.0-SNAPSHOT/outdated.jar", "");
+
     assertThat(box.succeeds("cairn", "install", "-Dmaven.repo.local=a b"))
         .contains("\ninstall\n-pl\n:cairn-client,:cairn-embedded,:cairn-spring-boot-starter\n")
-        .endsWith("-Dmaven.repo.local=a b\n");
+        .contains("\n-Dmaven.repo.local=a b\n");
+
+    var old = box.path(client + "0.1.0-SNAPSHOT");
+    assertThat(old.resolve("cairn-client-0.1.0-SNAPSHOT.pom"))
+        .hasContent("<version>0.1.0-SNAPSHOT</version> 1-2-3");
+    assertThat(old.resolve("cairn-client-0.1.0-SNAPSHOT.jar")).hasContent("classes of 1.2.3");
+    assertThat(old.resolve("outdated.jar")).doesNotExist();
+  }
+
+  @Test
+  void installFailsIfMavenInstalledNothing() throws IOException, InterruptedException {
+    javaHome("25");
+    box.write("target/local-repository", box.path("empty").toString());
+    assertThat(box.fails("cairn", "install")).contains("Maven installed nothing");
   }
 
   @Test

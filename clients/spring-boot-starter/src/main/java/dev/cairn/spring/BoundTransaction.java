@@ -23,7 +23,7 @@ final class BoundTransaction extends ResourceHolderSupport {
     return (BoundTransaction) TransactionSynchronizationManager.getResource(client);
   }
 
-  /// Throws [TransactionTimedOutException] after the timeout.
+  /// Throws [org.springframework.transaction.TransactionTimedOutException] after the timeout.
   KvTransaction unlessTimedOut() {
     if (hasTimeout()) {
       var unused = getTimeToLiveInMillis();
