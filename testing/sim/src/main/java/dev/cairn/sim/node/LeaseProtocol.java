@@ -7,8 +7,8 @@ import dev.cairn.raft.Message;
 /// code, with the lease in their messages rewritten.
 enum LeaseProtocol {
   CURRENT,
-  /// As a store of release 0.2: it announces its lease, but takes it without a promise and withholds
-  /// its vote only for its own election timeout.
+  /// As a store of release 0.2: it announces its lease, but takes it without a promise and
+  /// withholds its vote only for its own election timeout.
   WITHOUT_PROMISES,
   /// As a store of release 0.1, or a PD member of 0.1 or 0.2.
   UNANNOUNCED,

@@ -22,13 +22,20 @@ final class CrashDrillTest {
   @EnumSource
   void aCrashLosesNothingWithAFewFixedSeeds(CrashDrill.CrashPoint change) {
     assertClean(change, 40, THREADS);
-    assertClean(change, 402, THREADS);
   }
 
   @Tag("full")
   @ParameterizedTest
   @EnumSource
   void aCrashLosesNothingWithMoreFixedSeeds(CrashDrill.CrashPoint change) {
+    assertClean(change, 402, THREADS);
+    assertClean(change, 916, THREADS);
+  }
+
+  @Tag("soak")
+  @ParameterizedTest
+  @EnumSource
+  void aCrashLosesNothingWithSeedsAcrossAllSteps(CrashDrill.CrashPoint change) {
     // Consecutive seeds crash different stores at the same step, so space these out.
     for (long first = 10; first < 3L * CrashDrill.STEPS; first += 151) {
       assertClean(change, first, THREADS);

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,8 @@ final class RegressionSeedsTest {
     }
   }
 
+  /// The direct tests are in the default tier.
+  @Tag("full")
   @ParameterizedTest
   @MethodSource("seeds")
   void regressionSeedHasNoViolation(RegressionSeed regression) {
