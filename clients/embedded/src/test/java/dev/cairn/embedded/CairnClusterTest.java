@@ -11,15 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 
 @CairnCluster(stores = 1, ttl = true, storeSettings = "storage.max-key-size = 1KiB")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class CairnClusterTest {
   private static EmbeddedCluster shared;
   private static final List<Path> METHOD_DIRECTORIES = new ArrayList<>();
@@ -35,7 +32,6 @@ final class CairnClusterTest {
   }
 
   @Test
-  @Order(1)
   void theAttributesConfigureTheCluster(EmbeddedCluster cluster, CairnClient client) {
     assertThat(cluster.storeIds()).hasSize(1);
     client.raw().put("session", "open", Duration.ofHours(1));
@@ -45,16 +41,14 @@ final class CairnClusterTest {
     assertThatIllegalStateException()
         .isThrownBy(() -> cluster.createKeyspace("shop"))
         .withMessageContaining("API V2");
-
-    // Left for the extension to repair.
-    cluster.killLeader("session");
   }
 
-  @Test
-  @Order(2)
+  /// The second repetition meets the fault of the first, unless the extension has repaired it.
+  @RepeatedTest(2)
   void faultsAreRepairedAfterEachTest(EmbeddedCluster cluster) {
     assertThat(cluster).isSameAs(shared);
     assertThat(cluster.leaderOf("session")).isIn(cluster.storeIds());
+    cluster.killLeader("session");
   }
 
   @Test

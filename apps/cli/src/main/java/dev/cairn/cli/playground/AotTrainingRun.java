@@ -11,7 +11,7 @@ import java.util.List;
 /// The short workload of `--rehearse`, which loads the classes for an AOT cache without method
 /// profiles, as the integration tests use. The launcher's cache comes from `cli.aot`.
 final class AotTrainingRun {
-  private static final int PAIRS = 3_000;
+  private static final int PAIRS = 300;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private AotTrainingRun() {}

@@ -167,7 +167,7 @@ public final class PdCommand implements Callable<Integer> {
   }
 
   /// With a certificate, the default client URL has the scheme `https`.
-  private PdSettings bind(Collection<String> withoutEffect) {
+  PdSettings bind(Collection<String> withoutEffect) {
     var sources = common.sources(flags());
     var defaults = PdSettings.defaults();
     var bound = PdDialect.INSTANCE.bind(defaults, withoutEffect, sources);

@@ -1,5 +1,6 @@
 package dev.cairn.cli.server;
 
+import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.env.SystemLimits;
@@ -108,7 +109,7 @@ public final class StoreCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     var withoutEffect = new TreeSet<String>();
-    var sources = common.sources(flags());
+    var sources = sources();
     // The defaults depend on the memory limit, which is itself a setting.
     var memory =
         StoreServer.plan(
@@ -159,6 +160,11 @@ public final class StoreCommand implements Callable<Integer> {
             env.random(),
             new StallingDisk(env.disk(), new StallFlag(flag)),
             env.loops());
+  }
+
+  /// The configuration file, then the flags.
+  ConfigSource[] sources() {
+    return common.sources(flags());
   }
 
   private ConfigSourceBuilder flags() {

@@ -64,10 +64,22 @@ final class TlsIT {
   }
 
   private static void start(String name, String authority, List<String> arguments) {
-    var _ = start(name, authority, "server", arguments);
+    var server = server(name, authority, "server", arguments);
+    // A test reads what PD logs about a request.
+    if (!name.equals("pd")) {
+      server.runInProcess();
+    }
+    server.start();
   }
 
   private static CairnProcess start(
+      String name, String authority, String certificate, List<String> arguments) {
+    var server = server(name, authority, certificate, arguments);
+    server.start();
+    return server;
+  }
+
+  private static CairnProcess server(
       String name, String authority, String certificate, List<String> arguments) {
     var line = new ArrayList<>(arguments);
     line.addAll(List.of("--data-dir", home.resolve(name).toString()));
@@ -76,7 +88,6 @@ final class TlsIT {
     line.addAll(List.of("--set", "security.key-path=" + openssl.file(certificate + ".key")));
     line.addAll(List.of("--set", "security.cert-allowed-cn=cairn,tidb"));
     var process = new CairnProcess(name, home.resolve(name + ".log"), line);
-    process.start();
     PROCESSES.add(process);
     return process;
   }

@@ -1,11 +1,12 @@
 package dev.cairn.it.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
+import dev.cairn.client.error.ConflictException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.policy.BreakerState;
 import dev.cairn.client.policy.ReadMode;
@@ -13,6 +14,7 @@ import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.PauseMonitor;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.TransientException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -24,6 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The default circuit breaker against a hung and a killed store that leads the Region.
@@ -32,7 +35,7 @@ final class CircuitBreakerIT {
   private static final ByteString KEY = ByteString.copyFromUtf8("counter");
   private static final int CALLERS = 6;
 
-  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.withStoreProcesses(3);
 
   private final MeterRegistry meters = new SimpleMeterRegistry();
   private final CairnClient client = connect(meters);
@@ -62,9 +65,9 @@ final class CircuitBreakerIT {
   }
 
   @Test
-  void lockWaitsDoNotOpenIt() throws Throwable {
+  void lockWaitsDoNotOpenIt(TestReporter reporter) throws Throwable {
     // A pause lets the lock expire, or is a reason to open the breaker.
-    PauseMonitor.repeatIfDisturbed(CLUSTER.cluster(), CircuitBreakerIT::waitForAHeldLock);
+    PauseMonitor.repeatIfDisturbed(CLUSTER.cluster(), reporter, CircuitBreakerIT::waitForAHeldLock);
   }
 
   private static void waitForAHeldLock() {
@@ -82,11 +85,18 @@ final class CircuitBreakerIT {
           IntStream.range(0, CALLERS)
               .mapToObj(_ -> waiter.txn().transactPessimisticAsync(txn -> txn.get("held")))
               .toList();
-      waits.forEach(
-          wait -> assertThatThrownBy(wait::join).hasCauseInstanceOf(UnavailableException.class));
-      assertThat(meters.find("cairn.client.breaker.transitions").counters()).isEmpty();
-      // Heartbeats have kept the lock beyond its TTL.
-      assertThat(holder.commit()).isPositive();
+      var failures = waits.stream().map(wait -> catchThrowable(wait::join)).toList();
+      try {
+        // Heartbeats have kept the lock beyond its TTL.
+        assertThat(holder.commit()).isPositive();
+      } catch (ConflictException e) {
+        throw new TransientException("the holder's lock timed out", e);
+      }
+      failures.forEach(
+          failure -> assertThat(failure).hasCauseInstanceOf(UnavailableException.class));
+      if (!meters.find("cairn.client.breaker.transitions").counters().isEmpty()) {
+        throw new TransientException("the breaker opened, as if a store had timed out", null);
+      }
     }
   }
 

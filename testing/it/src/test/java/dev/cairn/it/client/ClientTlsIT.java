@@ -49,20 +49,18 @@ final class ClientTlsIT {
   }
 
   private static void start(String name, String authoritySetting, String... arguments) {
-    PROCESSES.add(startServer(home, name, authoritySetting, arguments));
+    PROCESSES.add(server(home, name, authoritySetting, arguments));
+    PROCESSES.getLast().start();
   }
 
-  /// Starts a server with the certificate `server` in `home`.
-  static CairnProcess startServer(
-      Path home, String name, String authoritySetting, String... arguments) {
+  /// A server with the certificate `server` in `home`, not started yet.
+  static CairnProcess server(Path home, String name, String authoritySetting, String... arguments) {
     var line = new ArrayList<>(List.of(name, "--data-dir", home.resolve(name).toString()));
     line.addAll(List.of(arguments));
     Map.of(authoritySetting, "ca.pem", "cert-path", "server.pem", "key-path", "server.key")
         .forEach((setting, file) ->
             line.addAll(List.of("--set", "security." + setting + "=" + home.resolve(file))));
-    var process = new CairnProcess(name, home.resolve(name + ".log"), line);
-    process.start();
-    return process;
+    return new CairnProcess(name, home.resolve(name + ".log"), line);
   }
 
   @AfterAll

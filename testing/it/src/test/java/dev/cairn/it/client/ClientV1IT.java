@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ClientV1IT extends ClientContract {
   private static final int READS = 30;
 
-  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
+  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 
   private static CairnClient client;
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Functions on real processes, through the command line and the Java client.
 final class FunctionsIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.withStoreProcesses(3);
 
   private static final Path ROOT = Path.of("../..").toAbsolutePath();
   private static CairnClient client;

@@ -19,7 +19,7 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 
 @Tag("full")
 final class OfficialClientDataIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
   private final CairnClient client =
       CairnClients.patient(CLUSTER.cluster().pdAddresses()).connect();

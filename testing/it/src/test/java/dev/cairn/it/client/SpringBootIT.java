@@ -80,7 +80,10 @@ final class SpringBootIT {
   }
 
   private CairnProcess server(String name, String authoritySetting, String... arguments) {
-    return ClientTlsIT.startServer(home, name, authoritySetting, arguments);
+    var server = ClientTlsIT.server(home, name, authoritySetting, arguments);
+    server.runInProcess();
+    server.start();
+    return server;
   }
 
   private ExternalProgram start(Path jar) throws IOException {

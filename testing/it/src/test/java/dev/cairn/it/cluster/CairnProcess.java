@@ -30,6 +30,7 @@ public final class CairnProcess extends ChildProcess {
   private final Map<String, String> environment = new HashMap<>();
   private String classPath = classPath();
   private List<String> launcher = List.of();
+  private boolean isInProcess;
 
   /// Creates the process without starting it.
   ///
@@ -67,6 +68,12 @@ public final class CairnProcess extends ChildProcess {
     launcher = List.copyOf(command);
   }
 
+  /// Runs this server as an [InProcessServer] from the next start on. Its JVM options, environment
+  /// and class path then have no effect.
+  public void runInProcess() {
+    isInProcess = true;
+  }
+
   /// Runs this build again from the next start on.
   public void useCurrentBuild() {
     classPath = classPath();
@@ -74,6 +81,9 @@ public final class CairnProcess extends ChildProcess {
 
   @Override
   protected Process launch() throws IOException {
+    if (isInProcess) {
+      return InProcessServer.start(log(), cairnArguments());
+    }
     var builder = new ProcessBuilder(commandLine());
     // Same settings as the launcher.
     builder.environment().putIfAbsent("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1");
@@ -104,10 +114,15 @@ public final class CairnProcess extends ChildProcess {
     }
     line.addAll(jvmOptions);
     line.addAll(List.of("-cp", classPath, MAIN_CLASS));
-    line.addAll(arguments);
+    line.addAll(cairnArguments());
+    return line;
+  }
+
+  private List<String> cairnArguments() {
+    var line = new ArrayList<>(arguments);
     if (!arguments.isEmpty() && arguments.getFirst().equals("store")) {
       // Before the test's own settings, which override them.
-      line.addAll(line.size() - arguments.size() + 1, busyMachineSettings());
+      line.addAll(1, busyMachineSettings());
     }
     return line;
   }

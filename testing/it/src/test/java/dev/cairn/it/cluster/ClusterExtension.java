@@ -1,7 +1,6 @@
 package dev.cairn.it.cluster;
 
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -17,29 +16,27 @@ public final class ClusterExtension
         AfterAllCallback,
         TestExecutionExceptionHandler,
         LifecycleMethodExecutionExceptionHandler {
-  private final Function<ExtensionContext, RealCluster> factory;
-  private boolean reusable;
+  private final Supplier<RealCluster> factory;
   private @Nullable RealCluster cluster;
 
-  /// A cluster with this many stores.
+  /// A cluster with this many stores, all of whose servers are processes.
   public ClusterExtension(int stores) {
     this(() -> new RealCluster(stores));
   }
 
   /// A cluster created by the supplier.
   public ClusterExtension(Supplier<RealCluster> factory) {
-    this(_ -> factory.get(), false);
-  }
-
-  private ClusterExtension(Function<ExtensionContext, RealCluster> factory, boolean reusable) {
     this.factory = factory;
-    this.reusable = reusable;
   }
 
-  /// Three stores with one empty Region, which the next class reuses unless a test fails. Tests may
-  /// write, split and restart processes, but must not change settings or membership.
-  public static ClusterExtension shared() {
-    return new ClusterExtension(context -> SharedCluster.of(context).acquire(), true);
+  /// A cluster with this many stores, all of whose servers run in this JVM.
+  public static ClusterExtension inProcess(int stores) {
+    return new ClusterExtension(() -> new RealCluster(stores).inProcess());
+  }
+
+  /// A cluster with this many store processes, and PD in this JVM.
+  public static ClusterExtension withStoreProcesses(int stores) {
+    return new ClusterExtension(() -> new RealCluster(stores).inProcess(RealCluster::pds));
   }
 
   /// The running cluster.
@@ -49,11 +46,7 @@ public final class ClusterExtension
 
   @Override
   public void beforeAll(ExtensionContext context) throws Exception {
-    if (!reusable) {
-      // Idle servers soon cost more processor time than starting new ones.
-      SharedCluster.of(context).close();
-    }
-    cluster = factory.apply(context);
+    cluster = factory.get();
     try {
       cluster.start();
     } catch (Throwable failure) {
@@ -66,9 +59,7 @@ public final class ClusterExtension
 
   @Override
   public void afterAll(ExtensionContext context) {
-    if (cluster != null && reusable) {
-      SharedCluster.of(context).release(cluster);
-    } else if (cluster != null) {
+    if (cluster != null) {
       cluster.close();
     }
   }
@@ -98,7 +89,7 @@ public final class ClusterExtension
   }
 
   private Throwable withState(Throwable failure) {
-    reusable = false;
+
     if (cluster != null) {
       failure.addSuppressed(state(cluster));
     }

@@ -5,10 +5,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/// Slows the loads of this JVM while the test waits for a server to start, which needs the
-/// processor. At all other times they run at full speed. Thread-safe.
+/// Paces the loads of this JVM, which would otherwise take all processor time while their test
+/// waits for a timer. They slow down further while the test waits for a server to start.
+/// Thread-safe.
 public final class LoadThrottle {
-  private static final Duration PAUSE_MAX = Duration.ofMillis(200);
+  /// The longest pause between the calls of a thread. The soak tier sets it to 0.
+  private static final Duration PAUSE_MAX = Duration.ofMillis(Long.getLong("it.load-pause", 20));
+
+  private static final Duration PAUSE_MAX_DURING_START = Duration.ofMillis(300);
   private static final AtomicInteger WAITS = new AtomicInteger();
 
   private LoadThrottle() {}
@@ -24,8 +28,7 @@ public final class LoadThrottle {
 
   /// Called by each thread of a load between its calls.
   public static void pauseIfThrottled() {
-    if (WAITS.get() > 0) {
-      LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(PAUSE_MAX.toNanos()));
-    }
+    var longest = WAITS.get() > 0 ? PAUSE_MAX_DURING_START : PAUSE_MAX;
+    LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(longest.toNanos() + 1));
   }
 }

@@ -5,11 +5,14 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.function.Executable;
 
 /// Notices an election in a cluster, and a pause of one of its servers or of this JVM.
-public final class PauseMonitor implements AutoCloseable {
+public final class PauseMonitor implements DisturbanceMonitor {
   private static final int ATTEMPTS = 3;
   private static final Duration PROBE_INTERVAL = Duration.ofMillis(100);
 
@@ -32,17 +35,29 @@ public final class PauseMonitor implements AutoCloseable {
   }
 
   /// Runs steps that assume stable leaders and prompt responses, and that are safe to repeat. They
-  /// are repeated only if they fail while that assumption does not hold.
-  public static void repeatIfDisturbed(RealCluster cluster, Executable steps) throws Throwable {
+  /// are repeated only after [a routing error or a timeout][TransientErrors] while that assumption
+  /// does not hold, and never after a failed assertion. Each repeat is a report entry `repeat`.
+  public static void repeatIfDisturbed(RealCluster cluster, TestReporter reporter, Executable steps)
+      throws Throwable {
+    repeat(() -> new PauseMonitor(cluster), reporter, steps);
+  }
+
+  static void repeat(Supplier<DisturbanceMonitor> monitors, TestReporter reporter, Executable steps)
+      throws Throwable {
     for (int attempt = 1; ; attempt++) {
-      try (var monitor = new PauseMonitor(cluster)) {
+      try (var monitor = monitors.get()) {
         try {
           steps.execute();
           return;
-        } catch (AssertionError | RuntimeException failure) {
-          if (attempt == ATTEMPTS || !monitor.wasDisturbed()) {
+        } catch (RuntimeException failure) {
+          if (attempt == ATTEMPTS || !TransientErrors.isTransient(failure)) {
             throw failure;
           }
+          var disturbance = monitor.disturbance().orElseThrow(() -> failure);
+          reporter.publishEntry(
+              "repeat",
+              "attempt %d of %d failed during %s: %s"
+                  .formatted(attempt, ATTEMPTS, disturbance, failure));
         }
       }
     }
@@ -68,15 +83,19 @@ public final class PauseMonitor implements AutoCloseable {
     }
   }
 
-  private boolean wasDisturbed() throws InterruptedException {
+  @Override
+  public Optional<String> disturbance() throws InterruptedException {
     close();
     prober.join();
     if (!cluster.members().stream().allMatch(member -> member.process().isAlive())) {
-      return false;
+      return Optional.empty();
     }
     // An election that is under way is in the logs after this.
     cluster.awaitReplicated();
-    return hasPaused || electionLines() > electionsBefore;
+    if (electionLines() > electionsBefore) {
+      return Optional.of("an election");
+    }
+    return hasPaused ? Optional.of("a pause") : Optional.empty();
   }
 
   private long electionLines() {

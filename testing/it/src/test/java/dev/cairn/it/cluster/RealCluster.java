@@ -33,8 +33,12 @@ import kvproto.pdpb.Region;
 import kvproto.pdpb.SplitAndScatterRegionsRequest;
 import org.awaitility.core.ConditionFactory;
 
-/// A cluster of PD and store processes on free ports, with data directories under one temporary
-/// directory. Test classes get one from [ClusterExtension].
+/// A cluster of PDs and stores on free ports, with data directories under one temporary directory.
+/// Test classes get one from [ClusterExtension].
+///
+/// Each server is a process, unless [#inProcess] moves it into this JVM, where a start costs a
+/// fraction of the processor time. A test needs processes for signals, exit codes and limits, and
+/// to show that data survives a crash.
 ///
 /// Not thread-safe, except for client sessions and PD queries.
 public final class RealCluster implements AutoCloseable {
@@ -156,6 +160,17 @@ public final class RealCluster implements AutoCloseable {
     pdView = new PdView(channels, () -> pds.stream().map(Member::address).toList());
   }
 
+  /// Runs all servers in this JVM.
+  public RealCluster inProcess() {
+    return inProcess(RealCluster::members);
+  }
+
+  /// Runs some servers in this JVM, such as [#pds] or [#stores].
+  public RealCluster inProcess(Function<RealCluster, List<Member>> servers) {
+    servers.apply(this).forEach(member -> member.process().runInProcess());
+    return this;
+  }
+
   /// Starts all processes that are not alive, and waits until they serve and everything is
   /// replicated.
   public void start() {
@@ -272,6 +287,11 @@ public final class RealCluster implements AutoCloseable {
     var all = new ArrayList<>(pds);
     all.addAll(stores);
     return all;
+  }
+
+  /// The servers that can run in this JVM if the test harms only the first store.
+  public List<Member> allButTheFirstStore() {
+    return members().stream().filter(member -> !member.equals(stores.getFirst())).toList();
   }
 
   /// Queries PD.

@@ -21,6 +21,7 @@ public record RepeatIfDisturbed(ClusterExtension cluster, Runnable beforeAttempt
     invocation.skip();
     PauseMonitor.repeatIfDisturbed(
         cluster.cluster(),
+        context::publishReportEntry,
         () -> {
           beforeAttempt.run();
           context

@@ -72,6 +72,8 @@ final class BadStartIT {
     var other = Member.store(home, "other-store", otherPd.address(), List.of());
     try (var pd = otherPd.process();
         var store = other.process()) {
+      pd.runInProcess();
+      store.runInProcess();
       pd.start();
       store.start();
       awaitServing(store);

@@ -71,11 +71,12 @@ final class DashboardIT {
   static final ClusterExtension CLUSTER =
       new ClusterExtension(() ->
           RealCluster.withPds(
-              3,
-              List.of(
-                  List.of("--labels", "zone=east,rack=" + MARKUP_LABEL + ",host=n1"),
-                  List.of("--labels", "zone=east,rack=r2,host=n2"),
-                  List.of("--labels", "zone=west,rack=r1,host=n3"))));
+                  3,
+                  List.of(
+                      List.of("--labels", "zone=east,rack=" + MARKUP_LABEL + ",host=n1"),
+                      List.of("--labels", "zone=east,rack=r2,host=n2"),
+                      List.of("--labels", "zone=west,rack=r1,host=n3")))
+              .inProcess(RealCluster::stores));
 
   @AutoClose private static Browser browser;
 

@@ -26,12 +26,13 @@ final class BlobFilesIT {
   static final ClusterExtension CLUSTER =
       new ClusterExtension(() ->
           new RealCluster(
-              3,
-              List.of(
-                  "--set=rocksdb.min-blob-size=16KiB",
-                  "--set=rocksdb.defaultcf.write-buffer-size=1MiB",
-                  "--set=coprocessor.region-split-size=4MiB",
-                  "--set=disk.scrub-interval=1s")));
+                  3,
+                  List.of(
+                      "--set=rocksdb.min-blob-size=16KiB",
+                      "--set=rocksdb.defaultcf.write-buffer-size=1MiB",
+                      "--set=coprocessor.region-split-size=4MiB",
+                      "--set=disk.scrub-interval=1s"))
+              .inProcess(RealCluster::allButTheFirstStore));
 
   private static byte[] key(int i) {
     return "k%04d".formatted(i).getBytes(StandardCharsets.UTF_8);

@@ -24,8 +24,9 @@ final class CorruptLastCopyIT {
 
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(
-          () -> new RealCluster(1, List.of("--config", writeConfig(20).toString())));
+      new ClusterExtension(() ->
+          new RealCluster(1, List.of("--config", writeConfig(20).toString()))
+              .inProcess(RealCluster::pds));
 
   private static Path writeConfig(int compactionTrigger) {
     try {

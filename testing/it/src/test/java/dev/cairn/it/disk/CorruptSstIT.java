@@ -29,12 +29,13 @@ final class CorruptSstIT {
   static final ClusterExtension CLUSTER =
       new ClusterExtension(() ->
           new RealCluster(
-              3,
-              List.of(
-                  "--set",
-                  "disk.scrub-bytes-per-sec=0B",
-                  "--set",
-                  "rocksdb.defaultcf.level0-file-num-compaction-trigger=20")));
+                  3,
+                  List.of(
+                      "--set",
+                      "disk.scrub-bytes-per-sec=0B",
+                      "--set",
+                      "rocksdb.defaultcf.level0-file-num-compaction-trigger=20"))
+              .inProcess(RealCluster::allButTheFirstStore));
 
   private static final ByteString UNAFFECTED = ByteString.copyFromUtf8("z");
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Corrupts the Raft log of a stopped store. The store must exit and name the file while the others
 /// keep serving, and recover once the file is restored.
 final class DamagedFileIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.withStoreProcesses(3);
 
   private static final int FAILED = 1;
 

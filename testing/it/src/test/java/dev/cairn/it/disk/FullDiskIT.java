@@ -60,7 +60,7 @@ final class FullDiskIT {
             // More than the disk holds: the tests send every request with the first epoch.
             "--set",
             "coprocessor.region-split-size=1GiB");
-    try (var cluster = new RealCluster(1, options)) {
+    try (var cluster = new RealCluster(1, options).inProcess(RealCluster::pds)) {
       var store = cluster.stores().getFirst();
       var disk = Files.createDirectories(store.dataDir());
       assumeTrue(

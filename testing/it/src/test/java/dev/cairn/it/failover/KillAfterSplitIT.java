@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Kills the only store with SIGKILL after a split that it has not flushed.
 final class KillAfterSplitIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(1);
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.withStoreProcesses(1);
 
   @Test
   void aStartAndAnOfflineSurveyBothFindTheNewRegion() {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Kills the leader's store with SIGKILL under load, three times.
 @Tag("smoke")
 final class LeaderKillIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
+  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 
   /// Leaves room for a pause and the second election that it causes. The actual outage is reported.
   private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(20);

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Gracefully restarts all stores and PDs, one at a time. The official client must see no errors.
 final class RollingRestartIT {
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.withPds(3, 3));
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(() -> RealCluster.withPds(3, 3).inProcess());
 
   private static final int USERS = 6;
   private static final int CALLS_BETWEEN = 300;

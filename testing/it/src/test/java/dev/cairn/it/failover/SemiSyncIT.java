@@ -19,19 +19,20 @@ final class SemiSyncIT {
   static final ClusterExtension CLUSTER =
       new ClusterExtension(() ->
           RealCluster.inZones(
-              List.of("a", "a", "b"),
-              Stream.concat(
-                      RealCluster.STABLE_LEADERS.stream(),
-                      Stream.of(
-                          "--set",
-                          "replication.mode=semi-sync",
-                          "--set",
-                          "replication.semi-sync-timeout=4s",
-                          "--set",
-                          "replication.max-bandwidth=2MiB",
-                          "--set",
-                          "raft-engine.memory-limit=1MiB"))
-                  .toList()));
+                  List.of("a", "a", "b"),
+                  Stream.concat(
+                          RealCluster.STABLE_LEADERS.stream(),
+                          Stream.of(
+                              "--set",
+                              "replication.mode=semi-sync",
+                              "--set",
+                              "replication.semi-sync-timeout=4s",
+                              "--set",
+                              "replication.max-bandwidth=2MiB",
+                              "--set",
+                              "raft-engine.memory-limit=1MiB"))
+                      .toList())
+              .inProcess());
 
   private static void awaitNoFallback() {
     RealCluster.awaiting("no Region in fallback")

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Repeatedly kills or pauses the leader of three PDs, under load.
 final class ThreePdsIT {
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.withPds(3, 3));
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(() -> RealCluster.withPds(3, 3).inProcess(RealCluster::stores));
 
   private static final int ROUNDS = 3;
 

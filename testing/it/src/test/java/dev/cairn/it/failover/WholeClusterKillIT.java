@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Kills all processes, including PD, at once with SIGKILL under load, and restarts them.
 final class WholeClusterKillIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
+  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 
   @RepeatedTest(2)
   void allAcknowledgedWritesSurvive(RepetitionInfo repetition, TestReporter reporter) {

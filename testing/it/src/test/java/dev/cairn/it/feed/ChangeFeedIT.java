@@ -35,7 +35,8 @@ final class ChangeFeedIT {
     var primary = PRIMARY.cluster();
     primary.awaitReplicated();
     var pd = primary.pdAddresses();
-    try (var standby = new RealCluster(1, List.of(), List.of("--set=replication.max-replicas=1"));
+    try (var standby =
+            new RealCluster(1, List.of(), List.of("--set=replication.max-replicas=1")).inProcess();
         var feed = ExternalProgram.start(directory.resolve("feed").toString(), pd);
         var client = CairnClients.patient(pd).connect()) {
       standby.start();

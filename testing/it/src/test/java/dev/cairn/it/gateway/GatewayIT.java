@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
     value = "dev.cairn.it.gateway.Broker#isInstalled",
     disabledReason = "apt-get install mosquitto mosquitto-clients prometheus")
 final class GatewayIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
   private static final String PASSWORD = "pass word";
   private static final int DEVICES = 20;

@@ -10,15 +10,11 @@ import dev.cairn.it.hosts.HostClusterBuilder.Addressing;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// One cluster with mutual TLS and a certificate per host. The first PD member and store listen on
 /// all addresses and advertise a name, the second use IPv6, and the third IPv4.
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MixedAddressesIT {
   @RegisterExtension static final NetworkExtension HOSTS = new NetworkExtension();
 
@@ -43,18 +39,22 @@ final class MixedAddressesIT {
     client = HOSTS.network().addHost("client");
   }
 
+  /// One test, because its last step leaves servers dead and addresses changed.
   @Test
-  @Order(1)
-  void everyPdForwardsToEveryLeaderWhichReachesEveryServer() {
+  void serversAndCommandsReachEveryKindOfAddressAlsoAfterAMove() {
+    assertEveryPdForwardsToEveryLeaderWhichReachesEveryServer();
+    assertCommandsReachPdAndTheStores();
+    assertServersAreFoundAgainWhenTheirNamesGetNewAddresses();
+  }
+
+  private static void assertEveryPdForwardsToEveryLeaderWhichReachesEveryServer() {
     for (var leader : cluster.pds()) {
       makeLeader(leader);
       cluster.pds().forEach(MixedAddressesIT::awaitAllReadyOnTheDashboardOf);
     }
   }
 
-  @Test
-  @Order(2)
-  void commandsReachPdAndTheStoresByEveryKindOfAddress() {
+  private static void assertCommandsReachPdAndTheStores() {
     var byName = cluster.host(cluster.pds().get(0)).dnsName() + ":2379";
     var byIpv6 = cluster.pds().get(1).address();
     succeed(byIpv6, "raw", "put", "key", "over IPv6");
@@ -64,9 +64,7 @@ final class MixedAddressesIT {
     succeed(byName, "ctl", "config", "set", "--store", "all", "slow-log-threshold", "2s");
   }
 
-  @Test
-  @Order(3)
-  void serversAreFoundAgainWhenTheirNamesGetNewAddresses() {
+  private static void assertServersAreFoundAgainWhenTheirNamesGetNewAddresses() {
     var movingPd = cluster.pds().getFirst();
     var stayingPd = cluster.pds().getLast();
     makeLeader(movingPd);

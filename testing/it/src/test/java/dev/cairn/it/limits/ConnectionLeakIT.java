@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 final class ConnectionLeakIT {
   private static final int DESCRIPTORS = 768;
 
-  private final RealCluster cluster = new RealCluster(3);
+  private final RealCluster cluster =
+      new RealCluster(3).inProcess(all -> all.stores().subList(1, 3));
   private final EventLoops eventLoops = EventLoops.open("leak", 1);
   private final ChannelPool leaked =
       new ChannelPool(eventLoops, SystemEnv.create().loops(), ChannelPool.Config.DEFAULT);

@@ -32,7 +32,7 @@ final class ManyThreadsIT {
 
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> new RealCluster(3, EIGHT_THREADS));
+      new ClusterExtension(() -> new RealCluster(3, EIGHT_THREADS).inProcess());
 
   private static final int THREADS = 8;
   private static final int ROUNDS = 4;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Cold-starts a cluster with PD metadata from before one store joined. That store registers late
 /// and catches up without any further restart.
 final class LateStoreIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(1);
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(1);
 
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(1);
 
@@ -31,6 +31,8 @@ final class LateStoreIT {
     var first = cluster.stores().getFirst();
     var second = Member.store(cluster.home(), "second", pd.address(), List.of());
     var late = Member.store(cluster.home(), "late", pd.address(), List.of());
+    second.process().runInProcess();
+    late.process().runInProcess();
     try (var secondProcess = second.process();
         var lateProcess = late.process()) {
       secondProcess.start();

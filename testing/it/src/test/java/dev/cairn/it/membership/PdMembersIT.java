@@ -8,9 +8,11 @@ import dev.cairn.it.cluster.Etcdctl;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.PauseMonitor;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.TransientException;
 import dev.cairn.it.load.TimestampLoad;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -18,10 +20,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Adds and removes PD members while the cluster runs.
 final class PdMembersIT {
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.withPds(3, 3));
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(() -> RealCluster.withPds(3, 3).inProcess(RealCluster::stores));
 
   /// Generous; the actual pause is reported.
   private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
+
+  private static final Pattern LEADER_CHANGE_OR_TIMEOUT =
+      Pattern.compile("no leader|not leader|bad leader transferee|timed out|deadline exceeded");
 
   @Test
   void allThreeMembersAreReplacedWithoutDisruption(TestReporter reporter) throws Throwable {
@@ -47,7 +53,7 @@ final class PdMembersIT {
     // The stores were started with only the removed members' addresses.
     cluster.awaitReplicated();
     assertThat(cluster.pds()).doesNotContainAnyElementsOf(first);
-    PauseMonitor.repeatIfDisturbed(cluster, PdMembersIT::transferLeaderWithEtcdctl);
+    PauseMonitor.repeatIfDisturbed(cluster, reporter, PdMembersIT::transferLeaderWithEtcdctl);
   }
 
   private static Member anyOf(List<Member> some) {
@@ -96,14 +102,25 @@ final class PdMembersIT {
     var target = cluster.pds().stream().filter(pd -> !pd.equals(before)).findFirst().orElseThrow();
     var etcdctl = new Etcdctl(before.address());
     var line =
-        etcdctl
-            .run("member", "list")
+        runOnTheLeader(etcdctl, "member", "list")
             .lines()
             .filter(one -> one.contains(target.name()))
             .findFirst()
             .orElseThrow();
     var id = line.substring(0, line.indexOf(','));
-    assertThat(etcdctl.run("move-leader", id)).contains("Leadership transferred");
+    assertThat(runOnTheLeader(etcdctl, "move-leader", id)).contains("Leadership transferred");
     RealCluster.awaiting(target.name() + " to lead").until(() -> cluster.pdLeader().equals(target));
+  }
+
+  private static String runOnTheLeader(Etcdctl etcdctl, String... arguments) {
+    try {
+      return etcdctl.run(arguments);
+    } catch (AssertionError failed) {
+      // The message has the output of a command that exited with an error.
+      if (LEADER_CHANGE_OR_TIMEOUT.matcher(String.valueOf(failed.getMessage())).find()) {
+        throw new TransientException(failed.getMessage(), null);
+      }
+      throw failed;
+    }
   }
 }

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// logging about it.
 final class RemovedStoreIT {
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.behindProxies(4));
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(() -> RealCluster.behindProxies(4).inProcess(RealCluster::pds));
 
   /// How long connections and log lines must stay absent; `-Dit.quiet=300` for five minutes.
   private static final Duration QUIET = Duration.ofSeconds(Long.getLong("it.quiet", 30));
@@ -92,7 +93,17 @@ final class RemovedStoreIT {
 
   private static CairnProcess load(RealCluster cluster, Member leaving) {
     var arguments =
-        List.of("bench", "raw", "--callers", "2", "--connections", "1", "--duration", "10m");
+        List.of(
+            "bench",
+            "raw",
+            "--callers",
+            "2",
+            "--connections",
+            "1",
+            "--rate",
+            "100",
+            "--duration",
+            "10m");
     var line = new ArrayList<>(arguments);
     line.addAll(List.of("--pd", cluster.pd().address()));
     var name = "load-until-" + leaving.name() + "-left-" + System.nanoTime();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A store loses its disk and comes back at its old address as a new store.
 final class WipedStoreIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
   private static final int PAIRS = 20_000;
 

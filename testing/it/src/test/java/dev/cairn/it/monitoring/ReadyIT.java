@@ -16,7 +16,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// the real fault. The server module's StoreReadinessTest covers the others.
 final class ReadyIT {
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.withPds(3, 1));
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(() -> RealCluster.withPds(3, 1).inProcess(RealCluster::pds));
 
   private static void await(Member member, String path, int status) {
     RealCluster.awaiting(member.name() + " responds to " + path + " with " + status)

@@ -32,16 +32,12 @@ import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.UpdateServiceGCSafePointRequest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Tests health checks, the HTTP API, metrics and keepalive pings.
-@TestMethodOrder(OrderAnnotation.class)
 final class StatusIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Path DEPLOY = Path.of("../..", "deploy");
@@ -50,7 +46,7 @@ final class StatusIT {
   private static final Pattern METRIC =
       Pattern.compile("\\b(?:up\\b|(?:etcd|pd|tikv|cairn|jvm|process)_\\w+(?:\\{[^}]*})?)");
 
-  /// Opened first, idle except for pings, and checked by the last test.
+  /// Idle except for pings. They are opened first, so that other tests can shorten the wait.
   private static final List<ManagedChannel> PINGING = new ArrayList<>();
 
   private static long pingingSince;
@@ -76,7 +72,6 @@ final class StatusIT {
   }
 
   @Test
-  @Order(1)
   void pdAnswersGrpcHealthAndHttpOnOnePort() {
     var cluster = CLUSTER.cluster();
     var pd = cluster.pd();
@@ -100,7 +95,6 @@ final class StatusIT {
   }
 
   @Test
-  @Order(2)
   void eachStoreIsHealthy() {
     for (Member store : CLUSTER.cluster().stores()) {
       assertThat(health(CLUSTER.cluster().channels().to(store.address())))
@@ -109,7 +103,6 @@ final class StatusIT {
   }
 
   @Test
-  @Order(3)
   void eachStoreShowsStatusConfigurationAndMetrics() {
     for (Member store : CLUSTER.cluster().stores()) {
       assertThat(store.get("/status").status()).isEqualTo(200);
@@ -124,7 +117,6 @@ final class StatusIT {
   }
 
   @Test
-  @Order(4)
   void pdKnowsEachStoresStatusAddress() {
     var addresses = CLUSTER.cluster().stores().stream().map(Member::statusAddress).toList();
     assertThat(CLUSTER.cluster().pdView().stores())
@@ -135,7 +127,6 @@ final class StatusIT {
   }
 
   @Test
-  @Order(5)
   void anEmptyKeyIsInSomeRegion() {
     assertThat(CLUSTER.cluster().pdView().region(ByteString.EMPTY).getRegion().getId()).isNotZero();
   }
@@ -143,7 +134,6 @@ final class StatusIT {
   /// Dashboards and alerts fail silently when a metric is renamed, so a real Prometheus queries
   /// every metric that they use.
   @Test
-  @Order(6)
   void everyDashboardAndAlertMetricExists() throws IOException {
     assumeTrue(
         ExternalProgram.isInstalled("prometheus"),
@@ -207,7 +197,6 @@ final class StatusIT {
 
   /// A server that forbids these pings sends GOAWAY after the third and closes the connection.
   @Test
-  @Order(7)
   void connectionsThatPingEveryTenSecondsWithoutCallsAreKept() {
     var enough = Duration.ofSeconds(45);
     RealCluster.awaiting("four pings on each connection")

@@ -20,7 +20,8 @@ final class TraceIT {
   static final ClusterExtension CLUSTER =
       new ClusterExtension(() -> {
         RECEIVER.start();
-        return new RealCluster(3, List.of("--set", "tracing.otlp-endpoint=" + RECEIVER.endpoint()));
+        return new RealCluster(3, List.of("--set", "tracing.otlp-endpoint=" + RECEIVER.endpoint()))
+            .inProcess();
       });
 
   @AfterAll

@@ -11,7 +11,7 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 
 /// The official client ingests pairs into a cluster of three stores.
 final class BulkLoadIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
   private static final int PAIRS = 20_000;
 

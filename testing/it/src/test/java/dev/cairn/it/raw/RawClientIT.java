@@ -35,7 +35,7 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 @Tag("smoke")
 @Tag("seeded")
 final class RawClientIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
   private static final ByteString EMPTY = ByteString.EMPTY;
 

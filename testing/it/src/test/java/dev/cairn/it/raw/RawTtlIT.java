@@ -27,7 +27,8 @@ final class RawTtlIT {
       List.of("--set", "storage.enable-ttl=true", "--set", "storage.ttl-check-poll-interval=1s");
 
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(() -> new RealCluster(3, WITH_TTL));
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(() -> new RealCluster(3, WITH_TTL).inProcess());
 
   private static final ByteString EMPTY = ByteString.EMPTY;
   private static final long SOON_SECONDS = 2;

@@ -34,7 +34,8 @@ final class RawV2IT {
       List.of("--set", "storage.api-version=2", "--set", "storage.enable-ttl=true");
 
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(() -> new RealCluster(3, VERSION_2));
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(() -> new RealCluster(3, VERSION_2).inProcess());
 
   private static final ByteString EMPTY = ByteString.EMPTY;
 

@@ -1,7 +1,8 @@
 package dev.cairn.it.raw;
 
+import static dev.cairn.it.cluster.TransientErrors.routed;
+import static dev.cairn.it.cluster.TransientErrors.thrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.it.cluster.ClusterExtension;
@@ -26,6 +27,7 @@ import kvproto.kvrpcpb.RawBatchScanRequest;
 import kvproto.kvrpcpb.RawDeleteRangeRequest;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawPutRequest;
+import kvproto.kvrpcpb.RawPutResponse;
 import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.metapb.Peer;
 import kvproto.metapb.RegionEpoch;
@@ -41,7 +43,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// requests. Each invalid request gets its exact error, and the store keeps serving.
 @Tag("smoke")
 final class RawWireIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
   private static final int KEY_BYTES_MAX = 8 << 10;
   private static final int ENTRY_BYTES_MAX = 8 << 20;
@@ -80,10 +82,10 @@ final class RawWireIT {
             .setEndKey(bytes("down-3"))
             .setLimit(3)
             .setReverse(true);
-    assertThat(leader.stub().rawScan(down.build()).getKvsList())
+    assertThat(routed(leader.stub().rawScan(down.build())).getKvsList())
         .extracting(KvPair::getKey)
         .containsExactly(bytes("down-7"), bytes("down-6"), bytes("down-5"));
-    assertThat(leader.stub().rawScan(down.setLimit(100).build()).getKvsList())
+    assertThat(routed(leader.stub().rawScan(down.setLimit(100).build())).getKvsList())
         .extracting(KvPair::getKey)
         .containsExactly(
             bytes("down-7"), bytes("down-6"), bytes("down-5"), bytes("down-4"), bytes("down-3"));
@@ -102,7 +104,7 @@ final class RawWireIT {
             .setEachLimit(3)
             .setKeyOnly(true)
             .build();
-    var found = leader.stub().rawBatchScan(request).getKvsList();
+    var found = routed(leader.stub().rawBatchScan(request)).getKvsList();
     assertThat(found)
         .extracting(KvPair::getKey)
         .containsExactlyElementsOf(
@@ -132,6 +134,9 @@ final class RawWireIT {
     }
     stream.onNext(puts.build());
     responses.await(count);
+    // A get must not miss the value of a put that got a routing error.
+    responses.received.forEach(
+        batch -> batch.getResponsesList().forEach(response -> routed(response.getRawPut())));
     var gets = BatchCommandsRequest.newBuilder();
     for (int i = 0; i < count; i++) {
       gets.addRequestIds(1_000 + i)
@@ -150,7 +155,7 @@ final class RawWireIT {
       for (int i = 0; i < response.getRequestIdsCount(); i++) {
         long id = response.getRequestIds(i);
         if (id >= 1_000) {
-          var got = response.getResponses(i).getRawGet();
+          var got = routed(response.getResponses(i).getRawGet());
           assertThat(got.getValue()).as("%s", got).isEqualTo(bytes("value " + (id - 1_000)));
           read++;
         } else {
@@ -165,17 +170,17 @@ final class RawWireIT {
   void followersServeOnlyReplicaReads() {
     put("followed", "value", "");
     for (Replica replica : CLUSTER.cluster().replicas(ByteString.EMPTY)) {
-      assertThat(replica.get(bytes("followed")).getValue()).isEqualTo(bytes("value"));
+      assertThat(routed(replica.get(bytes("followed"))).getValue()).isEqualTo(bytes("value"));
       if (!replica.peer().equals(leader.peer())) {
-        var refused =
-            replica
-                .stub()
-                .rawGet(
-                    RawGetRequest.newBuilder()
-                        .setContext(replica.leaderContext())
-                        .setKey(bytes("followed"))
-                        .build());
-        assertThat(refused.getRegionError().getNotLeader().getLeader()).isEqualTo(leader.peer());
+        var request = RawGetRequest.newBuilder().setKey(bytes("followed"));
+        var refused = replica.stub().rawGet(request.setContext(replica.leaderContext()).build());
+        var named = refused.getRegionError().getNotLeader().getLeader();
+        if (!named.equals(leader.peer())) {
+          // After an election, one of the two peers gives a routing error.
+          routed(refused);
+          routed(leader.stub().rawGet(request.setContext(leader.leaderContext()).build()));
+        }
+        assertThat(named).isEqualTo(leader.peer());
         assertThat(refused.getValue()).isEmpty();
       }
     }
@@ -186,7 +191,7 @@ final class RawWireIT {
     var longest = "k".repeat(KEY_BYTES_MAX);
     put(longest, "value", "");
     assertThat(get(longest, "")).isEqualTo("value");
-    var response = leader.stub().rawPut(putRequest(leader.leaderContext(), longest + "k", "v", ""));
+    var response = rawPut(putRequest(leader.leaderContext(), longest + "k", "v", ""));
     assertThat(response.getError()).contains("8193").contains("8192");
     assertThat(response.hasRegionError()).isFalse();
   }
@@ -200,7 +205,7 @@ final class RawWireIT {
             .setKey(bytes("too large"))
             .setValue(value)
             .build();
-    var error = leader.stub().rawPut(put).getRegionError();
+    var error = rawPut(put).getRegionError();
     assertThat(error.getRaftEntryTooLarge().getRegionId()).isEqualTo(leader.region().getId());
     assertThat(error.getRaftEntryTooLarge().getEntrySize()).isGreaterThan(ENTRY_BYTES_MAX);
     assertThat(error.getMessage()).isNotEmpty();
@@ -210,37 +215,36 @@ final class RawWireIT {
     for (int i = 0; i < 9; i++) {
       batch.addPairs(KvPair.newBuilder().setKey(bytes("too many " + i)).setValue(megabyte));
     }
-    assertThat(leader.stub().rawBatchPut(batch.build()).getRegionError().hasRaftEntryTooLarge())
-        .isTrue();
+    var refused = routed(leader.stub().rawBatchPut(batch.build()));
+    assertThat(refused.getRegionError().hasRaftEntryTooLarge()).isTrue();
     assertThat(get("too large", "")).isNull();
     assertThat(get("too many 0", "")).isNull();
   }
 
   @Test
   void invalidColumnFamilyApiVersionTtlAndRangeGetErrorMessages() {
-    assertThat(
-            leader.stub().rawPut(putRequest(leader.leaderContext(), "k", "v", "sofa")).getError())
+    assertThat(rawPut(putRequest(leader.leaderContext(), "k", "v", "sofa")).getError())
         .contains("sofa");
     var v2 = leader.leaderContext().toBuilder().setApiVersion(APIVersion.V2).build();
-    assertThat(leader.stub().rawPut(putRequest(v2, "rk", "v", "")).getError()).contains("V2");
+    assertThat(rawPut(putRequest(v2, "rk", "v", "")).getError()).contains("V2");
     var withTtl = putRequest(leader.leaderContext(), "k", "v", "").toBuilder().setTtl(60).build();
-    assertThat(leader.stub().rawPut(withTtl).getError()).contains("ttl");
+    assertThat(rawPut(withTtl).getError()).contains("ttl");
     var backwards =
         RawDeleteRangeRequest.newBuilder()
             .setContext(leader.leaderContext())
             .setStartKey(bytes("z"))
             .setEndKey(bytes("a"))
             .build();
-    assertThat(leader.stub().rawDeleteRange(backwards).getError()).isNotEmpty();
+    assertThat(routed(leader.stub().rawDeleteRange(backwards)).getError()).isNotEmpty();
   }
 
   @Test
   void requestsForAnotherClusterAreRefused() {
     long id = CLUSTER.cluster().pdView().header().getClusterId();
     var own = leader.leaderContext().toBuilder().setClusterId(id).build();
-    assertThat(leader.stub().rawPut(putRequest(own, "k", "v", "")).hasRegionError()).isFalse();
+    assertThat(rawPut(putRequest(own, "k", "v", "")).hasRegionError()).isFalse();
     var other = leader.leaderContext().toBuilder().setClusterId(id + 1).build();
-    assertThatThrownBy(() -> leader.stub().rawPut(putRequest(other, "k", "v", "")))
+    assertThat(thrownBy(() -> rawPut(putRequest(other, "k", "v", "")), "cluster"))
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining(Long.toUnsignedString(id + 1))
         .hasMessageContaining("cluster");
@@ -280,7 +284,8 @@ final class RawWireIT {
 
   @Test
   void unsupportedMethodsReturnUnimplemented() {
-    assertThatThrownBy(() -> leader.stub().kvImport(ImportRequest.getDefaultInstance()))
+    var request = ImportRequest.getDefaultInstance();
+    assertThat(thrownBy(() -> leader.stub().kvImport(request), "UNIMPLEMENTED"))
         .isInstanceOfSatisfying(
             StatusRuntimeException.class,
             e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNIMPLEMENTED));
@@ -289,11 +294,15 @@ final class RawWireIT {
   private Error errorOf(long region, Peer peer, RegionEpoch epoch) {
     var context =
         Context.newBuilder().setRegionId(region).setPeer(peer).setRegionEpoch(epoch).build();
-    return leader.stub().rawPut(putRequest(context, "k", "v", "")).getRegionError();
+    return rawPut(putRequest(context, "k", "v", "")).getRegionError();
+  }
+
+  private RawPutResponse rawPut(RawPutRequest request) {
+    return routed(leader.stub().rawPut(request));
   }
 
   private void put(String key, String value, String family) {
-    var response = leader.stub().rawPut(putRequest(leader.leaderContext(), key, value, family));
+    var response = rawPut(putRequest(leader.leaderContext(), key, value, family));
     assertThat(response.hasRegionError()).as("%s", response).isFalse();
     assertThat(response.getError()).isEmpty();
   }
@@ -305,7 +314,7 @@ final class RawWireIT {
             .setKey(bytes(key))
             .setCf(family)
             .build();
-    var response = leader.stub().rawGet(request);
+    var response = routed(leader.stub().rawGet(request));
     assertThat(response.hasRegionError()).as("%s", response).isFalse();
     return response.getNotFound() ? null : response.getValue().toStringUtf8();
   }
@@ -348,10 +357,14 @@ final class RawWireIT {
 
     void await(int responses) {
       RealCluster.awaiting(responses + " responses")
-          .failFast(() -> assertThat(failures).isEmpty())
-          .until(() ->
-              received.stream().mapToInt(BatchCommandsResponse::getRequestIdsCount).sum()
-                  == responses);
+          .until(() -> !failures.isEmpty() || count() == responses);
+      if (!failures.isEmpty()) {
+        throw new IllegalStateException("the stream failed", failures.peek());
+      }
+    }
+
+    private int count() {
+      return received.stream().mapToInt(BatchCommandsResponse::getRequestIdsCount).sum();
     }
   }
 }

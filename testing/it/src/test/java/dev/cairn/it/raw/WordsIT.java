@@ -32,7 +32,7 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 /// and checksum.
 @Tag("seeded")
 final class WordsIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
   private static final int RANDOM_PAIRS = 100_000;
   private static final int BATCH = 1_000;

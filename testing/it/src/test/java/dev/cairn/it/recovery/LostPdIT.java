@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// PD's disk is lost under a bank load of the unmodified official client.
 final class LostPdIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
   private final RealCluster cluster = CLUSTER.cluster();
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Permanently loses two of five stores. Regions with two of their three replicas there are
 /// unavailable, with a clear error, until unsafe recovery runs.
 final class LostQuorumIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(5);
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(5);
 
   private static final int PAIRS = 120;
 

@@ -33,7 +33,7 @@ final class RegionCacheIT {
 
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> new RealCluster(4, STORES, PD));
+      new ClusterExtension(() -> new RealCluster(4, STORES, PD).inProcess());
 
   @Test
   void clientsSeeNoErrorsWhileRegionsSplitMoveAndMerge(TestReporter reporter) {

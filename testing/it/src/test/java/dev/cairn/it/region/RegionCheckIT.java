@@ -33,7 +33,7 @@ final class RegionCheckIT {
 
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> new RealCluster(3, SMALL_REGIONS));
+      new ClusterExtension(() -> new RealCluster(3, SMALL_REGIONS).inProcess());
 
   private static final int PAIRS = 40_000;
   private static final int REGIONS_MIN = 4;

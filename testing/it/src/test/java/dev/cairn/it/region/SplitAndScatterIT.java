@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Splits Regions at client-chosen keys and scatters them over five stores.
 final class SplitAndScatterIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(5);
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(5);
 
   private static final int PAIRS = 400;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// A coordinator JVM is killed with one run at every step. A second JVM takes the runs over and is
 /// killed at the same steps. Then this JVM recovers them.
 final class SagaTakeoverIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
   private static final List<KillPoint> POINTS = KillPoint.all();
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Builds and runs the programs in `clients/examples/go`, which use client-go.
 final class GoClientIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
   @TempDir static Path programs;
 
@@ -54,7 +54,7 @@ final class GoClientIT {
       leader.process().kill();
       GoExamples.awaitTransfers(bank);
       leader.process().start();
-      // The next class reuses the cluster.
+
       cluster.awaitServing(leader, RealCluster.DEADLINE);
       cluster.awaitReplicated();
       GoExamples.stopAndAudit(bank, pd);

@@ -9,6 +9,7 @@ import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.PauseMonitor;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.TransientErrors;
 import dev.cairn.it.load.OfficialTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.tikv.kvproto.Kvrpcpb.KvPair;
 import org.tikv.shade.com.google.protobuf.ByteString;
@@ -27,7 +29,7 @@ import org.tikv.txn.KVClient;
 /// Transactions over several Regions, through the unmodified official client.
 @Tag("smoke")
 final class TransactionsIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
   private static final long SHORT_MILLIS = 1_000;
   private static final long ONE_HOUR_MILLIS = 3_600_000;
@@ -142,15 +144,17 @@ final class TransactionsIT {
   }
 
   @Test
-  void theLaterPrewriteOfAKeyGetsAWriteConflict() throws Throwable {
+  void theLaterPrewriteOfAKeyGetsAWriteConflict(TestReporter reporter) throws Throwable {
     // The short backoff does not outlast an election.
-    PauseMonitor.repeatIfDisturbed(CLUSTER.cluster(), TransactionsIT::assertWriteConflict);
+    PauseMonitor.repeatIfDisturbed(
+        CLUSTER.cluster(), reporter, TransactionsIT::assertWriteConflict);
   }
 
   private static void assertWriteConflict() {
     var first = transaction(Map.of("e/same", "first")).withShortBackoff();
     transaction(Map.of("e/same", "second")).prewrite().commit();
-    assertThatThrownBy(first::prewrite).hasStackTraceContaining("onflict");
+    assertThat(TransientErrors.thrownBy(first::prewrite, "onflict"))
+        .hasStackTraceContaining("onflict");
     assertThat(reader.get(bytes("e/same"), connection.timestamp())).isEqualTo(bytes("second"));
   }
 }

@@ -23,7 +23,7 @@ final class UnsafeDestroyRangeIT {
 
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> new RealCluster(3, NO_ELECTIONS));
+      new ClusterExtension(() -> new RealCluster(3, NO_ELECTIONS).inProcess());
 
   private static ByteString bytes(String text) {
     return ByteString.copyFromUtf8(text);

@@ -1,7 +1,8 @@
 package dev.cairn.it.wire;
 
+import static dev.cairn.it.cluster.TransientErrors.routed;
+import static dev.cairn.it.cluster.TransientErrors.thrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.tso.Timestamps;
@@ -10,6 +11,7 @@ import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.RepeatIfDisturbed;
 import dev.cairn.it.cluster.Replica;
+import dev.cairn.it.cluster.TransientException;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
@@ -29,6 +31,7 @@ import kvproto.pdpb.TsoResponse;
 import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.TikvGrpc;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -36,7 +39,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// member.
 final class CutOffClientIT {
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.withPds(3, 3));
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(() -> RealCluster.withPds(3, 3).inProcess());
 
   private static final ByteString KEY = ByteString.copyFromUtf8("cut-off");
 
@@ -55,6 +59,7 @@ final class CutOffClientIT {
   /// Queues a stream's responses.
   private static final class ResponseQueue<T> implements StreamObserver<T> {
     private final BlockingQueue<T> received = new LinkedBlockingQueue<>();
+    private volatile @Nullable Throwable failure;
 
     @Override
     public void onNext(T response) {
@@ -64,6 +69,7 @@ final class CutOffClientIT {
     @Override
     public void onError(Throwable thrown) {
       // The wait for the next response then times out.
+      failure = thrown;
     }
 
     @Override
@@ -71,7 +77,11 @@ final class CutOffClientIT {
 
     T next() throws InterruptedException {
       var response = received.poll(20, TimeUnit.SECONDS);
-      assertThat(response).as("the next response").isNotNull();
+      if (response == null) {
+        throw failure == null
+            ? new TransientException("no response within 20 s", null)
+            : new IllegalStateException("the stream failed", failure);
+      }
       return response;
     }
   }
@@ -102,7 +112,11 @@ final class CutOffClientIT {
 
     var direct = PDGrpc.newBlockingStub(cluster.channels().to(other.address()));
     var request = GetExternalTimestampRequest.newBuilder().setHeader(header).build();
-    assertThatThrownBy(() -> direct.getExternalTimestamp(request))
+    var refusal = thrownBy(() -> direct.getExternalTimestamp(request), "not leader");
+    if (refusal == null && cluster.pdLeader().equals(other)) {
+      throw new TransientException(other.name() + " has become the leader", null);
+    }
+    assertThat(refusal)
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining("not leader");
   }
@@ -126,7 +140,7 @@ final class CutOffClientIT {
             .setKey(KEY)
             .setValue(KEY)
             .build();
-    assertThat(TikvGrpc.newBlockingStub(channel).rawPut(put).hasRegionError()).isFalse();
+    assertThat(routed(TikvGrpc.newBlockingStub(channel).rawPut(put)).hasRegionError()).isFalse();
 
     var responses = new ResponseQueue<BatchCommandsResponse>();
     var requests = TikvGrpc.newStub(channel).batchCommands(responses);
@@ -139,7 +153,7 @@ final class CutOffClientIT {
               .build());
       var response = responses.next();
       assertThat(response.getRequestIds(0)).isEqualTo(i);
-      assertThat(response.getResponses(0).getRawGet().getValue()).isEqualTo(KEY);
+      assertThat(routed(response.getResponses(0).getRawGet()).getValue()).isEqualTo(KEY);
     }
     requests.onCompleted();
   }
@@ -148,9 +162,8 @@ final class CutOffClientIT {
   void forwardingToAnUnknownAddressIsRejected() {
     var store = CLUSTER.cluster().stores().getFirst();
     var pd = CLUSTER.cluster().pd().address();
-    var channel = through(store, "tikv-forwarded-host", pd);
-    assertThatThrownBy(
-            () -> TikvGrpc.newBlockingStub(channel).rawGet(RawGetRequest.getDefaultInstance()))
+    var stub = TikvGrpc.newBlockingStub(through(store, "tikv-forwarded-host", pd));
+    assertThat(thrownBy(() -> stub.rawGet(RawGetRequest.getDefaultInstance()), "no store is known"))
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining("no store is known at " + pd);
   }
