@@ -136,7 +136,8 @@ final class FakeApiObjects {
               .propertyStream()
               .map(label -> label.getKey() + "=" + label.getValue().asText());
       var covered = select(PODS, String.join(",", terms.toList()));
-      long left = covered.stream().filter(other -> !other.equals(evicted) && isReady(other)).count();
+      long left =
+          covered.stream().filter(other -> !other.equals(evicted) && isReady(other)).count();
       if (covered.contains(evicted) && left < budget.at("/spec/minAvailable").asInt()) {
         throw new Refusal(429, "the eviction would violate the budget " + name(budget));
       }

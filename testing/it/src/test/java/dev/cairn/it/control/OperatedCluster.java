@@ -83,11 +83,26 @@ final class OperatedCluster implements AutoCloseable {
 
   /// Waits until the operator reports this condition for the latest spec.
   void await(String type, String status, String message) {
+    await(type, status, message, () -> {});
+  }
+
+  /// Like [#await], but fails as soon as a Pod starts or stops.
+  void awaitWithoutPodEvents(String type, String status, String message) {
+    Runnable check =
+        () -> assertThat(takePodEvents()).as("Pod events before '%s'", message).isEmpty();
+    await(type, status, message, check);
+    check.run();
+  }
+
+  private void await(String type, String status, String message, Runnable invariant) {
     try {
       RealCluster.awaiting(type + " " + status + " " + message)
           .atMost(RealCluster.DEADLINE.multipliedBy(2))
           .pollInterval(POLL_INTERVAL)
-          .failFast(() -> assertThat(operator.isAlive()).as(operator.logTail(20)).isTrue())
+          .failFast(() -> {
+            assertThat(operator.isAlive()).as(() -> operator.logTail(20)).isTrue();
+            invariant.run();
+          })
           .untilAsserted(() -> assertCondition(type, status, message));
     } catch (ConditionTimeoutException e) {
       throw new AssertionError(

@@ -47,8 +47,7 @@ final class ShortOperatorIT {
   private static void shrinkOnlyAfterTheDrain(OperatedCluster cluster, PdAdmin pd) {
     pd.pauseDraining();
     cluster.patch("{\"store\": {\"replicas\": 3}}");
-    cluster.await("Ready", "False", PdAdmin.DRAINING_PAUSED);
-    assertThat(cluster.takePodEvents()).as("Pod events before the drain").isEmpty();
+    cluster.awaitWithoutPodEvents("Ready", "False", PdAdmin.DRAINING_PAUSED);
     assertThat(cluster.removedVolumes()).isEmpty();
 
     pd.resumeDraining();
@@ -61,8 +60,7 @@ final class ShortOperatorIT {
 
   private static void refuseAnInvalidSpec(OperatedCluster cluster) {
     cluster.patch("{\"pd\": {\"config\": \"name = 'x'\"}, \"image\": \"new\"}");
-    cluster.await("Blocked", "True", "cannot be set");
-    assertThat(cluster.takePodEvents()).as("Pod events with an invalid spec").isEmpty();
+    cluster.awaitWithoutPodEvents("Blocked", "True", "cannot be set");
   }
 
   private static void replacePodsOneAtATime(OperatedCluster cluster) {

@@ -54,7 +54,9 @@ public enum ReleasedBuild {
     var checkout = System.getProperty(property(), "");
     try {
       var jars = checkout.isEmpty() ? cachedJars() : Path.of(checkout, lib);
-      assertThat(jars).as("the jars of %s; run ./cairn build in its checkout", commit).isDirectory();
+      assertThat(jars)
+          .as("the jars of %s; run ./cairn build in its checkout", commit)
+          .isDirectory();
       return jars.toAbsolutePath().resolve("*").toString();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
