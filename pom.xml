@@ -60,7 +60,7 @@
     <!-- The directory of an AOT cache for the JVMs that integration tests start. It pays off only over many starts. -->
     <it.startup-cache/>
     <!-- The longest pause, in milliseconds, between two calls of a thread that makes load. -->
-    <it.load-pause>20</it.load-pause>
+    <it.load-pause>40</it.load-pause>
     <test.seed>1</test.seed>
     <docs.phase>none</docs.phase>
     <test-jar.phase>package</test-jar.phase>

@@ -124,8 +124,8 @@ public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax)
     return context.getApiVersion() == APIVersion.V2 ? first == 'x' : first == 'm' || first == 't';
   }
 
-  /// PD of releases up to 0.2 detects API V2 by the words "to a store of API V2 takes keys
-  /// of", so they must not change.
+  /// PD of releases up to 0.2 detects API V2 by the words "to a store of API V2 takes keys of", so
+  /// they must not change.
   private static String invalidKeyMessage(String command, Context context, byte[] key) {
     return command
         + " to a store of API V2 takes keys of "

@@ -136,7 +136,9 @@ final class FeatureFixtureWriter {
   }
 
   private <T> void writeTyped(TypedValues<T> typed) {
-    client.txn().execute(txn -> typed.values().forEach(value -> typed.map().put(txn, value, value)));
+    client
+        .txn()
+        .execute(txn -> typed.values().forEach(value -> typed.map().put(txn, value, value)));
   }
 
   /// Neither lease is closed, so both locks stay.

@@ -49,7 +49,8 @@ public final class LocalServers {
         target-file-size = "1MiB"
         """
             .formatted(format == RawFormat.V2 ? 2 : 1, format.hasExpiry());
-    return ConfigBinder.bind(StoreServerConfig.DEFAULT, ConfigSource.toml("store.toml", toml + tables))
+    return ConfigBinder.bind(
+            StoreServerConfig.DEFAULT, ConfigSource.toml("store.toml", toml + tables))
         .withDataDir(directory)
         .withPdEndpoints(List.of(pd.clientAddress()));
   }

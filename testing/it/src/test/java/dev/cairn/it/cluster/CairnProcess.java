@@ -96,7 +96,8 @@ public final class CairnProcess extends ChildProcess {
     return process;
   }
 
-  private List<String> commandLine() {
+  /// The command that a start runs, unless the server is in this JVM.
+  public List<String> commandLine() {
     var line = new ArrayList<>(launcher);
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     line.add("--enable-native-access=ALL-UNNAMED");
@@ -104,7 +105,7 @@ public final class CairnProcess extends ChildProcess {
     // Several of these share a small machine with the test.
     line.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     line.add("-XX:ActiveProcessorCount=2");
-    line.add("-Dio.netty.jfr.enabled=false");
+    line.addAll(List.of("-Dio.netty.jfr.enabled=false", "-XX:-UsePerfData"));
     // Below this size, loading classes causes no full collections.
     line.add("-XX:MetaspaceSize=128m");
 

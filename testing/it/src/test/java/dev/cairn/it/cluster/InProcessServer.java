@@ -44,6 +44,7 @@ final class InProcessServer extends Process {
 
   /// Starts the server in the background. `arguments` are those after `cairn`.
   static Process start(Path log, List<String> arguments) {
+    ServerLog.install();
     var server = new InProcessServer(log, arguments);
     server.thread.start();
     return server;

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 /// Thread-safe.
 public final class LoadThrottle {
   /// The longest pause between the calls of a thread. The soak tier sets it to 0.
-  private static final Duration PAUSE_MAX = Duration.ofMillis(Long.getLong("it.load-pause", 20));
+  private static final Duration PAUSE_MAX = Duration.ofMillis(Long.getLong("it.load-pause", 40));
 
   private static final Duration PAUSE_MAX_DURING_START = Duration.ofMillis(300);
   private static final AtomicInteger WAITS = new AtomicInteger();

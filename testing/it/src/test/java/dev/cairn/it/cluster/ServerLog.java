@@ -21,7 +21,15 @@ import org.slf4j.LoggerFactory;
 final class ServerLog implements AutoCloseable {
   private static final InheritableThreadLocal<ServerLog> CURRENT = new InheritableThreadLocal<>();
 
-  static {
+  private static boolean isInstalled;
+
+  /// Must be called before a server's threads start: while one thread initializes SLF4J, the others
+  /// get a substitute for Logback.
+  static synchronized void install() {
+    if (isInstalled) {
+      return;
+    }
+    isInstalled = true;
     var context = (LoggerContext) LoggerFactory.getILoggerFactory();
     var cairn = context.getLogger("dev.cairn");
     cairn.setLevel(Level.INFO);

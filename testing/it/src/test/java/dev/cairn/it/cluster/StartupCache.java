@@ -39,6 +39,9 @@ final class StartupCache {
     // A JVM whose options do not fit the cache runs without it, and must not print that.
     var options =
         new ArrayList<>(List.of("-XX:AOTCache=" + prepared, "-Xlog:aot=off", "-Xlog:cds=off"));
+    // Compiling all that the training has used would take a quarter of the processor time of a
+    // start.
+    options.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining"));
     if (withLibrary) {
       options.add("-Djava.library.path=" + prepared.getParent());
     }

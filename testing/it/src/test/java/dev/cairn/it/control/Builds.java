@@ -2,13 +2,10 @@ package dev.cairn.it.control;
 
 import dev.cairn.cli.Main;
 import dev.cairn.it.cluster.CairnProcess;
-import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.upgrade.ReleasedBuild;
 import java.io.File;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -55,19 +52,8 @@ final class Builds {
 
   /// The command line of a [CairnProcess], which includes its AOT cache.
   private static List<String> cairn(String classPath) {
-    try {
-      var printed = Files.createTempFile("cairn-it-", ".line");
-      try (var process = new CairnProcess("printf", printed, List.of())) {
-        process.useClassPath(classPath);
-        process.launchWith(List.of("printf", "%s\\n"));
-        process.start();
-        process.awaitExit(RealCluster.DEADLINE);
-        return process.output().lines().toList();
-      } finally {
-        Files.delete(printed);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    var process = new CairnProcess("cairn", Path.of("unused.log"), List.of());
+    process.useClassPath(classPath);
+    return process.commandLine();
   }
 }

@@ -147,7 +147,8 @@ final class SshClusterIT {
     try (var first = ExternalProgram.start(line.toArray(String[]::new))) {
       if (command.equals("upgrade")) {
         first.awaitOutput("Plan:");
-        assertThat(site.cluster("stop", "--yes").output()).contains("another 'cairn cluster' command");
+        assertThat(site.cluster("stop", "--yes").output())
+            .contains("another 'cairn cluster' command");
       }
       RealCluster.awaiting(killAt)
           .atMost(TIMEOUT)

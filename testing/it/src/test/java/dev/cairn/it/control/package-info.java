@@ -1,5 +1,5 @@
-/// The operator and `cairn cluster`, which start, stop and remove servers. Each has a short test
-/// in the full tier and a long one in the soak tier.
+/// The operator and `cairn cluster`, which start, stop and remove servers. Each has a short test in
+/// the full tier and a long one in the soak tier.
 @NullMarked
 package dev.cairn.it.control;
 

@@ -52,11 +52,13 @@ final class UpgradeLoad implements AutoCloseable {
             pace,
             number -> rawClient.raw().put(rawKey(number), ByteString.copyFromUtf8(value(number))));
     transactions =
-        new AcknowledgedWrites(pace, number ->
-            new OfficialTransaction(
-                    txnClient, txnClient.timestamp(), txnPairs(number), LOCK_TTL_MILLIS)
-                .prewrite()
-                .commit());
+        new AcknowledgedWrites(
+            pace,
+            number ->
+                new OfficialTransaction(
+                        txnClient, txnClient.timestamp(), txnPairs(number), LOCK_TTL_MILLIS)
+                    .prewrite()
+                    .commit());
   }
 
   private static ByteString rawKey(int number) {
