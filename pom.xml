@@ -48,8 +48,8 @@
     <!-- For cairn-client and the modules that it depends on. Their tests use the servers' release. -->
     <java.client.release>17</java.client.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
-    <!-- The first three keep JDK 25 quiet about the simulator, JNI (RocksDB) and Unsafe (Netty). -->
-    <test.jvm.args>--add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:MetaspaceSize=128m -Xms256m</test.jvm.args>
+    <!-- The first three keep JDK 25 quiet about the simulator, JNI (RocksDB) and Unsafe (Netty). Only Linux knows the last. -->
+    <test.jvm.args>--add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:MetaspaceSize=128m -Xms256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.args>
     <!-- Less inlining shortens the warm-up, as in the launcher. The modules with long simulations clear this. -->
     <test.jit.args>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6</test.jit.args>
     <!-- For modules whose tests mostly start servers, where the optimizing compiler costs more than it saves. -->
@@ -59,8 +59,7 @@
     <it.tags>smoke &amp; !(full | soak)</it.tags>
     <!-- The directory of an AOT cache for the JVMs that integration tests start. It pays off only over many starts. -->
     <it.startup-cache/>
-    <!-- The longest pause, in milliseconds, between two calls of a thread that makes load. -->
-    <it.load-pause>40</it.load-pause>
+    <it.soak>false</it.soak>
     <test.seed>1</test.seed>
     <docs.phase>none</docs.phase>
     <test-jar.phase>package</test-jar.phase>
@@ -314,7 +313,7 @@
       <properties>
         <unit.tags>soak | seeded</unit.tags>
         <it.tags>soak | seeded</it.tags>
-        <it.load-pause>0</it.load-pause>
+        <it.soak>true</it.soak>
         <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
         <test.seed>${maven.build.timestamp}</test.seed>
       </properties>

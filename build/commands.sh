@@ -19,7 +19,7 @@ maven() {
 }
 
 run_tests() {
-  local tier= tidb arguments=() selects_modules=
+  local tier= tidb arguments=() selects_modules= quick= previous=
   while (($#)); do
     case $1 in
       --full | --soak)
@@ -44,26 +44,36 @@ run_tests() {
   --soak       Fresh seeds, long runs and large loads.
   --tidb PATH  Only the SQL tests, with this tidb-server. They need sysbench, go-tpc and cc.
 Examples of Maven arguments:
-  -Dtest=LeaseTest,'*PageTest'   Only these tests, whatever their tier, and no Error Prone.
+  -Dtest=LeaseTest,'*PageTest'   Only these tests, whatever their tier, and no lint.
   -pl :cairn-store -am           Only this module and those that it needs.
-  -DskipTests                    Only the lint.
+  -DskipTests                    Only the lint. -DskipITs and -DskipLint leave out other parts.
   -Dtest.jobs=N                  Run N test classes at once."
         return
         ;;
       *)
-        [[ $1 != -pl* && $1 != --projects* ]] || selects_modules=1
+        [[ $1 != -Dquick ]] || quick=1
+        # A list that only excludes modules keeps the runner.
+        if [[ "$previous $1" =~ (^|\ )(-pl|--projects)[\ =]?([^\ =].*)$ && ,${BASH_REMATCH[3]} =~ ,[^\!-] ]]; then
+          selects_modules=1
+        fi
+        previous=$1
         arguments+=("$1")
         ;;
     esac
     shift
   done
+  # That profile compiles no tests.
+  if [[ -n $quick ]]; then
+    maven package "${arguments[@]}"
+    return
+  fi
   # The runner takes the modules that have this file for those of the build.
   rm -rf "$home"/*/*/target/test.properties "$home/target/test-run"
   maven package ${arguments:+"${arguments[@]}"} ${selects_modules:+-pl :cairn-runner} -DskipTests
   local runner=$home/testing/runner/target
   tier=${tier:---default}
   exec "$jdk/bin/java" "@$home/build/javac-access.options" -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=128m \
-    -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6 \
+    -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off \
     -cp "$runner/classes:$(<"$runner/test-classpath.txt")" dev.cairn.runner.TestRun \
     "$home" "${tier#--}" "$SECONDS" ${arguments:+"${arguments[@]}"}
 }
@@ -156,7 +166,8 @@ release() {
   is_built || build
   local name target=$home/apps/cli/target
   name=cairn-$(project_version)
-  rm -rf "${target:?}/$name"
+  # The Dockerfile expects one archive.
+  rm -rf "${target:?}/$name" "$target"/cairn-*.tar.gz
   mkdir -p "$target/$name"
   cp -R "$out/lib" "$home/cairn" "$home/LICENSE" "$home"/{README,ARCHITECTURE,CONTRIBUTING,CHANGELOG,THIRD-PARTY}.md \
     "$home/docs" "$home/deploy" "$target/$name"

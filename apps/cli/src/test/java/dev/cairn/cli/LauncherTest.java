@@ -147,6 +147,22 @@ final class LauncherTest {
   }
 
   @Test
+  void theRunnerIsAddedOnlyToAListThatSelectsModules() throws IOException, InterruptedException {
+    javaHome("25");
+    assertThat(box.succeeds("cairn", "test", "-pl", "!:a,:b")).contains("\n:cairn-runner\n");
+    assertThat(box.succeeds("cairn", "test", "--projects=:b")).contains("\n:cairn-runner\n");
+    assertThat(box.succeeds("cairn", "test", "-pl", "!:a,-:b", "-Dc=d,e"))
+        .doesNotContain(":cairn-runner");
+  }
+
+  /// The benchmarks are built like this.
+  @Test
+  void aQuickBuildStartsNoRunner() throws IOException, InterruptedException {
+    javaHome("25");
+    assertThat(box.succeeds("cairn", "test", "-Dquick")).endsWith("package\n-Dquick\n");
+  }
+
+  @Test
   void theTidbTierNeedsAnExecutableAndPassesItsPathToMaven()
       throws IOException, InterruptedException {
     javaHome("25");

@@ -10,6 +10,10 @@ import java.util.stream.Stream;
 /// Selects tests by name, as in `LeaseTest,*PageTest,raw.RawTtlIT#first+second*`.
 record NamePatterns(List<String> patterns) {
   static NamePatterns parse(String list) {
+    if (!list.matches("[\\w\\s.,*#+]*")) {
+      throw new IllegalArgumentException(
+          "a test's name may have only letters, digits, _, ., * and #method+method: " + list);
+    }
     return new NamePatterns(
         Stream.of(list.split(",", -1)).map(String::strip).filter(each -> !each.isEmpty()).toList());
   }

@@ -25,7 +25,9 @@ final class Report {
     steps.add(step);
     var result = step.result();
     var status = result.failures().isEmpty() ? "ok" : "FAILED";
-    out.printf("%-6s %6s  %s%n", status, format(step.elapsed()), step.name());
+    out.printf(
+        "%-6s %7s, CPU %7s  %s%n",
+        status, format(step.elapsed()), format(result.cpu()), step.name());
     result.reportEntries().forEach(entry -> out.println("    " + entry));
     result.skips().forEach(skip -> out.println("    skipped " + skip));
     result.failures().forEach(failure -> out.print(failure.indent(4)));

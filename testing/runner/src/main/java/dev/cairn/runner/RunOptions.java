@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// The `-DNAME=VALUE` arguments of `./cairn test`. All of them become system properties of the
-/// tests, and those that Maven's test plugins know have the same meaning here.
+/// tests. The methods here read those that also direct the run.
 record RunOptions(Map<String, String> properties) {
   /// An integration test may run ten JVMs.
   private static final long BYTES_PER_JOB = 4L << 30;
@@ -22,6 +22,12 @@ record RunOptions(Map<String, String> properties) {
         properties.put(parts[0], parts.length == 2 ? parts[1] : "true");
       }
       previous = argument;
+    }
+    for (var name : List.of("groups", "excludedGroups", "argLine")) {
+      if (properties.containsKey(name)) {
+        throw new IllegalArgumentException(
+            "-D" + name + " is not supported; see 'cairn test --help', or use 'mvn verify'");
+      }
     }
     return new RunOptions(properties);
   }

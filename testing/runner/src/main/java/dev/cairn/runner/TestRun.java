@@ -18,8 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Lints and tests the modules that Maven has just compiled.
@@ -27,6 +29,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// It writes to `target/test-run`: the output of each test JVM, `classes.txt` with the time of
 /// every class, and `skipped.txt`.
 public final class TestRun {
+  private static final int SLOW_CLASS_MINUTES = 8;
+
   private final Path checkout;
   private final Path reports;
   private final Tier tier;
@@ -49,9 +53,15 @@ public final class TestRun {
   public static void main(String[] arguments)
       throws IOException, InterruptedException, ExecutionException {
     var tier = Tier.valueOf(arguments[1].toUpperCase(Locale.ROOT));
-    var options = RunOptions.parse(List.of(arguments).subList(3, arguments.length));
-    var run = new TestRun(Path.of(arguments[0]), tier, options, System.out);
-    System.exit(run.run(Duration.ofSeconds(Long.parseLong(arguments[2]))) ? 0 : 1);
+    var buildTime = Duration.ofSeconds(Long.parseLong(arguments[2]));
+    try {
+      var options = RunOptions.parse(List.of(arguments).subList(3, arguments.length));
+      var run = new TestRun(Path.of(arguments[0]), tier, options, System.out);
+      System.exit(run.run(buildTime) ? 0 : 1);
+    } catch (IllegalArgumentException e) {
+      System.err.println("cairn: " + e.getMessage());
+      System.exit(2);
+    }
   }
 
   /// Returns whether everything passed.
@@ -89,9 +99,12 @@ public final class TestRun {
     // The last modules have the longest tests, and should not be left for the end.
     for (var module : BuiltModule.readAll(checkout).reversed()) {
       var selected = select(module);
-      boolean isIntegration = selected.stream().anyMatch(TestJob::isIntegrationTest);
-      // Integration tests often wait, so they get half of the JVMs while unit tests get the rest.
-      queue.add(module, selected, isIntegration ? Math.max(1, jobs / 2) : 1);
+      if (selected.stream().anyMatch(TestJob::isIntegrationTest)) {
+        // Even idle servers use the processor, so more clusters at once would add to the work.
+        queue.add(module, selected, Math.max(1, jobs / 2), Math.max(1, jobs - 1));
+      } else {
+        queue.add(module, selected, 1, jobs);
+      }
     }
   }
 
@@ -116,6 +129,7 @@ public final class TestRun {
     }
     for (var jobs = queue.assign(); jobs.isPresent(); jobs = queue.assign()) {
       runInNewJvm(jobs.get());
+      jobs.get().release();
     }
     return true;
   }
@@ -131,7 +145,7 @@ public final class TestRun {
     var start = Instant.now();
     try (var worker = Worker.start(jobs.module(), options.properties(), log)) {
       for (; job.isPresent(); job = jobs.take()) {
-        var result = worker.run(job.get());
+        var result = runAndReportIfSlow(worker, job.get(), log);
         if (!result.isEmpty()) {
           report.add(step(job.get(), start, result), worker.outputTail());
         }
@@ -140,6 +154,19 @@ public final class TestRun {
     } catch (IOException e) {
       var failure = ClassResult.failure(String.valueOf(e.getMessage()));
       report.add(step(job.orElseThrow(() -> e), start, failure), "");
+    }
+  }
+
+  /// A run that is killed from outside then still names the class that hung.
+  private ClassResult runAndReportIfSlow(Worker worker, TestJob job, Path log) throws IOException {
+    var notice =
+        CompletableFuture.runAsync(
+            () -> out.println("still running: " + job.className() + ", with its output in " + log),
+            CompletableFuture.delayedExecutor(SLOW_CLASS_MINUTES, TimeUnit.MINUTES));
+    try {
+      return worker.run(job);
+    } finally {
+      notice.cancel(false);
     }
   }
 

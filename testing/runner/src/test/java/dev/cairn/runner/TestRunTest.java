@@ -179,7 +179,13 @@ final class TestRunTest {
   }
 
   @Test
-  void anInvalidNumberOfJobsIsRefused() {
+  void invalidAndUnsupportedArgumentsAreRefused() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> run("-Dtest=*Test,!SlowTest"))
+        .withMessageContaining("!SlowTest");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> run("-Dgroups=full"))
+        .withMessageContaining("-Dgroups is not supported");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> run("-Dtest.jobs=0"))
         .withMessageContaining("-Dtest.jobs must be");

@@ -5,7 +5,8 @@ import dev.cairn.it.cluster.RealCluster;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Runs backup commands, which must succeed. Their output stays in the cluster's directory.
+/// Runs backup commands, which must succeed. The output of those that handle a location or a key
+/// stays in the cluster's directory.
 final class BackupCommands {
   private final RealCluster cluster;
   private final Destination destination;
@@ -25,7 +26,8 @@ final class BackupCommands {
   }
 
   void flushLog() {
-    run(List.of("log", "flush", "--timeout", RealCluster.DEADLINE.toSeconds() + "s"));
+    var timeout = "--timeout=" + RealCluster.DEADLINE.toSeconds() + "s";
+    Command.cairn(List.of("log", "flush", timeout, "--pd", cluster.pdAddresses())).assertSuccess();
   }
 
   String logStatus() {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,18 +38,22 @@ final class BackupIT {
 
   @Test
   void aWipedClusterIsRestoredFromAnEncryptedDirectory(@TempDir Path directory) throws IOException {
-    run(new DirectoryDestination(directory));
+    // This destination signals a store.
+    run(new DirectoryDestination(directory), RealCluster::pds);
   }
 
   @Test
   void aWipedClusterIsRestoredFromS3(@TempDir Path directory) throws IOException {
     try (var s3 = new S3Destination(directory)) {
-      run(s3);
+      // PD and one store stay processes, whose logs also have what libraries say about credentials.
+      run(s3, cluster -> cluster.stores().subList(1, 3));
     }
   }
 
-  private static void run(Destination destination) throws IOException {
-    try (var cluster = new RealCluster(3, RealCluster.STABLE_LEADERS, NO_BALANCING)) {
+  private static void run(Destination destination, Function<RealCluster, List<Member>> inProcess)
+      throws IOException {
+    try (var cluster =
+        new RealCluster(3, RealCluster.STABLE_LEADERS, NO_BALANCING).inProcess(inProcess)) {
       try {
         cluster.start();
         var commands = new BackupCommands(cluster, destination);
@@ -56,7 +61,7 @@ final class BackupIT {
 
         cluster.members().forEach(member -> member.process().close());
         cluster.members().forEach(Member::wipe);
-        cluster.start();
+        cluster.inProcess().start();
         commands.restorePoint(middle.ts());
 
         assertRestored(cluster, middle);
@@ -155,7 +160,7 @@ final class BackupIT {
     }
   }
 
-  /// Covers the servers and the output of every command.
+  /// Covers the servers and the output of the commands.
   private static void assertNoSecretsInLogs(RealCluster cluster, Destination destination)
       throws IOException {
     try (var logs = Files.newDirectoryStream(cluster.home(), "*.log")) {

@@ -37,6 +37,7 @@ final class BootProject {
                 "-Dmaven.repo.local=" + repository(home))
             .directory(home.toFile());
     maven.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    maven.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
     maven.environment().remove("MAVEN_PROJECTBASEDIR");
     try (var program = ExternalProgram.start(maven)) {
       assertThat(program.awaitSuccess(Duration.ofMinutes(15)))

@@ -66,7 +66,7 @@ final class CircuitBreakerIT {
 
   @Test
   void lockWaitsDoNotOpenIt(TestReporter reporter) throws Throwable {
-    // A pause lets the lock expire, or is a reason to open the breaker.
+    // A pause lets the lock expire.
     PauseMonitor.repeatIfDisturbed(CLUSTER.cluster(), reporter, CircuitBreakerIT::waitForAHeldLock);
   }
 
@@ -94,9 +94,7 @@ final class CircuitBreakerIT {
       }
       failures.forEach(
           failure -> assertThat(failure).hasCauseInstanceOf(UnavailableException.class));
-      if (!meters.find("cairn.client.breaker.transitions").counters().isEmpty()) {
-        throw new TransientException("the breaker opened, as if a store had timed out", null);
-      }
+      assertThat(meters.find("cairn.client.breaker.transitions").counters()).isEmpty();
     }
   }
 

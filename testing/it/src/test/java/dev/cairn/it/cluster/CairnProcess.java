@@ -106,6 +106,9 @@ public final class CairnProcess extends ChildProcess {
     line.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     line.add("-XX:ActiveProcessorCount=2");
     line.addAll(List.of("-Dio.netty.jfr.enabled=false", "-XX:-UsePerfData"));
+    // As in the launcher. Only Linux has this option, and may lack huge pages.
+    line.addAll(List.of("-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages"));
+    line.add("-Xlog:pagesize=off");
     // Below this size, loading classes causes no full collections.
     line.add("-XX:MetaspaceSize=128m");
 

@@ -37,6 +37,7 @@ final class InProcessServer extends Process {
   private final Thread thread;
   private volatile int exitCode = 1;
   private boolean isStarting = true;
+  private boolean isStoppingGracefully;
 
   private InProcessServer(Path log, List<String> arguments) {
     thread = Thread.ofPlatform().name("main").daemon().unstarted(() -> run(log, arguments));
@@ -61,7 +62,7 @@ final class InProcessServer extends Process {
           default -> throw new IllegalArgumentException("not a server: " + arguments);
         }
         exitCode = 0;
-      } catch (RuntimeException failure) {
+      } catch (RuntimeException | AssertionError failure) {
         log.append(Throwables.getStackTraceAsString(failure));
       }
     } finally {
@@ -98,10 +99,12 @@ final class InProcessServer extends Process {
   }
 
   private synchronized void requestStop(Stop kind) {
-    if (stop.complete(kind) && isStarting) {
-      // A store may be waiting for PD.
+    boolean isFirst = stop.complete(kind);
+    // A store may be waiting for PD, or its graceful stop may hang.
+    if (isFirst ? isStarting : kind == Stop.FORCED && isStoppingGracefully) {
       thread.interrupt();
     }
+    isStoppingGracefully = isFirst && kind == Stop.GRACEFUL;
   }
 
   @Override

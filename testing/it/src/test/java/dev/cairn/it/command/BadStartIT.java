@@ -21,7 +21,7 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 /// Startup failures: each process exits with an error code and one line that names the cause and
 /// the fix, and leaves the cluster unharmed.
 final class BadStartIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(1);
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(1);
 
   private static final int FAILED = 1;
   private static final int USAGE_ERROR = 2;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.cairn.it.cluster.Etcd;
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.StandalonePd;
+import dev.cairn.it.cluster.TestSize;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
@@ -12,7 +13,8 @@ import org.junit.jupiter.api.TestReporter;
 /// Differential test of PD's etcd API against the installed etcd.
 @Tag("seeded")
 final class EtcdDifferenceIT {
-  private static final int REQUESTS = Integer.getInteger("it.etcd.questions", 3000);
+  private static final int REQUESTS =
+      Integer.getInteger("it.etcd.questions", TestSize.of(1_000, 3_000));
 
   @Test
   void theSameRequestsGetTheSameResponses(TestReporter reporter) throws InterruptedException {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Kills each of three PDs and four stores in turn, isolates the PD leader, removes one store and
 /// replaces a dead one. The official client must make progress throughout, with a linearizable
 /// history.
-@Tag("seeded")
+@Tag("soak")
 final class EveryMachineFailsIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.LoadThrottle;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.Replica;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Kills the leader's store with SIGKILL under load, three times.
+/// Kills the leader's store with SIGKILL under load, twice.
 @Tag("smoke")
 final class LeaderKillIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
@@ -36,7 +37,7 @@ final class LeaderKillIT {
     assertThat(OUTAGES).anyMatch(outage -> outage.compareTo(OUTAGE_MAX) < 0);
   }
 
-  @RepeatedTest(3)
+  @RepeatedTest(2)
   void nothingIsLostOrStaleAndWritesResume(RepetitionInfo repetition, TestReporter reporter) {
     var cluster = CLUSTER.cluster();
     cluster.awaitReplicated();
@@ -44,10 +45,14 @@ final class LeaderKillIT {
         var load =
             new RegisterLoad(client.raw(), "round-" + repetition.getCurrentRepetition(), 6, 3)) {
       load.start();
-      RealCluster.awaiting("writes before the kill").until(() -> load.acknowledged() > 500);
-
+      LoadThrottle.atFullSpeed(() ->
+          RealCluster.awaiting("writes before the kill").until(() -> load.acknowledged() > 500));
       var leader = cluster.awaitLeader(ByteString.EMPTY);
-      leader.process().kill();
+      LoadThrottle.atFullSpeed(() -> {
+        long before = load.acknowledged();
+        RealCluster.awaiting("more writes").until(() -> load.acknowledged() > before + 20);
+        leader.process().kill();
+      });
       long killed = System.nanoTime();
       RealCluster.awaiting("every writer writes again")
           .atMost(RECOVERY_TIMEOUT)

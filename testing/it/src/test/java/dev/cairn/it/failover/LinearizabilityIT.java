@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.LoadThrottle;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.TestSize;
 import dev.cairn.it.load.FalsifiedHistories;
 import dev.cairn.it.load.RecordedLoad;
 import dev.cairn.sim.check.LinearizabilityChecker;
@@ -30,6 +32,9 @@ final class LinearizabilityIT {
   static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.behindProxies(3));
 
   private static final int THREADS = 8;
+
+  /// Enough for the counts of each outcome that the test requires.
+  private static final int CALLS_MIN = 9_000;
 
   private enum Fault {
     KILL,
@@ -60,7 +65,7 @@ final class LinearizabilityIT {
       for (var faultCase : shuffledFaultCases(random)) {
         runFault(cluster, load, faultCase, random);
       }
-      awaitMoreCalls(load, 500);
+      awaitMoreCalls(load, Math.max(500, CALLS_MIN - load.completedCalls()));
       load.stop();
       history = load.history();
       reporter.publishEntry("history", load.toString());
@@ -99,9 +104,11 @@ final class LinearizabilityIT {
           case ANY_STORE -> cluster.stores().get(random.nextInt(cluster.stores().size()));
           case PD -> cluster.pd();
         };
-    awaitMoreCalls(load, 50);
-    inject(cluster, faultCase.fault(), victim);
-    awaitMoreCalls(load, 100 + random.nextInt(3_000));
+    LoadThrottle.atFullSpeed(() -> {
+      awaitMoreCalls(load, 50);
+      inject(cluster, faultCase.fault(), victim);
+    });
+    awaitMoreCalls(load, 100 + random.nextInt(TestSize.of(500, 3_000)));
     heal(cluster, faultCase.fault(), victim);
     cluster.awaitReplicated();
   }
@@ -125,7 +132,9 @@ final class LinearizabilityIT {
 
   private static void awaitMoreCalls(RecordedLoad load, long more) {
     long enough = load.completedCalls() + more;
-    RealCluster.awaiting(more + " more responses").until(() -> load.completedCalls() >= enough);
+    LoadThrottle.atFullSpeed(() ->
+        RealCluster.awaiting(more + " more responses")
+            .until(() -> load.completedCalls() >= enough));
   }
 
   private static long count(

@@ -3,11 +3,13 @@ package dev.cairn.it.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.PrivateKeysLoad;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -16,10 +18,17 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class RollingRestartIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> RealCluster.withPds(3, 3).inProcess());
+      new ClusterExtension(
+          () -> RealCluster.withPds(3, 3).inProcess(RollingRestartIT::withoutSignals));
 
   private static final int USERS = 6;
   private static final int CALLS_BETWEEN = 300;
+
+  /// The last PD and the first store stay processes, and get SIGTERM.
+  private static List<Member> withoutSignals(RealCluster cluster) {
+    return Stream.concat(cluster.pds().stream().limit(2), cluster.stores().stream().skip(1))
+        .toList();
+  }
 
   @Test
   void clientsSeeNoErrors(TestReporter reporter) {

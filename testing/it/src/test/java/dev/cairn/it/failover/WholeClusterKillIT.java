@@ -3,11 +3,15 @@ package dev.cairn.it.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.LoadThrottle;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.RegisterLoad;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -15,19 +19,30 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class WholeClusterKillIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 
-  @RepeatedTest(2)
-  void allAcknowledgedWritesSurvive(RepetitionInfo repetition, TestReporter reporter) {
+  @Test
+  void allAcknowledgedWritesSurvive(TestReporter reporter) {
+    killAndRestart("first", reporter);
+  }
+
+  @Tag("soak")
+  @RepeatedTest(3)
+  void theyAlsoSurviveRepeatedKills(RepetitionInfo repetition, TestReporter reporter) {
+    killAndRestart("round-" + repetition.getCurrentRepetition(), reporter);
+  }
+
+  private static void killAndRestart(String name, TestReporter reporter) {
     var cluster = CLUSTER.cluster();
-    var name = "round-" + repetition.getCurrentRepetition();
+
     RegisterLoad load;
-    long timestampBefore;
+    var timestampBefore = new AtomicLong();
     try (var client = OfficialClient.connectWithShortTimeout(cluster.pd().address());
         var running = new RegisterLoad(client.raw(), name, 8, 2)) {
       load = running.start();
-      RealCluster.awaiting("writes before the kill").until(() -> running.acknowledged() > 1_000);
-      timestampBefore = client.timestamp();
-
-      cluster.members().forEach(member -> member.process().sendKill());
+      LoadThrottle.atFullSpeed(() -> {
+        RealCluster.awaiting("writes before the kill").until(() -> running.acknowledged() > 1_000);
+        timestampBefore.set(client.timestamp());
+        cluster.members().forEach(member -> member.process().sendKill());
+      });
       cluster.members().forEach(member -> member.process().kill());
       running.stop();
     }
@@ -36,7 +51,7 @@ final class WholeClusterKillIT {
     awaitUnready(cluster);
     cluster.start();
     try (var client = cluster.client()) {
-      assertThat(client.timestamp()).isGreaterThan(timestampBefore);
+      assertThat(client.timestamp()).isGreaterThan(timestampBefore.get());
       load.checkAll(client.raw());
     }
   }

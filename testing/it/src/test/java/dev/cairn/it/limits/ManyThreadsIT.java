@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Ctl;
+import dev.cairn.it.cluster.LoadThrottle;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.OfficialBank;
@@ -85,7 +86,9 @@ final class ManyThreadsIT {
 
   private static void awaitProgress(RecordedLoad registers, OfficialBank bank) {
     long enough = registers.completedCalls() + CALLS_PER_ROUND;
-    bank.awaitProgress();
-    RealCluster.awaiting("more responses").until(() -> registers.completedCalls() >= enough);
+    LoadThrottle.atFullSpeed(() -> {
+      bank.awaitProgress();
+      RealCluster.awaiting("more responses").until(() -> registers.completedCalls() >= enough);
+    });
   }
 }

@@ -67,7 +67,7 @@ public final class OfficialBank implements AutoCloseable {
   private Future<?> repeat(Runnable work) {
     return threads.submit(() -> {
       while (!stopping.get()) {
-        LoadThrottle.pauseIfThrottled();
+        LoadThrottle.pauseBetweenCalls();
         try {
           work.run();
         } catch (RuntimeException failure) {

@@ -62,7 +62,7 @@ public final class PrivateKeysLoad implements AutoCloseable {
 
   private void work() {
     while (!stopping) {
-      LoadThrottle.pauseIfThrottled();
+      LoadThrottle.pauseBetweenCalls();
       try {
         switch (random.nextInt(6)) {
           case 0 -> put();

@@ -130,7 +130,7 @@ public final class RecordedLoad implements AutoCloseable {
     @Override
     public void run() {
       while (!stopping) {
-        LoadThrottle.pauseIfThrottled();
+        LoadThrottle.pauseBetweenCalls();
         var shared = "shared/" + random.nextInt(SHARED_REGISTERS);
         int choice = random.nextInt(100);
         if (choice < 40) {

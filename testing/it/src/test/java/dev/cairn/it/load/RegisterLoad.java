@@ -117,7 +117,7 @@ public final class RegisterLoad implements AutoCloseable {
 
   private void read(SplittableRandom random) {
     while (!stopping) {
-      LoadThrottle.pauseIfThrottled();
+      LoadThrottle.pauseBetweenCalls();
       int count = registers.size();
       if (count == 0) {
         Thread.onSpinWait();
@@ -157,7 +157,7 @@ public final class RegisterLoad implements AutoCloseable {
     public void run() {
       @Nullable Register[] mine = new @Nullable Register[REGISTERS_PER_WRITER];
       for (int i = 0; !stopping; i = (i + 1) % mine.length) {
-        LoadThrottle.pauseIfThrottled();
+        LoadThrottle.pauseBetweenCalls();
         var register = mine[i];
         if (register == null) {
           register = new Register("%s/%d/%d".formatted(name, number, created++));

@@ -6,6 +6,7 @@ import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.Replica;
+import dev.cairn.it.cluster.TestSize;
 import dev.cairn.it.load.Corpus;
 import dev.cairn.it.load.PairChecksum;
 import java.util.ArrayList;
@@ -28,13 +29,13 @@ import org.tikv.kvproto.Kvrpcpb.KvPair;
 import org.tikv.raw.RawKVClient;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// Stores a dictionary and 100,000 random pairs, and reads all of them back by get, batch get, scan
-/// and checksum.
+/// Stores a dictionary and random pairs, and reads all of them back by get, batch get, scan and
+/// checksum.
 @Tag("seeded")
 final class WordsIT {
   @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
-  private static final int RANDOM_PAIRS = 100_000;
+  private static final int RANDOM_PAIRS = TestSize.of(10_000, 100_000);
   private static final int BATCH = 1_000;
   private static final int PAGE = 5_000;
   private static final int THREADS = 8;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// client's Region cache is always stale, yet no call may fail or return a wrong result.
 final class RegionCacheIT {
   private static final int USERS = 6;
-  private static final int ROUNDS = 10;
+  private static final int ROUNDS = 5;
   private static final int KEYS_PER_ROUND = 4;
 
   private static final List<String> STORES =

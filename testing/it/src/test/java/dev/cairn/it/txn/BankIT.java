@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Transactions of the unmodified official client while every store is killed in turn.
 final class BankIT {
-  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.withStoreProcesses(3);
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
   private static final List<String> REGIONS = List.of("a", "g", "n", "t");
 
