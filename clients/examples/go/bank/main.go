@@ -32,6 +32,7 @@ const (
 func main() {
 	pd := flag.String("pd", "127.0.0.1:2379", "address of PD")
 	duration := flag.Duration("duration", 5*time.Second, "how long to run")
+	pause := flag.Duration("pause", 0, "pause after each round of transfers")
 	var security config.Security
 	flag.StringVar(&security.ClusterSSLCA, "ca", "", "CA certificate (PEM); enables TLS")
 	flag.StringVar(&security.ClusterSSLCert, "cert", "", "client certificate (PEM)")
@@ -43,12 +44,12 @@ func main() {
 	defer cancelSignal()
 	stop, cancelTimeout := context.WithTimeout(stop, *duration)
 	defer cancelTimeout()
-	if err := run(stop, *pd); err != nil {
+	if err := run(stop, *pd, *pause); err != nil {
 		log.Fatal(err)
 	}
 }
 
-func run(stop context.Context, pd string) error {
+func run(stop context.Context, pd string, pause time.Duration) error {
 	client, err := txnkv.NewClient([]string{pd})
 	if err != nil {
 		return err
@@ -58,6 +59,7 @@ func run(stop context.Context, pd string) error {
 		return err
 	}
 	transfers := 0
+	reported := time.Now()
 	for stop.Err() == nil {
 		var group sync.WaitGroup
 		failures := make([]error, workers)
@@ -69,9 +71,11 @@ func run(stop context.Context, pd string) error {
 			return err
 		}
 		transfers += workers
-		if transfers%100 == 0 {
+		if time.Since(reported) >= time.Second {
 			fmt.Printf("%d transfers so far\n", transfers)
+			reported = time.Now()
 		}
+		time.Sleep(pause)
 	}
 	fmt.Printf("done: %d transfers, and the total is still %d\n", transfers, accounts*initialBalance)
 	return nil

@@ -23,12 +23,14 @@ import java.util.stream.IntStream;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.tikvpb.TikvGrpc;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Watches on a store whose feeds have the least memory.
 @CairnCluster(stores = 1, storeSettings = "change-feed.memory-quota=1MiB")
 @Timeout(180)
+@Tag("full")
 final class WatchTest {
   private static long put(CairnClient client, String value, String... keys) {
     try (var txn = client.txn().begin()) {

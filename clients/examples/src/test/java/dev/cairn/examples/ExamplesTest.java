@@ -13,10 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs each example and checks what it prints.
 @CairnCluster(stores = 1)
+@Tag("full")
 final class ExamplesTest {
   @Test
   void quickStartCountsItsRuns(EmbeddedCluster cluster) {

@@ -8,11 +8,13 @@ import dev.cairn.embedded.CairnCluster;
 import dev.cairn.embedded.EmbeddedCluster;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests application code against faults of a cluster inside this JVM. The faults are repaired
 /// after each test.
 @CairnCluster
+@Tag("full")
 final class FailoverTest {
   private BankTransfer bank;
 

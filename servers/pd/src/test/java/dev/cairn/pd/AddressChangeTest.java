@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// PD members that come back at other addresses, and copies of their data directories.
+@Tag("full")
 final class AddressChangeTest {
   private final LocalMembers members;
 
@@ -33,7 +34,6 @@ final class AddressChangeTest {
   }
 
   @Test
-  @Tag("full")
   void allMembersMoveThenOneMovesAloneThenTwoSwap() {
     members.startThree();
     long cluster = members.server("a").clusterId();
@@ -56,7 +56,6 @@ final class AddressChangeTest {
   }
 
   @Test
-  @Tag("full")
   void aMemberThatJoinedFindsTheOthersThroughItsJoinFlag() {
     for (int start = 0; start < 2; start++) {
       var a = Urls.free();
@@ -68,7 +67,6 @@ final class AddressChangeTest {
   }
 
   @Test
-  @Tag("full")
   void aCopyIsRefusedWhileTheOriginalRunsAtAnAddressThatTheCopyDoesNotKnow() throws IOException {
     members.startThree();
     members.stop("c");

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,13 +58,15 @@ final class TestRunTest {
     assertThat(javac.run(null, null, null, "-cp", CLASS_PATH, "-d", classes, source)).isZero();
   }
 
-  private boolean run(Duration buildTime, String... arguments) throws Exception {
+  private boolean run(Duration buildTime, String... arguments)
+      throws ExecutionException, IOException, InterruptedException {
     var options = RunOptions.parse(List.of(arguments));
     var out = new PrintStream(output, true, UTF_8);
     return new TestRun(checkout, Tier.DEFAULT, options, out).run(buildTime);
   }
 
-  private boolean run(String... arguments) throws Exception {
+  private boolean run(String... arguments)
+      throws ExecutionException, IOException, InterruptedException {
     return run(Duration.ZERO, arguments);
   }
 
@@ -72,7 +75,8 @@ final class TestRunTest {
   }
 
   @Test
-  void theTagsSelectTheTestsAndAnOverlongRunOnlyWarns() throws Exception {
+  void theTagsSelectTheTestsAndAnOverlongRunOnlyWarns()
+      throws ExecutionException, IOException, InterruptedException {
     compileTest(
         "UnitTest",
         """
@@ -94,7 +98,8 @@ final class TestRunTest {
   }
 
   @Test
-  void everyKindOfFailureFailsTheRunAndTheOtherClassesStillRun() throws Exception {
+  void everyKindOfFailureFailsTheRunAndTheOtherClassesStillRun()
+      throws ExecutionException, IOException, InterruptedException {
     compileTest("ACrashTest", "@Test void a() { System.err.println(\"bye\"); System.exit(0); }");
     compileTest("BAssertTest", "@Test void b() { System.err.println(\"hint\"); assert false; }");
     compileTest(
@@ -113,7 +118,8 @@ final class TestRunTest {
   }
 
   @Test
-  void aNamedTestRunsWhateverItsTier() throws Exception {
+  void aNamedTestRunsWhateverItsTier()
+      throws ExecutionException, IOException, InterruptedException {
     compileTest(
         "SlowTest", "@Test @Tag(\"full\") void first() {} @Test void other() { assert false; }");
     compileTest("NotSoSlowTest", "@Test void first() { assert false; }");
@@ -123,13 +129,14 @@ final class TestRunTest {
   }
 
   @Test
-  void aRunWithoutAnyTestFails() throws Exception {
+  void aRunWithoutAnyTestFails() throws ExecutionException, IOException, InterruptedException {
     assertThat(run("-Dit.test=Missing")).isFalse();
     assertThat(output()).contains("no test matches");
   }
 
   @Test
-  void aJvmThatCannotStartFailsItsClass() throws Exception {
+  void aJvmThatCannotStartFailsItsClass()
+      throws ExecutionException, IOException, InterruptedException {
     compileTest("GoodTest", "@Test void a() {}");
     var settings = checkout.resolve("a/b/target/test.properties");
     Files.writeString(settings, Files.readString(settings).replace("+UseSerialGC", "+NoSuchGC"));
@@ -139,7 +146,8 @@ final class TestRunTest {
   }
 
   @Test
-  void theLintReportsJavacErrorProneAndOutsideTestsNullAway() throws Exception {
+  void theLintReportsJavacErrorProneAndOutsideTestsNullAway()
+      throws ExecutionException, IOException, InterruptedException {
     var header = "package p; @org.jspecify.annotations.NullMarked final class ";
     var nullDereference =
         " { int f(java.util.Map<String, String> m) { return m.get(\"\").length(); } }";
@@ -155,7 +163,8 @@ final class TestRunTest {
   }
 
   @Test
-  void theLintEnforcesTheSizeLimitsAndForbiddenImports() throws Exception {
+  void theLintEnforcesTheSizeLimitsAndForbiddenImports()
+      throws ExecutionException, IOException, InterruptedException {
     write("a/b/src/test/java/p/Big.java", sourceOfSize(700, 70, 7));
     assertThat(run("-DskipTests")).as(output()).isTrue();
 

@@ -24,10 +24,12 @@ import kvproto.metapb.RegionEpoch;
 import kvproto.metapb.Store;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the output of `cairn ctl` on a real PD with one store.
+@Tag("full")
 final class ClusterViewsTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();

@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// `cairn watch`, and `cairn replicate` between two keyspaces.
 @CairnCluster(stores = 1, apiVersion = ApiVersion.V2)
 @Timeout(240)
+@Tag("full")
 final class FeedCommandsTest {
   private static String cairn(String line) {
     var text = new StringWriter();

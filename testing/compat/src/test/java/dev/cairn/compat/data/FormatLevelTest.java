@@ -29,10 +29,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
 import kvproto.metapb.Store;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The format level with real PDs and stores. A request without a level stands for release 0.1.
+@Tag("full")
 final class FormatLevelTest {
   private static final String MARK = "format-level=" + SUPPORTED;
 

@@ -80,7 +80,7 @@ final class ReleasedFeaturesTest {
   }
 
   @Test
-  void theDataDirectoriesOpenAndEveryFeatureResumes() throws Exception {
+  void theDataDirectoriesOpenAndEveryFeatureResumes() throws IOException, InterruptedException {
     try (var cluster = FeatureData.start(root, NOW);
         var client = FeatureData.connect(cluster, KEYSPACE)) {
       for (var phase : List.of("flushed", "tail")) {
@@ -102,7 +102,8 @@ final class ReleasedFeaturesTest {
 
   @Test
   @Tag("full")
-  void theBackupsRestoreDefinitionsANewKeyspaceAndADestroyedRange() throws Exception {
+  void theBackupsRestoreDefinitionsANewKeyspaceAndADestroyedRange()
+      throws IOException, InterruptedException {
     try (var cluster = FeatureData.start(temp.resolve("target"), NOW)) {
       cairn(
           cluster.pd,
@@ -122,7 +123,7 @@ final class ReleasedFeaturesTest {
 
   @Test
   @Tag("full")
-  void theSavedMetadataRestoresDefinitions() throws Exception {
+  void theSavedMetadataRestoresDefinitions() throws IOException, InterruptedException {
     Files.move(root.resolve("pd"), temp.resolve("lost-pd"));
     try (var pd = PdServer.start(LocalServers.envAt(NOW), LocalServers.pd(root.resolve("pd")))) {
       cairn(

@@ -104,7 +104,7 @@ final class ReleasedFilesTest {
 
   @Test
   @Tag("full")
-  void theSavedContextKeepsItsFlags() throws Exception {
+  void theSavedContextKeepsItsFlags() throws IOException, InterruptedException {
     assertThat(ContextProcess.run(root.resolve("context")).lines())
         .containsSequence(
             "--ca-path /mnt/files/certs/ca.pem",

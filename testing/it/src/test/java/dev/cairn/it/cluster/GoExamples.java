@@ -13,6 +13,9 @@ import java.util.regex.Pattern;
 public final class GoExamples {
   public static final Path SOURCES = Path.of("../../clients/examples/go");
 
+  /// The flag that keeps `bank` from taking all processor time.
+  public static final String BANK_PAUSE = "-pause=100ms";
+
   private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(20);
   private static final Pattern DONE = Pattern.compile("done: (\\d+) transfers");
 

@@ -44,7 +44,11 @@ final class ChangeFeedIT {
       var to = standby.pdAddresses();
       try (var bank =
               ExternalProgram.start(
-                  directory.resolve("bank").toString(), "-pd", pd, "-duration", "1h");
+                  directory.resolve("bank").toString(),
+                  "-pd",
+                  pd,
+                  "-duration=1h",
+                  GoExamples.BANK_PAUSE);
           var replicator =
               new CairnProcess(
                   "replicate",

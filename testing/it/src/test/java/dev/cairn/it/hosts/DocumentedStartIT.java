@@ -82,6 +82,7 @@ final class DocumentedStartIT {
         file("bank"),
         "-pd=" + cluster.pdLeader().address(),
         "-duration=1h",
+        GoExamples.BANK_PAUSE,
         "-ca=" + file("ca.pem"),
         "-cert=" + file("app.pem"),
         "-key=" + file("app.key"));

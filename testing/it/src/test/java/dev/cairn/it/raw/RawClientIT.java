@@ -32,7 +32,6 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 
 /// Tests every raw operation of the unmodified official Java client that needs no TTL. That client
 /// has no column families, reverse scans or checksums; other tests send those RPCs directly.
-@Tag("smoke")
 @Tag("seeded")
 final class RawClientIT {
   @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);

@@ -48,7 +48,12 @@ final class GoClientIT {
     cluster.awaitReplicated();
     var pd = cluster.pdAddresses();
     try (var bank =
-        ExternalProgram.start(programs.resolve("bank").toString(), "-pd", pd, "-duration", "1h")) {
+        ExternalProgram.start(
+            programs.resolve("bank").toString(),
+            "-pd",
+            pd,
+            "-duration=1h",
+            GoExamples.BANK_PAUSE)) {
       GoExamples.awaitTransfers(bank);
       var leader = cluster.awaitLeader(ByteString.EMPTY);
       leader.process().kill();

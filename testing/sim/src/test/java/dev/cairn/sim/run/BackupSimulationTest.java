@@ -6,6 +6,7 @@ import dev.cairn.sim.fault.FaultKind;
 import dev.cairn.sim.workload.WorkloadKind;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,15 +22,22 @@ final class BackupSimulationTest {
         .with(Set.of(FaultKind.KILL, FaultKind.SPLIT, FaultKind.MERGE, FaultKind.TRANSFER));
   }
 
+  @Test
+  void theRestoredStateEqualsTheHistory() {
+    theRestoredStateEqualsTheHistoryWithMoreSeeds(1);
+  }
+
+  @Tag("full")
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
-  void theRestoredStateEqualsTheHistory(long seed) {
+  @ValueSource(longs = {2, 3})
+  void theRestoredStateEqualsTheHistoryWithMoreSeeds(long seed) {
     var result = Simulation.run(settings(seed), null);
     SimulationAssertions.assertNoViolation(result);
     assertThat(result.stats().transactions()).isPositive();
     assertThat(result.stats().restores()).isGreaterThan(1);
   }
 
+  @Tag("full")
   @Test
   void theSameSeedGivesTheSameRun() {
     var first = Simulation.run(settings(4), null);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.sim.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,9 +14,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Checks that a run is deterministic. `SimulatorIT` compares runs in two JVMs.
 @ExtendWith(QuietLogsExtension.class)
 final class DeterminismTest {
+  @Test
+  void theSameSeedGivesAnIdenticalTrace() {
+    otherSeedsAlsoGiveIdenticalTraces(3);
+  }
+
+  @Tag("full")
   @ParameterizedTest
-  @ValueSource(longs = {3, 42, 1_000_003})
-  void theSameSeedGivesAnIdenticalTrace(long seed) {
+  @ValueSource(longs = {42, 1_000_003})
+  void otherSeedsAlsoGiveIdenticalTraces(long seed) {
     var first = new ArrayList<String>();
     var second = new ArrayList<String>();
     var one = run(seed, first);

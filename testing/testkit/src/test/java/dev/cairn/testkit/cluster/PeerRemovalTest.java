@@ -20,10 +20,12 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests how removed, stale and uninitialized peers are destroyed or kept.
+@Tag("full")
 final class PeerRemovalTest {
   @TempDir Path root;
   private StoreCluster cluster;

@@ -35,10 +35,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the lifecycle of a Region on several stores, through the stores' public API.
+@Tag("full")
 final class StoreClusterTest {
   @TempDir Path root;
   private StoreCluster cluster;

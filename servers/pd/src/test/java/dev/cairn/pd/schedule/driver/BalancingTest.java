@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Schedulers balance a simulated cluster and then converge.
+@Tag("full")
 final class BalancingTest {
   private static final Duration A_WHILE = Duration.ofMinutes(10);
 
@@ -69,7 +70,6 @@ final class BalancingTest {
   }
 
   @Test
-  @Tag("full")
   void nearlyFullDisksAreBalancedByFreeSpace() {
     var cluster = new MultiRegionCluster(4, 400, 100).withSeparateDisks(100, 80);
     // Other data takes up space on the first store's disk.

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Replicas move to satisfy the placement rules and then converge.
+@Tag("full")
 final class PlacementTest {
   private static final Duration A_WHILE = Duration.ofMinutes(20);
 
@@ -177,7 +178,6 @@ final class PlacementTest {
   }
 
   @Test
-  @Tag("full")
   void aRegionWithoutAQuorumDoesNotBlockOtherRepairs() {
     var cluster = new MultiRegionCluster(5, 300, 10);
     cluster.run(Duration.ofHours(1));
