@@ -14,7 +14,12 @@ import java.util.function.Consumer;
 /// Runs a bounded number of blocking tasks at a time. The first failure ends the group. For use by
 /// one thread.
 final class RestoreTasks implements AutoCloseable {
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  /// Not virtual threads. The tasks call RocksDB and zstd, and initialize classes. Each of these
+  /// keeps a carrier thread, of which there is one per processor, from the task that the others
+  /// wait for.
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(Thread.ofPlatform().name("restore-", 0).daemon().factory());
+
   private final List<Future<?>> running = new ArrayList<>();
   private final Semaphore slots;
 
