@@ -3,6 +3,7 @@ package dev.cairn.it.cluster;
 import dev.cairn.tools.process.ChildProcess;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -94,6 +95,24 @@ public final class CairnProcess extends ChildProcess {
     var process = startLogged(builder);
     ProcessReaper.watch(process);
     return process;
+  }
+
+  /// Waits for the exit and returns the exit code. If it does not come, the failure has the stack
+  /// of every thread.
+  public int awaitExitOrShowThreads() throws IOException {
+    if (exitsWithin(RealCluster.DEADLINE)) {
+      return awaitExit(RealCluster.DEADLINE);
+    }
+    throw failureWithLog("is alive after " + RealCluster.DEADLINE.toSeconds() + " s\n" + threads());
+  }
+
+  /// Includes virtual threads, which a dump after SIGQUIT lacks.
+  private String threads() throws IOException {
+    var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    var dump = Path.of(log() + ".threads").toAbsolutePath();
+    var result =
+        Command.run(List.of(jcmd, "" + pid(), "Thread.dump_to_file", "-overwrite", "" + dump), "");
+    return Files.exists(dump) ? Files.readString(dump) : "no thread dump: " + result.output();
   }
 
   /// The command that a start runs, unless the server is in this JVM.

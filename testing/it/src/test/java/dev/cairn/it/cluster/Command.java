@@ -60,7 +60,7 @@ public record Command(List<String> line, int code, String output) {
     try (var process =
         new CairnProcess(name, Files.createTempFile(directory, name, ".log"), arguments)) {
       process.start();
-      return new Command(arguments, process.awaitExit(RealCluster.DEADLINE), process.output());
+      return new Command(arguments, process.awaitExitOrShowThreads(), process.output());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
