@@ -223,9 +223,10 @@ public final class RealCluster implements AutoCloseable {
     return pds.stream().filter(pd -> pd.address().equals(address)).findFirst().orElseThrow();
   }
 
-  /// Starts one more PD, which joins the others.
+  /// Starts one more PD in this JVM, which joins the others.
   public Member joinPd(String name) {
     var pd = Member.joining(home, name, pdAddresses());
+    pd.process().runInProcess();
     pd.process().start();
     pds.add(pd);
     return pd;

@@ -2,7 +2,8 @@ package dev.cairn.it.cluster;
 
 /// Chooses the size of a `seeded` test, which is larger in the soak tier than in its usual one.
 public final class TestSize {
-  private static final boolean IS_SOAK = Boolean.getBoolean("it.soak");
+  /// Whether this is the soak tier.
+  public static final boolean IS_SOAK = Boolean.getBoolean("it.soak");
 
   private TestSize() {}
 

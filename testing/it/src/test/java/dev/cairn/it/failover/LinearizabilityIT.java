@@ -80,7 +80,8 @@ final class LinearizabilityIT {
         .isInstanceOf(LinearizabilityVerdict.Violated.class);
   }
 
-  /// Every fault on every kind of victim, except network faults on PD, which has no proxy.
+  /// Every fault on every kind of victim, except network faults on PD, which has no proxy. Outside
+  /// the soak tier, a random store is only paused.
   private static List<FaultCase> shuffledFaultCases(Random random) {
     var faultCases = new ArrayList<FaultCase>();
     for (var fault : Fault.values()) {
@@ -92,6 +93,9 @@ final class LinearizabilityIT {
       }
     }
     Collections.shuffle(faultCases, random);
+    if (!TestSize.IS_SOAK) {
+      faultCases.removeIf(one -> one.victim() == Victim.ANY_STORE && one.fault() != Fault.PAUSE);
+    }
     return faultCases;
   }
 

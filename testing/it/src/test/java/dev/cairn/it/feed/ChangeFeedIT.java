@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A Go program and a standby follow the Go bank through splits and a leader kill. Then the whole
 /// primary is killed under load, and the standby is cut over.
 final class ChangeFeedIT {
-  @RegisterExtension static final ClusterExtension PRIMARY = new ClusterExtension(3);
+  @RegisterExtension static final ClusterExtension PRIMARY = ClusterExtension.inProcess(3);
 
   @TempDir Path directory;
 

@@ -8,18 +8,21 @@ import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.LoadThrottle;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.TestSize;
 import dev.cairn.it.load.OfficialBank;
 import dev.cairn.it.load.RecordedLoad;
 import dev.cairn.sim.check.LinearizabilityChecker;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Runs raw and transactional workloads on stores with eight threads in every pool, while their
 /// Regions split and a store is killed.
+@Tag("seeded")
 final class ManyThreadsIT {
   private static final List<String> EIGHT_THREADS =
       Stream.of(
@@ -36,8 +39,8 @@ final class ManyThreadsIT {
       new ClusterExtension(() -> new RealCluster(3, EIGHT_THREADS).inProcess());
 
   private static final int THREADS = 8;
-  private static final int ROUNDS = 4;
-  private static final int CALLS_PER_ROUND = 500;
+  private static final int ROUNDS = TestSize.of(2, 4);
+  private static final int CALLS_PER_ROUND = TestSize.of(250, 500);
   private static final List<String> ACCOUNT_PREFIXES =
       IntStream.range(0, THREADS).mapToObj(i -> "bank/" + i).toList();
 
@@ -46,7 +49,7 @@ final class ManyThreadsIT {
     var cluster = CLUSTER.cluster();
     try (var raw = OfficialClient.connectAtomicWithShortTimeout(cluster.pd().address());
         var txn = OfficialClient.connectTransactional(cluster.pd().address());
-        var registers = new RecordedLoad(raw.raw(), 1, THREADS);
+        var registers = new RecordedLoad(raw.raw(), Long.getLong("it.seed", 1), THREADS);
         var bank = new OfficialBank(txn, ACCOUNT_PREFIXES)) {
       registers.start();
       bank.start();

@@ -90,7 +90,15 @@ public final class Simulation implements AutoCloseable {
   public static SimulationResult run(
       SimulationSettings settings, @Nullable Consumer<TraceEvent> listener) {
     try (var simulation = new Simulation(settings, listener)) {
-      return simulation.run();
+      return simulation.run(Long.MAX_VALUE);
+    }
+  }
+
+  /// Runs a simulation at least up to the virtual time `stopNanos`. If the faults have not ended by
+  /// then, it stops without the checks of the histories.
+  static SimulationResult runPast(SimulationSettings settings, long stopNanos) {
+    try (var simulation = new Simulation(settings, null)) {
+      return simulation.run(stopNanos);
     }
   }
 
@@ -122,7 +130,7 @@ public final class Simulation implements AutoCloseable {
             : MergeLimits.NEVER);
   }
 
-  private SimulationResult run() {
+  private SimulationResult run(long stopNanos) {
     cluster.start();
     boolean bootstrapped = runUntil(() -> regionsKnown() == topology.regions(), BOOTSTRAP_NANOS);
     if (!bootstrapped) {
@@ -139,8 +147,8 @@ public final class Simulation implements AutoCloseable {
     if (settings.crashIn().filter(CrashDrill.CrashPoint.REST::equals).isPresent()) {
       workloads.pauseClients(settings.length().toNanos() / 2);
     }
-    runUntil(() -> false, end - world.now());
-    if (cluster.violation() == null) {
+    runUntil(() -> world.now() > stopNanos, end - world.now());
+    if (cluster.violation() == null && stopNanos >= end) {
       nemesis.healAll();
       convergeAndCheck();
     }

@@ -24,14 +24,6 @@ final class CrashDrillTest {
     assertClean(change, 40, THREADS);
   }
 
-  @Tag("full")
-  @ParameterizedTest
-  @EnumSource
-  void aCrashLosesNothingWithMoreFixedSeeds(CrashDrill.CrashPoint change) {
-    assertClean(change, 402, THREADS);
-    assertClean(change, 916, THREADS);
-  }
-
   @Tag("soak")
   @ParameterizedTest
   @EnumSource

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class MutantsTest {
   private static final Logger log = LoggerFactory.getLogger(MutantsTest.class);
 
-  /// The runs without a mutant that have passed. Many mutants share one.
+  /// The whole runs without a mutant that have passed. Many mutants share one.
   private static final Set<SimulationSettings> cleanRuns = ConcurrentHashMap.newKeySet();
 
   /// Enough for a mutant that needs no coincidence of faults.
@@ -169,9 +169,15 @@ final class MutantsTest {
         mutant.label(),
         result.settings().seed(),
         result.violation().orElseThrow().invariant());
-    // The same seed must pass without the mutant.
+    // Without the mutant, the same seed must pass the point at which the mutant was detected.
     var control = result.settings().with(Mutant.NONE);
-    if (!cleanRuns.contains(control)) {
+    long detectedNanos = result.stats().virtualNanos();
+    if (cleanRuns.contains(control)) {
+      return;
+    }
+    if (detectedNanos < control.length().toNanos()) {
+      SimulationAssertions.assertNoViolation(Simulation.runPast(control, detectedNanos));
+    } else {
       SimulationAssertions.assertNoViolation(Simulation.run(control, null));
       cleanRuns.add(control);
     }

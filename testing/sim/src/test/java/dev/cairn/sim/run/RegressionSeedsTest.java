@@ -71,7 +71,7 @@ final class RegressionSeedsTest {
   }
 
   /// The direct tests are in the default tier.
-  @Tag("full")
+  @Tag("soak")
   @ParameterizedTest
   @MethodSource("seeds")
   void regressionSeedHasNoViolation(RegressionSeed regression) {

@@ -254,10 +254,11 @@ final class MultiRegionCluster {
     return this;
   }
 
-  /// Asserts that nothing is scheduled for an hour.
+  /// Asserts that nothing is scheduled for 20 minutes, which is twice the time for which PD
+  /// remembers a move.
   void assertConverged() {
     int before = commandCount();
-    run(Duration.ofHours(1));
+    run(Duration.ofMinutes(20));
     assertThat(commandCount()).as("orders once all is well: %s", orders).isEqualTo(before);
   }
 
