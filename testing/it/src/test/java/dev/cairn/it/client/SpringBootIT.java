@@ -15,9 +15,9 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// A packaged Spring Boot application, whose only Cairn dependency is the starter, uses a cluster
 /// with TLS and API V2. It has protobuf 3 and Boot's Netty, and runs on the oldest JDK that is
@@ -29,9 +29,18 @@ final class SpringBootIT {
   private final int port = FreePorts.next();
   @TempDir private Path home;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"it.boot3", "it.boot4"})
-  void transactionsHealthAndMetricsWork(String property) throws IOException, InterruptedException {
+  @Test
+  void transactionsHealthAndMetricsWork() throws IOException, InterruptedException {
+    assertWorks("it.boot3");
+  }
+
+  @Tag("soak")
+  @Test
+  void theyAlsoWorkWithBoot4() throws IOException, InterruptedException {
+    assertWorks("it.boot4");
+  }
+
+  private void assertWorks(String property) throws IOException, InterruptedException {
     var jar = BootProject.build(home, System.getProperty(property), java());
     var openssl = new Openssl(home);
     openssl.issue("server", "cairn");

@@ -152,7 +152,7 @@ final class MutantsTest {
   @ParameterizedTest
   @FieldSource("QUICK")
   void aQuickMutantIsDetected(Mutant mutant) {
-    assertDetected(mutant);
+    assertCleanWithoutTheMutant(assertDetected(mutant));
   }
 
   @Tag("full")
@@ -162,14 +162,25 @@ final class MutantsTest {
     assertDetected(mutant);
   }
 
-  private static void assertDetected(Mutant mutant) {
+  @Tag("soak")
+  @ParameterizedTest
+  @MethodSource("remaining")
+  void theSeedThatDetectsAMutantIsCleanWithoutIt(Mutant mutant) {
+    assertCleanWithoutTheMutant(assertDetected(mutant));
+  }
+
+  private static SimulationResult assertDetected(Mutant mutant) {
     var result = search(mutant);
     log.info(
         "{} is detected by seed {}: {}",
         mutant.label(),
         result.settings().seed(),
         result.violation().orElseThrow().invariant());
-    // Without the mutant, the same seed must pass the point at which the mutant was detected.
+    return result;
+  }
+
+  /// The same seed must pass the point at which the mutant was detected.
+  private static void assertCleanWithoutTheMutant(SimulationResult result) {
     var control = result.settings().with(Mutant.NONE);
     long detectedNanos = result.stats().virtualNanos();
     if (cleanRuns.contains(control)) {
