@@ -40,7 +40,7 @@ run_tests() {
       -h | --help)
         echo "Usage: cairn test [--full | --soak | --tidb PATH] [MAVEN ARGUMENTS]
   (default)    Lint, unit tests, fixed simulator seeds and one real cluster.
-  --full       The default tier, the remaining integration tests, all mutants and the dashboard's JavaScript checks.
+  --full       The default tier, the remaining integration tests, more mutants and the dashboard's JavaScript checks.
   --soak       Fresh seeds, long runs and large loads.
   --tidb PATH  Only the SQL tests, with this tidb-server. They need sysbench, go-tpc and cc.
 Examples of Maven arguments:

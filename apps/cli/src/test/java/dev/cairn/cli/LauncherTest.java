@@ -8,12 +8,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The launcher `./cairn`, with a Java and a Maven that print their arguments.
+@Tag("full")
 final class LauncherTest {
   private static final String PRINT_ARGUMENTS = "printf '%s\\n' \"$0\" \"$@\"";
 

@@ -21,12 +21,14 @@ import kvproto.cdcpb.Header;
 import kvproto.cdcpb.ResolvedTs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// `cdcpb.ChangeData` as other clients use it.
 @CairnCluster(stores = 1)
 @Timeout(120)
+@Tag("full")
 final class ChangeDataTest {
   private final BlockingQueue<Object> received = new LinkedBlockingQueue<>();
   private final ChangeDataRequest.Builder request = ChangeDataRequest.newBuilder();

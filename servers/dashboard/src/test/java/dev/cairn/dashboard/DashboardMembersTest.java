@@ -8,10 +8,12 @@ import dev.cairn.pd.PdSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the dashboard on several PD members.
+@Tag("full")
 final class DashboardMembersTest {
   private static final String ALLOW_ORIGIN = "access-control-allow-origin";
 

@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests `cairn ctl member`, `log`, `gc` and `keyspace` on a single real PD.
+@Tag("full")
 final class MemberCtlTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();

@@ -11,11 +11,13 @@ import dev.cairn.engine.CorruptDataException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A corrupt blob file is found, gives no wrong value, and is removed once it is unused.
+@Tag("full")
 final class CorruptBlobTest extends BlobFixture {
   enum Damage {
     MAGIC,

@@ -10,8 +10,10 @@ import dev.cairn.engine.replicated.Region;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 final class HeatMapTest {
   private final RecordedCluster cluster = new RecordedCluster();
   private final Region left = region(20, range("", "m"), 2);

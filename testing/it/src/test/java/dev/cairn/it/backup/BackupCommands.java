@@ -41,9 +41,7 @@ final class BackupCommands {
 
   private void runWithKey(String... arguments) {
     var line = new ArrayList<>(List.of(arguments));
-    if (!destination.keyFile().isEmpty()) {
-      line.addAll(List.of("--key-file", destination.keyFile()));
-    }
+    line.addAll(List.of("--key-file", destination.keyFile()));
     run(line);
   }
 

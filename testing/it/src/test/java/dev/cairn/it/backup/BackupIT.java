@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ final class BackupIT {
   /// The data as of a timestamp.
   private record State(long ts, Map<String, String> balances, Map<String, String> rawPairs) {}
 
+  @Tag("soak")
   @Test
   void aWipedClusterIsRestoredFromAnEncryptedDirectory(@TempDir Path directory) throws IOException {
     // This destination signals a store.
@@ -43,7 +45,7 @@ final class BackupIT {
   }
 
   @Test
-  void aWipedClusterIsRestoredFromS3(@TempDir Path directory) throws IOException {
+  void aWipedClusterIsRestoredFromEncryptedObjectsInS3(@TempDir Path directory) throws IOException {
     try (var s3 = new S3Destination(directory)) {
       // PD and one store stay processes, whose logs also have what libraries say about credentials.
       run(s3, cluster -> cluster.stores().subList(1, 3));

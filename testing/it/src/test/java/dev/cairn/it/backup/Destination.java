@@ -11,11 +11,13 @@ import java.util.concurrent.Future;
 
 /// The external storage of a test's full and log backup.
 interface Destination {
+  String KEY = "0123456789abcdef".repeat(4);
+
   String fullUrl();
 
   String logUrl();
 
-  /// The path of the encryption key, or empty.
+  /// The path of the encryption key.
   String keyFile();
 
   /// The strings that no output may contain.

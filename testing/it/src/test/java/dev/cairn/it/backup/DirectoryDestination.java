@@ -14,7 +14,6 @@ import java.util.concurrent.Future;
 
 /// Encrypted backups in a directory.
 final class DirectoryDestination implements Destination {
-  private static final String KEY = "0123456789abcdef".repeat(4);
 
   private final Path root;
   private final Path keyFile;

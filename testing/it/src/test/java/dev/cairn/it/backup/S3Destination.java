@@ -7,18 +7,21 @@ import dev.cairn.it.cluster.Member;
 import dev.cairn.net.proxy.PartitionProxy;
 import java.io.IOException;
 import java.net.URLEncoder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
 
-/// Backups in a real S3 server. The log is written through a proxy that can stall.
+/// Encrypted backups in a real S3 server. The log is written through a proxy that can stall.
 final class S3Destination implements Destination, AutoCloseable {
   private final S3Server server;
   private final String target;
   private final PartitionProxy proxy;
+  private final Path keyFile;
 
   S3Destination(Path directory) throws IOException {
+    keyFile = Files.writeString(directory.resolve("key"), KEY + "\n");
     server = S3Server.start(directory);
     target = server.url("").replaceFirst(".*endpoint=http://([\\d.]+:\\d+).*", "$1");
     proxy = PartitionProxy.inFrontOf(0, () -> Optional.of(target));
@@ -36,13 +39,16 @@ final class S3Destination implements Destination, AutoCloseable {
 
   @Override
   public String keyFile() {
-    return "";
+    return keyFile.toString();
   }
 
   @Override
   public List<String> secrets() {
     return List.of(
-        S3Server.ACCESS_KEY, S3Server.SECRET_KEY, URLEncoder.encode(S3Server.SECRET_KEY, UTF_8));
+        KEY,
+        S3Server.ACCESS_KEY,
+        S3Server.SECRET_KEY,
+        URLEncoder.encode(S3Server.SECRET_KEY, UTF_8));
   }
 
   @Override

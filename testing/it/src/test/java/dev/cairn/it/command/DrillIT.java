@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ final class DrillIT {
 
   @TempDir Path home;
 
+  @Tag("soak")
   @Test
   void aKilledStoreCausesNoErrorsAndTheDrillCleansUp(TestReporter reporter) throws IOException {
     var temporary = Files.createDirectory(home.resolve("tmp"));
@@ -47,7 +49,9 @@ final class DrillIT {
 
   /// The verdict depends on the throughput, so only the rest of the result is asserted.
   @Test
-  void aHungDiskIsSurvivedWithoutErrors() throws IOException {
+  void aHungDiskIsSurvivedWithoutErrorsAndTheDrillCleansUp() throws IOException {
+    var temporary = Files.createDirectory(home.resolve("tmp"));
+    var jvmOptions = List.of("-Xmx256m", "-Djava.io.tmpdir=" + temporary);
     var chart = home.resolve("chart.svg");
     var arguments =
         List.of(
@@ -62,7 +66,7 @@ final class DrillIT {
             "--svg",
             chart.toString(),
             "--json");
-    try (var drill = new CairnProcess("drill", home.resolve("drill.log"), arguments)) {
+    try (var drill = new CairnProcess("drill", home.resolve("drill.log"), jvmOptions, arguments)) {
       drill.start();
       int code = drill.awaitExit(TIMEOUT);
       assertThat(chart).as(drill.output()).content().startsWith("<svg");
@@ -71,5 +75,6 @@ final class DrillIT {
       assertThat(result.path("during").valueStream().skip(2)).anyMatch(rate -> rate.asLong() > 0);
       assertThat(code).isEqualTo(result.path("good").asBoolean() ? 0 : 1);
     }
+    assertThat(temporary).isEmptyDirectory();
   }
 }

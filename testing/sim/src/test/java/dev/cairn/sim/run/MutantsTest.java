@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +38,7 @@ final class MutantsTest {
   /// Enough for a mutant that needs no coincidence of faults.
   private static final Duration SHORT_RUN = Duration.ofSeconds(20);
 
-  /// The mutants of the default tier, which the first few seeds detect. The full tier has the rest.
+  /// The mutants of the default tier, which the first few seeds detect.
   static final Set<Mutant> QUICK =
       EnumSet.of(
           Mutant.ACK_BEFORE_QUORUM,
@@ -149,6 +151,18 @@ final class MutantsTest {
         .filter(mutant -> mutant != Mutant.NONE && !QUICK.contains(mutant));
   }
 
+  /// With the quick ones, these show that each invariant can fail.
+  static List<Mutant> onePerInvariant() {
+    var covered = QUICK.stream().map(Detector::of).collect(Collectors.toCollection(HashSet::new));
+    var chosen = new ArrayList<Mutant>();
+    for (var mutant : remaining().toList()) {
+      if (covered.add(Detector.of(mutant))) {
+        chosen.add(mutant);
+      }
+    }
+    return chosen;
+  }
+
   @ParameterizedTest
   @FieldSource("QUICK")
   void aQuickMutantIsDetected(Mutant mutant) {
@@ -157,15 +171,15 @@ final class MutantsTest {
 
   @Tag("full")
   @ParameterizedTest
-  @MethodSource("remaining")
-  void everyOtherMutantIsDetected(Mutant mutant) {
+  @MethodSource("onePerInvariant")
+  void everyOtherInvariantDetectsAMutant(Mutant mutant) {
     assertDetected(mutant);
   }
 
   @Tag("soak")
   @ParameterizedTest
   @MethodSource("remaining")
-  void theSeedThatDetectsAMutantIsCleanWithoutIt(Mutant mutant) {
+  void everyOtherMutantIsDetectedByASeedThatIsCleanWithoutIt(Mutant mutant) {
     assertCleanWithoutTheMutant(assertDetected(mutant));
   }
 

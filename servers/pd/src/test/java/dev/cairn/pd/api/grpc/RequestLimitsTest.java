@@ -45,11 +45,13 @@ import kvproto.pdpb.StoreHeartbeatRequest;
 import kvproto.pdpb.StoreHeartbeatResponse;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The limits of a client port with a heap of 256 MiB: 4 MiB for clients and 32 MiB for stores.
+@Tag("full")
 final class RequestLimitsTest {
   private static final int MIB = 1 << 20;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
