@@ -4,11 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.bytes.Printable;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +37,10 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  cairn ctl gc",
       "  cairn ctl gc owner pd",
-      "  cairn ctl gc owner pd --keyspace shop"
+      "  cairn ctl gc owner pd --keyspace shop",
+      "  cairn ctl gc remove-barrier cairn-export-1f0c"
     },
-    subcommands = GcCtl.Owner.class)
+    subcommands = {GcCtl.Owner.class, GcCtl.RemoveBarrier.class})
 final class GcCtl implements Callable<Integer> {
   private static final String PATH = "/pd/api/v1/gc";
 
@@ -68,8 +73,11 @@ final class GcCtl implements Callable<Integer> {
   }
 
   private static String barrier(JsonNode barrier) {
-    var id = Printable.of(barrier.path("id").asText().getBytes(UTF_8));
-    return id + " at " + time(barrier.path("timestamp"));
+    return printable(barrier.path("id").asText()) + " at " + time(barrier.path("timestamp"));
+  }
+
+  private static String printable(String id) {
+    return Printable.of(id.getBytes(UTF_8));
   }
 
   private static String time(JsonNode timestamp) {
@@ -109,6 +117,71 @@ final class GcCtl implements Callable<Integer> {
         body.put("keyspace", keyspace);
       }
       return pd.send("POST", PATH + "/owner", body);
+    }
+  }
+
+  /// `cairn ctl gc remove-barrier`.
+  @Command(
+      name = "remove-barrier",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Removes a GC barrier or service safe point whose holder is gone.",
+        "",
+        "GC may then delete the versions that the holder needs to resume.",
+        "A holder that is still running sets its barrier again, so stop it first.",
+        "The barriers of a log backup and of pd-recover are refused.",
+        ""
+      })
+  static final class RemoveBarrier extends PdChangeCommand {
+    @Parameters(paramLabel = "ID", description = "The barrier, as cairn ctl gc shows it.")
+    private String id = "";
+
+    @Option(
+        names = "--keyspace",
+        paramLabel = "NAME",
+        description = "The barrier's keyspace. Default: the cluster scope and global barriers.")
+    private @Nullable String keyspace;
+
+    RemoveBarrier(Console console) {
+      super(console);
+    }
+
+    @Override
+    JsonNode send(PdHttpClient pd) {
+      var stored = storedId(pd.get(PATH));
+      var body = NODES.objectNode().put("id", stored);
+      if (keyspace != null) {
+        body.put("keyspace", keyspace);
+      }
+      var scope = pd.send("POST", PATH + "/remove-barrier", body).path("scope").asText();
+      if (idsIn(pd.get(PATH), scope).contains(stored)) {
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED,
+            "the GC barrier %s was set again after its removal; stop its holder first"
+                .formatted(printable(stored)));
+      }
+      return NODES.textNode("removed the GC barrier " + printable(stored));
+    }
+
+    /// The table shows ids with escapes, and either form is accepted.
+    private String storedId(JsonNode state) {
+      var ids = state.findValuesAsText("id");
+      return ids.contains(id)
+          ? id
+          : ids.stream().filter(other -> printable(other).equals(id)).findFirst().orElse(id);
+    }
+
+    private List<String> idsIn(JsonNode state, String scope) {
+      var ids = new ArrayList<String>();
+      for (var entry : state.path("scopes")) {
+        if (entry.path("scope").asText().equals(scope)) {
+          ids.addAll(entry.path("barriers").findValuesAsText("id"));
+        }
+      }
+      if (keyspace == null) {
+        ids.addAll(state.path("global_barriers").findValuesAsText("id"));
+      }
+      return ids;
     }
   }
 }

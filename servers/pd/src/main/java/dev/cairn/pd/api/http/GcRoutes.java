@@ -19,8 +19,6 @@ import java.util.Set;
 /// `GET /gc` shows the state of every GC scope. `POST /gc/owner` with `{"owner": "pd" or "client"}`
 /// and an optional `"keyspace"` name sets who runs GC. Thread-safe.
 record GcRoutes(GcStateManager states, PlacementDriver driver) {
-  private static final Set<String> OWNER_FIELDS = Set.of("owner", "keyspace");
-
   void register(JsonRouter router) {
     router.get("/gc", _ -> show());
     router.post("/gc/owner", (_, body) -> setOwner(body));
@@ -48,13 +46,7 @@ record GcRoutes(GcStateManager states, PlacementDriver driver) {
   }
 
   private JsonResponse setOwner(JsonNode body) {
-    // A misspelled "keyspace" must not change the cluster's owner.
-    for (var field : body.properties()) {
-      if (!OWNER_FIELDS.contains(field.getKey())) {
-        throw new IllegalArgumentException(
-            "unknown field '" + field.getKey() + "'; the fields are owner and keyspace");
-      }
-    }
+    checkFields(body, "owner");
     var owner = owner(body.path("owner").asText());
     try {
       var scope =
@@ -65,6 +57,16 @@ record GcRoutes(GcStateManager states, PlacementDriver driver) {
       return HttpApi.ok(TextNode.valueOf("GC owner of " + scope.label() + ": " + owner.label()));
     } catch (KeyspaceException e) {
       return HttpApi.error(HttpStatus.NOT_FOUND, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// Allows only `name` and "keyspace", so that a misspelling does not select the cluster scope.
+  static void checkFields(JsonNode body, String name) {
+    for (var field : body.properties()) {
+      if (!Set.of(name, "keyspace").contains(field.getKey())) {
+        throw new IllegalArgumentException(
+            "unknown field '%s'; the fields are %s and keyspace".formatted(field.getKey(), name));
+      }
     }
   }
 
@@ -86,7 +88,7 @@ record GcRoutes(GcStateManager states, PlacementDriver driver) {
     }
   }
 
-  private static BigInteger unsigned(long timestamp) {
+  static BigInteger unsigned(long timestamp) {
     return new BigInteger(Long.toUnsignedString(timestamp));
   }
 }

@@ -105,6 +105,7 @@ public final class HttpApi {
     new PlacementRuleRoutes(driver).register(router);
     new RegionLabelRoutes(driver).register(router);
     new GcRoutes(gc, driver).register(router);
+    new GcBarrierRoutes(gc, oracle.clock()).register(router);
     new QuotaRoutes(control, keyspaces, driver).register(router);
     new RateLimitRoutes(limits).register(router);
     new UnsafeRecoveryRoutes(driver, apiJson).register(router);

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// barriers and rules that may have been lost. Thread-safe.
 public record RecoveryHold(MetaView meta, PlacementDriver driver, GcStateManager gc) {
   /// The id of the global GC barrier.
-  static final String BARRIER = "pd-recover";
+  public static final String BARRIER = "pd-recover";
 
   private static final Logger log = LoggerFactory.getLogger(RecoveryHold.class);
 

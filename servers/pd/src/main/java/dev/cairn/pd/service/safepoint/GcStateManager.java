@@ -35,7 +35,7 @@ public final class GcStateManager {
   private static final Logger log = LoggerFactory.getLogger(GcStateManager.class);
 
   /// The service safe point of a whole-cluster backup, which upstream treats as a global barrier.
-  private static final String NATIVE_BR = "native_br";
+  public static final String NATIVE_BR = "native_br";
 
   private final MetaStore meta;
   private final Clock clock;
