@@ -77,7 +77,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The clock of {{ $labels.instance }} differs from PD's, so raw keys with a TTL expire at the wrong time"
+          summary: "The clock of {{ $labels.instance }} differs from PD's timestamps"
           action: "GET /ready/clock shows the difference. Correct the clock that is wrong."
       - alert: RequestsFailing
         expr: sum by (instance, reason) (rate(cairn_request_failures_total{class="error"}[2m])) > 0.1

@@ -9,6 +9,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.pd.api.admission.MethodLimitRegistry;
 import dev.cairn.pd.api.grpc.ClientPort;
+import dev.cairn.pd.api.grpc.ClusterTimeService;
 import dev.cairn.pd.api.grpc.DefinitionsService;
 import dev.cairn.pd.api.grpc.FunctionCatalogService;
 import dev.cairn.pd.api.grpc.KeyspaceService;
@@ -275,6 +276,7 @@ final class PdLeaderServices implements LeadershipListener {
     var extraServices = new ArrayList<>(openEtcdServices(etcd, membershipService, control).all());
     extraServices.add(new DefinitionsService(components, threads, dependencies.onFatal()));
     extraServices.add(new FunctionCatalogService(components, threads, dependencies.onFatal()));
+    extraServices.add(new ClusterTimeService(components, threads, dependencies.onFatal()));
     extraServices.add(openLogTaskService(logTasks, driver, threads));
     extraServices.add(
         new KeyspaceService(

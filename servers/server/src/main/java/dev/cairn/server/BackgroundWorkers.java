@@ -57,8 +57,8 @@ final class BackgroundWorkers implements AutoCloseable {
             new TtlChecker.Dependencies(
                 store::leaderRegions,
                 store,
-                context.env().clock(),
-                dependencies.txn().maxTsLimit()::refresh,
+                context.clusterClock(),
+                () -> dependencies.txn().maxTsLimit().refresh().thenApply(context::capAtOwnClock),
                 loop),
             storage.rawFormat(),
             storage.ttlCheckPollInterval());

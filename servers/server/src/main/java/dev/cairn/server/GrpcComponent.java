@@ -3,6 +3,7 @@ package dev.cairn.server;
 import dev.cairn.backup.full.FullBackupWorker;
 import dev.cairn.backup.log.RangeDeletionGuard;
 import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
 import dev.cairn.engine.Engine;
@@ -174,10 +175,11 @@ final class GrpcComponent implements AutoCloseable {
 
   private static FunctionRuntime openFunctions(ServerContext context, Dependencies dependencies) {
     var rules =
-        ComponentConfigs.rawRules(context.config(), context.memory(), context.env().clock());
+        ComponentConfigs.rawRules(context.config(), context.memory(), context.clusterClock());
+    var env = context.unwatchedEnv();
     return new FunctionRuntime(
         new FunctionRuntime.Dependencies(
-            context.unwatchedEnv(),
+            new Env(context.clusterClock(), env.random(), env.disk(), env.loops()),
             dependencies.kv(),
             rules.format(),
             rules.keyBytesMax(),
@@ -231,7 +233,7 @@ final class GrpcComponent implements AutoCloseable {
 
   private static ReadExecutor readExecutor(
       ServerContext context, Dependencies dependencies, Loops.Pool readPool) {
-    var clock = context.env().clock();
+    var clock = context.clusterClock();
     var load = new QueueLoad(clock, context.config().readpool().maxThreadCount());
     return new ReadExecutor(
         dependencies.kv(), dependencies.diskPool(), readPool, load, dependencies.quota(), clock);
@@ -259,8 +261,8 @@ final class GrpcComponent implements AutoCloseable {
         RpcTable.bind(
             new RawRpcs(
                 reads,
-                ComponentConfigs.rawRules(config, memory, clock),
-                dependencies.txn().maxTsLimit()::estimate,
+                ComponentConfigs.rawRules(config, memory, context.clusterClock()),
+                () -> context.capAtOwnClock(dependencies.txn().maxTsLimit().estimate()),
                 functions),
             new TxnRpcs(reads, txn, txnRules, context.env().random(), memory.coprocessorRequest()),
             new RegionRpcs(
@@ -296,7 +298,8 @@ final class GrpcComponent implements AutoCloseable {
     var formats =
         new ImportService.Formats(
             new TxnImportFormat(ComponentConfigs.txnRules(config, context.memory())),
-            new RawImportFormat(ComponentConfigs.rawRules(config, context.memory(), env.clock())));
+            new RawImportFormat(
+                ComponentConfigs.rawRules(config, context.memory(), context.clusterClock())));
     return new ImportService(
         importer, formats, new DuplicateScan(reads), context.onRequestFailure());
   }

@@ -20,6 +20,7 @@ import dev.cairn.net.channel.Deadline;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.debug.DiagnosticsService;
+import dev.cairn.net.placement.ClusterTimeClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.status.RuntimeMetrics;
 import dev.cairn.server.admission.MemoryQuota;
@@ -35,6 +36,8 @@ import dev.cairn.server.grpc.RestoreService;
 import dev.cairn.server.grpc.RunningStoreCheck;
 import dev.cairn.server.grpc.StartupGate;
 import dev.cairn.server.memory.MemoryPlan;
+import dev.cairn.server.pd.ClockReporter;
+import dev.cairn.server.pd.ClusterClock;
 import dev.cairn.server.pd.PdHeartbeatStatus;
 import dev.cairn.server.pd.StoreAddressCache;
 import dev.cairn.server.pd.StoreFormat;
@@ -99,6 +102,7 @@ public final class StoreServer implements AutoCloseable {
       long clusterId,
       PdWait pdWait,
       PdHeartbeatStatus pdContact,
+      ClockReporter clockReporter,
       HostPort statusAddress) {}
 
   private StoreServer(Env unwatched, MemoryPlan memory, LiveSettings settings) {
@@ -108,6 +112,7 @@ public final class StoreServer implements AutoCloseable {
         new ServerContext(
             new Env(unwatched.clock(), unwatched.random(), unwatched.disk(), threads),
             unwatched,
+            new ClusterClock(unwatched.clock()),
             settings.get(),
             settings,
             memory,
@@ -237,8 +242,26 @@ public final class StoreServer implements AutoCloseable {
           return PdClient.await(cluster.pd().clusterId());
         });
     dataDir.checkCluster(clusterId);
+    var clockReporter = learnClusterTime(pdWait, dataDir.owner().store());
     return new ClusterHandles(
-        dataDir, format, cluster, access, clusterId, pdWait, pdContact, statusPort.address());
+        dataDir,
+        format,
+        cluster,
+        access,
+        clusterId,
+        pdWait,
+        pdContact,
+        clockReporter,
+        statusPort.address());
+  }
+
+  private ClockReporter learnClusterTime(PdWait pdWait, long storeId) throws IOException {
+    var loop = context.env().loops().open("clock", this::fail);
+    teardown.push("clock reporter", loop::close);
+    var reporter =
+        new ClockReporter(context.clusterClock(), new ClusterTimeClient(pdWait.pd()), loop);
+    return pdWait.until(
+        () -> PdClient.await(reporter.synchronize(storeId).thenApply(_ -> reporter)));
   }
 
   private @Nullable AccessControl openAccessControl(ClusterConnections cluster) {
@@ -349,7 +372,7 @@ public final class StoreServer implements AutoCloseable {
   private ExtraServices extraServices(
       PdClient pd, RangeDeletionGuard kv, MemoryQuota quota, Loops.Pool diskPool) {
     var config = context.config();
-    var rules = ComponentConfigs.rawRules(config, context.memory(), context.env().clock());
+    var rules = ComponentConfigs.rawRules(config, context.memory(), context.clusterClock());
     return ExtraServices.NONE
         .with(
             new RestoreService(
@@ -398,6 +421,7 @@ public final class StoreServer implements AutoCloseable {
     new RunningStoreCheck(handles.cluster.pd(), handles.cluster.channels())
         .check(handles.clusterId, storeId);
     placement.putStore(storeId);
+    handles.clockReporter.start(storeId);
     return storeId;
   }
 

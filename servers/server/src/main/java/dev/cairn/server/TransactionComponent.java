@@ -51,7 +51,8 @@ final class TransactionComponent implements AutoCloseable {
     var pd = cluster.pd();
     locks = new ConcurrencyManager(new LockedKeyFilter(memory.lockedKeys()));
     newest =
-        new LatestWriteCache(Timestamps.ofMillis(env.clock().wallMillis()), memory.newestRecords());
+        new LatestWriteCache(
+            Timestamps.ofMillis(context.clusterClock().wallMillis()), memory.newestRecords());
     var writeListener = writeRecordListener(newest);
     engine.onPut(ColumnFamily.WRITE, () -> writeListener);
     engine.onPut(ColumnFamily.WRITE, garbage.listeners(DataKeys::decode));

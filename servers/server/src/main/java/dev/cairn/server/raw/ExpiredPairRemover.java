@@ -13,8 +13,8 @@ import kvproto.kvrpcpb.Context;
 /// Deletes the expired pairs that slowed a scan down, so that later scans need not wait for the TTL
 /// checker's next round. As there, the expiry is checked again on apply. Thread-safe.
 ///
-/// A pair must have expired by PD's time too, so a store whose clock is ahead destroys nothing
-/// early.
+/// A pair must have expired by PD's timestamps and the store's own clock too, so no single wrong
+/// clock destroys anything early.
 ///
 /// At most one such write is in flight. A refused one is not repeated; the next scan tries again.
 final class ExpiredPairRemover {
@@ -24,12 +24,12 @@ final class ExpiredPairRemover {
   private static final long SKEW_SECONDS_MAX = 5;
 
   private final RawWriteExecutor writer;
-  private final LongSupplier pdTimestamp;
+  private final LongSupplier passedTimestamp;
   private final AtomicBoolean writing = new AtomicBoolean();
 
-  ExpiredPairRemover(RawWriteExecutor writer, LongSupplier pdTimestamp) {
+  ExpiredPairRemover(RawWriteExecutor writer, LongSupplier passedTimestamp) {
     this.writer = writer;
-    this.pdTimestamp = pdTimestamp;
+    this.passedTimestamp = passedTimestamp;
   }
 
   /// Starts deleting the skipped pairs if there are enough of them. Never blocks.
@@ -37,9 +37,9 @@ final class ExpiredPairRemover {
     if (skipped.keys.size() < KEYS_MIN && !skipped.isFull()) {
       return;
     }
-    long pdSeconds =
-        TimeUnit.MILLISECONDS.toSeconds(Timestamps.physicalMillis(pdTimestamp.getAsLong()));
-    long nowSeconds = Math.min(skipped.nowSeconds, pdSeconds);
+    long passedSeconds =
+        TimeUnit.MILLISECONDS.toSeconds(Timestamps.physicalMillis(passedTimestamp.getAsLong()));
+    long nowSeconds = Math.min(skipped.nowSeconds, passedSeconds);
     // With a larger skew, every scan might propose a write that deletes nothing.
     if (skipped.nowSeconds - nowSeconds <= SKEW_SECONDS_MAX && writing.compareAndSet(false, true)) {
       writer.submit(

@@ -69,17 +69,17 @@ public final class RawRpcs {
   private final ExpiredPairRemover remover;
   private final FunctionRuntime functions;
 
-  /// Writes share the Regions and the memory quota of `reads`. `pdTimestamp` estimates PD's current
-  /// timestamp without blocking, or supplies 0.
+  /// Writes share the Regions and the memory quota of `reads`. `passedTimestamp` supplies, without
+  /// blocking, a timestamp that PD and the store's own clock have both reached, or 0.
   public RawRpcs(
-      ReadExecutor reads, RawRules rules, LongSupplier pdTimestamp, FunctionRuntime functions) {
+      ReadExecutor reads, RawRules rules, LongSupplier passedTimestamp, FunctionRuntime functions) {
     var queue = new WriteQueueLimit(reads.clock());
     this.reads = reads;
     this.rules = rules;
     this.writer =
         new RawWriteExecutor(reads.kv(), reads.quota(), queue, rules, functions.heldWrites());
     this.functions = functions;
-    this.remover = new ExpiredPairRemover(writer, pdTimestamp);
+    this.remover = new ExpiredPairRemover(writer, passedTimestamp);
   }
 
   private static <Q extends Message, R extends Message> Rpc.Builder<RawRpcs, Q, R> rpc(

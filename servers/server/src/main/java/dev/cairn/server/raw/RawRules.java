@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param keyBytesMax the longest key that can be written, before encoding
 /// @param responseBytesMax the largest response to a multi-key read
-/// @param clock the time for TTLs
+/// @param clock the cluster's time, for TTLs
 public record RawRules(RawFormat format, int keyBytesMax, long responseBytesMax, Clock clock) {
   private static final byte RAW_MODE = 'r';
   private static final long MILLIS_PER_SECOND = 1_000;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.server.pd;
+
+import org.jspecify.annotations.NullMarked;
