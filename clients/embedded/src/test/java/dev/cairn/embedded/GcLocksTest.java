@@ -13,6 +13,7 @@ import dev.cairn.client.internal.raw.RawRpc;
 import dev.cairn.client.internal.raw.RawSender;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.placement.PdCall;
 import dev.cairn.net.placement.PdClient;
 import java.io.IOException;
 import java.net.URI;
@@ -25,6 +26,13 @@ import kvproto.kvrpcpb.GetResponse;
 import kvproto.kvrpcpb.Mutation;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.PrewriteResponse;
+import kvproto.pdpb.AdvanceGCSafePointRequest;
+import kvproto.pdpb.AdvanceGCSafePointResponse;
+import kvproto.pdpb.AdvanceTxnSafePointRequest;
+import kvproto.pdpb.AdvanceTxnSafePointResponse;
+import kvproto.pdpb.PDGrpc;
+import kvproto.pdpb.UpdateGCSafePointRequest;
+import kvproto.pdpb.UpdateGCSafePointResponse;
 import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,6 +79,52 @@ final class GcLocksTest {
             .isEqualTo(VALUE);
       }
     }
+  }
+
+  @Test
+  void pdResolvesTheLocksOfOtherKeyspacesBeforeAClientsSafePointTakesEffect() {
+    try (var cluster = EmbeddedCluster.builder().stores(1).apiVersion(ApiVersion.V2).start();
+        var connection = ClusterConnection.connect(List.of(cluster.pdAddresses()), TIMEOUT, 1)) {
+      var pd = connection.pd();
+      for (int keyspace : new int[] {0, 1}) {
+        var codec = KeyCodec.txn(keyspace);
+        prewrite(connection, codec);
+        long target = PdClient.await(pd.timestamp());
+        // The second keyspace tests the newer RPC, which needs the txn safe point first.
+        await("the GC safe point")
+            .atMost(TIMEOUT)
+            .until(() -> (keyspace == 0 ? updateGc(pd, target) : advanceGc(pd, target)) == target);
+        var request = GetRequest.newBuilder().setKey(key(codec, "t2")).setVersion(Long.MAX_VALUE);
+        var response = send(connection, codec, GET, context -> request.setContext(context).build());
+        assertThat(response.getValue()).as("%s", response).isEqualTo(VALUE);
+      }
+    }
+  }
+
+  private static long updateGc(PdClient pd, long target) {
+    var request = UpdateGCSafePointRequest.newBuilder().setSafePoint(target);
+    var call =
+        new PdCall<>(
+            PDGrpc.getUpdateGCSafePointMethod(),
+            header -> request.setHeader(header).build(),
+            UpdateGCSafePointResponse::getHeader);
+    return PdClient.await(pd.call(call)).getNewSafePoint();
+  }
+
+  private static long advanceGc(PdClient pd, long target) {
+    var txn =
+        new PdCall<>(
+            PDGrpc.getAdvanceTxnSafePointMethod(),
+            header ->
+                AdvanceTxnSafePointRequest.newBuilder().setHeader(header).setTarget(target).build(),
+            AdvanceTxnSafePointResponse::getHeader);
+    var gc =
+        new PdCall<>(
+            PDGrpc.getAdvanceGCSafePointMethod(),
+            header ->
+                AdvanceGCSafePointRequest.newBuilder().setHeader(header).setTarget(target).build(),
+            AdvanceGCSafePointResponse::getHeader);
+    return PdClient.await(pd.call(txn).thenCompose(_ -> pd.call(gc))).getNewGcSafePoint();
   }
 
   @Test

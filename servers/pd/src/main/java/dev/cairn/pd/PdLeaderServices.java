@@ -43,7 +43,9 @@ import dev.cairn.pd.metadata.recovery.ClusterRecovery;
 import dev.cairn.pd.metadata.recovery.RecoveryHold;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.etcd.BlockingEtcd;
+import dev.cairn.pd.service.gc.ClientGcWorker;
 import dev.cairn.pd.service.gc.ExpiredLockResolver;
+import dev.cairn.pd.service.gc.GcHorizon;
 import dev.cairn.pd.service.gc.GcWorker;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
@@ -119,6 +121,7 @@ final class PdLeaderServices implements LeadershipListener {
       PdService service,
       EtcdRuntime etcd,
       GcWorker gcController,
+      ClientGcWorker clientGc,
       ExpiredLockResolver lockResolver,
       List<Loop> loops) {}
 
@@ -235,17 +238,12 @@ final class PdLeaderServices implements LeadershipListener {
   private RunningServices startServices(
       LeaderTerm leaderTerm, MembershipService membershipService, RecoveryRoutes recoveryRoutes) {
     var env = dependencies.env();
-    var config = dependencies.config();
     var membership = dependencies.membership();
     var meta = new FencedMetaStore(leaderTerm, leaderTerm::hasLease);
 
     var ids = new IdAllocator(meta);
-    var oracle = new TsoAllocator(meta, env.clock(), config.tsoWindow(), meta::hasLease);
-    oracle.updateBoundIfNeeded();
-    tsoClock = oracle.clock();
     var threads = new PdService.Threads(dependencies.commitPool(), dependencies.slowQueryPool());
-    dependencies.port().serveTimestamps(oracle, threads, dependencies.onFatal());
-    log.atInfo().addKeyValue("term", leaderTerm.term()).log("PD leader is serving timestamps");
+    var oracle = serveTimestamps(leaderTerm, meta, threads);
     var driver = openDriver(meta, oracle.clock(), ids);
     currentDriver = driver;
     var formats = openFormats(meta, driver);
@@ -254,6 +252,8 @@ final class PdLeaderServices implements LeadershipListener {
     var gc = openGc(meta, oracle.clock(), keyspaces, etcd);
     var logTasks = new LogBackupTasks(meta, env.clock(), gc, () -> oracle.next(1));
     logBackupTasks = logTasks;
+    var gcDependencies = gcDependencies(driver, gc, oracle);
+    var clientGc = new ClientGcWorker(gcDependencies);
 
     var jobLoop = env.loops().open("pd-region-jobs", this::onFailure);
     var extensions = startExtensions(oracle.clock(), driver, membershipService, gc, logTasks, etcd);
@@ -266,6 +266,7 @@ final class PdLeaderServices implements LeadershipListener {
             new ExternalTimestamp(meta),
             ids,
             gc,
+            clientGc,
             formats,
             extensions.stream().map(PdExtension.Term::heartbeats).toList(),
             etcd.store(),
@@ -295,14 +296,27 @@ final class PdLeaderServices implements LeadershipListener {
     scheduleRepeating(timer, TICK, () -> tickFormats(formats));
     scheduleRepeating(timer, TSO_TICK, oracle::updateBoundIfNeeded);
     scheduleStatistics(timer, control.tokens().usage(), http);
-    var gcController = openGcController(driver, gc, oracle);
+    var gcController = new GcWorker(gcDependencies, meta);
     scheduleRepeating(timer, TICK, gcController::tick);
+    scheduleRepeating(timer, TICK, clientGc::tick);
     var lockResolver = scheduleLogBackup(timer, logTasks, driver, oracle);
     var hold = new RecoveryHold(meta, driver, gc);
     scheduleRepeating(timer, HOLD_REMINDER, hold::remind);
     logReady(leaderTerm);
     return new RunningServices(
-        meta, hold, service, etcd, gcController, lockResolver, List.of(jobLoop, timer));
+        meta, hold, service, etcd, gcController, clientGc, lockResolver, List.of(jobLoop, timer));
+  }
+
+  private TsoAllocator serveTimestamps(
+      LeaderTerm leaderTerm, FencedMetaStore meta, PdService.Threads threads) {
+    var window = dependencies.config().tsoWindow();
+    GcHorizon.inheritTime(meta, window);
+    var oracle = new TsoAllocator(meta, dependencies.env().clock(), window, meta::hasLease);
+    oracle.updateBoundIfNeeded();
+    tsoClock = oracle.clock();
+    dependencies.port().serveTimestamps(oracle, threads, dependencies.onFatal());
+    log.atInfo().addKeyValue("term", leaderTerm.term()).log("PD leader is serving timestamps");
+    return oracle;
   }
 
   private EtcdServices openEtcdServices(
@@ -425,18 +439,16 @@ final class PdLeaderServices implements LeadershipListener {
     }
   }
 
-  private GcWorker openGcController(
+  private GcWorker.Dependencies gcDependencies(
       PlacementDriver driver, GcStateManager safePoints, TsoAllocator oracle) {
-    return new GcWorker(
-        new GcWorker.Dependencies(
-            dependencies.env().clock(),
-            dependencies.env().loops(),
-            safePoints,
-            dependencies.probes().lockResolverClient(driver),
-            () ->
-                driver.withCoordinator(scheduling -> scheduling.settings().schedule().gcLifeTime()),
-            () -> oracle.next(1),
-            this::onFailure));
+    return new GcWorker.Dependencies(
+        dependencies.env().clock(),
+        dependencies.env().loops(),
+        safePoints,
+        dependencies.probes().lockResolverClient(driver),
+        () -> driver.withCoordinator(scheduling -> scheduling.settings().schedule().gcLifeTime()),
+        () -> oracle.next(1),
+        this::onFailure);
   }
 
   private PlacementDriver openDriver(MetaStore meta, Clock clock, IdAllocator ids) {
@@ -561,6 +573,7 @@ final class PdLeaderServices implements LeadershipListener {
     running = null;
     if (stopping != null) {
       stopping.gcController().close();
+      stopping.clientGc().close();
       stopping.lockResolver().close();
       stopping.service().heartbeats().close();
       stopping.etcd().close();

@@ -3,14 +3,22 @@ package dev.cairn.pd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
+import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.base.format.MemberFormat;
+import dev.cairn.base.testing.OffsetClock;
+import dev.cairn.base.tso.Timestamps;
+import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.placement.FormatFields;
+import dev.cairn.net.placement.StoreSettingFields;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -18,6 +26,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import kvproto.etcdserverpb.KVGrpc;
 import kvproto.etcdserverpb.PutRequest;
 import kvproto.etcdserverpb.RangeRequest;
@@ -40,8 +51,11 @@ import kvproto.pdpb.GetGCStateRequest;
 import kvproto.pdpb.KeyspaceScope;
 import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.PutStoreRequest;
+import kvproto.pdpb.RegionHeartbeatRequest;
 import kvproto.pdpb.RequestHeader;
 import kvproto.pdpb.SetGCBarrierRequest;
+import kvproto.pdpb.StoreHeartbeatRequest;
+import kvproto.pdpb.StoreStats;
 import kvproto.pdpb.UpdateGCSafePointRequest;
 import kvproto.pdpb.UpdateGCSafePointV2Request;
 import kvproto.pdpb.UpdateServiceSafePointV2Request;
@@ -52,11 +66,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The GC calls against a real PD with one keyspace of each GC management type.
 final class GcRpcTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final int CLUSTER = -1;
   private static final int UNIFIED = 0;
   private static final int OWN = 1;
   private static final String ETCD_KEY = "/tidb/store/gcworker/saved_safe_point";
   private static final String OWN_PREFIX = "/keyspaces/tidb/1";
+  private static final Region REGION =
+      Region.newBuilder()
+          .setId(2)
+          .setRegionEpoch(RegionEpoch.newBuilder().setConfVer(1).setVersion(1))
+          .addPeers(Peer.newBuilder().setId(3).setStoreId(1))
+          .build();
+
+  private final OffsetClock clock = new OffsetClock(SystemEnv.create().clock());
 
   @TempDir private Path dir;
   private PdServer pd;
@@ -64,20 +87,21 @@ final class GcRpcTest {
   private PDGrpc.PDBlockingStub calls;
   private RequestHeader header;
 
-  @BeforeEach
-  void start() throws IOException, InterruptedException {
-    pd = PdServer.start(SystemEnv.create(), PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
+  private void startPd() {
+    var system = SystemEnv.create();
+    var env = new Env(clock, system.random(), system.disk(), system.loops());
+    pd = PdServer.start(env, PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
     channel = NettyChannelBuilder.forTarget(pd.clientAddress()).usePlaintext().build();
     calls = PDGrpc.newBlockingStub(channel);
+  }
+
+  @BeforeEach
+  void start() throws IOException, InterruptedException {
+    startPd();
     header = RequestHeader.newBuilder().setClusterId(pd.clusterId()).build();
     var store = Store.newBuilder().setId(1).setAddress(pd.clientAddress()).setVersion("8.5.0");
-    var region =
-        Region.newBuilder()
-            .setId(2)
-            .setRegionEpoch(RegionEpoch.newBuilder().setConfVer(1).setVersion(1))
-            .addPeers(Peer.newBuilder().setId(3).setStoreId(1));
     calls.bootstrap(
-        BootstrapRequest.newBuilder().setHeader(header).setStore(store).setRegion(region).build());
+        BootstrapRequest.newBuilder().setHeader(header).setStore(store).setRegion(REGION).build());
     store.setUnknownFields(
         FormatFields.of(new MemberFormat(FormatLevel.LEVEL_2, FormatLevel.LEVEL_2)));
     calls.putStore(PutStoreRequest.newBuilder().setHeader(header).setStore(store).build());
@@ -85,6 +109,35 @@ final class GcRpcTest {
         "POST",
         "/pd/api/v2/keyspaces",
         "{'name': 'shop', 'config': {'gc_management_type': 'keyspace_level'}}");
+  }
+
+  /// Lets PD's lock scans finish: the Region gets a leader on a store that allows no transactions.
+  private void reportLeader() {
+    var stats =
+        StoreStats.newBuilder()
+            .setStoreId(1)
+            .setUnknownFields(StoreSettingFields.of(RawFormat.V1TTL.code(), 1 << 20));
+    calls.storeHeartbeat(
+        StoreHeartbeatRequest.newBuilder().setHeader(header).setStats(stats).build());
+    var stream = PDGrpc.newStub(channel).regionHeartbeat(new Discarded<>());
+    stream.onNext(
+        RegionHeartbeatRequest.newBuilder()
+            .setHeader(header)
+            .setRegion(REGION)
+            .setLeader(REGION.getPeers(0))
+            .build());
+    stream.onCompleted();
+  }
+
+  private static final class Discarded<T> implements StreamObserver<T> {
+    @Override
+    public void onNext(T response) {}
+
+    @Override
+    public void onError(Throwable failure) {}
+
+    @Override
+    public void onCompleted() {}
   }
 
   @AfterEach
@@ -162,6 +215,7 @@ final class GcRpcTest {
 
   @Test
   void aKeyspaceAdvancesOnlyItsOwnSafePoints() throws IOException, InterruptedException {
+    reportLeader();
     advanceTxn(OWN, 20);
     advanceGc(OWN, 15);
     assertThat(state(CLUSTER).getTxnSafePoint()).isZero();
@@ -233,6 +287,7 @@ final class GcRpcTest {
 
   @Test
   void theEtcdKeyFollowsEveryKindOfAdvance() {
+    reportLeader();
     advanceTxn(CLUSTER, 10);
     assertThat(etcdGet(ETCD_KEY)).isEqualTo("10");
     calls.updateGCSafePoint(
@@ -244,6 +299,73 @@ final class GcRpcTest {
     assertThat(updateV2(OWN, 22)).isEqualTo(22);
     assertThat(etcdGet(OWN_PREFIX + ETCD_KEY)).isEqualTo("22");
     assertThat(etcdGet(ETCD_KEY)).isEqualTo("11");
+  }
+
+  @Test
+  void theGcSafePointStaysUntilPdHasScannedTheLocksAndTheResponseComesInTime() {
+    var update = UpdateGCSafePointRequest.newBuilder().setHeader(header).setSafePoint(10).build();
+    var withDeadline = calls.withDeadlineAfter(9, TimeUnit.SECONDS);
+    assertThat(withDeadline.updateGCSafePoint(update).getNewSafePoint()).isZero();
+    assertThat(state(CLUSTER).getTxnSafePoint()).isEqualTo(10);
+    assertThat(state(CLUSTER).getGcSafePoint()).isZero();
+    reportLeader();
+    await().atMost(TIMEOUT).until(() -> state(CLUSTER).getGcSafePoint() == 10);
+  }
+
+  @Test
+  void aNewLeaderWhoseClockIsAheadKeepsHistoryAndBarriers() {
+    long written = Timestamps.ofMillis(clock.wallMillis());
+    setBarrier(OWN, "dump", 10);
+    stop();
+    clock.shiftWallClock(Duration.ofDays(1));
+    startPd();
+    assertThat(state(OWN).getGcBarriersList()).as("barriers").hasSize(1);
+    clock.advance(Duration.ofMinutes(5));
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .until(() -> {
+          reportLeader();
+          return state(CLUSTER).getTxnSafePoint() != 0;
+        });
+    assertThat(state(CLUSTER).getTxnSafePoint()).isLessThan(written);
+  }
+
+  private void setBarrier(int keyspace, String id, long timestamp) {
+    calls.setGCBarrier(
+        SetGCBarrierRequest.newBuilder()
+            .setHeader(header)
+            .setKeyspaceScope(scope(keyspace))
+            .setBarrierId(id)
+            .setBarrierTs(timestamp)
+            .setTtlSeconds(3_600)
+            .build());
+  }
+
+  @Test
+  void upstreamsRoutesListAndDeleteServiceSafePoints() throws IOException, InterruptedException {
+    var path = "/pd/api/v1/gc/safepoint";
+    var json = new ObjectMapper();
+    setBarrier(CLUSTER, "br/1 a", 20);
+    serviceV2(UNIFIED, "ticdc", 30);
+    serviceV2(UNIFIED, "native_br", 40);
+    setBarrier(OWN, "ticdc", 10);
+    var listed = json.readTree(http("GET", path, ""));
+    assertThat(listed.findValuesAsText("service_id")).containsExactly("br/1 a", "ticdc");
+    assertThat(listed.findValuesAsText("safe_point")).containsExactly("20", "30");
+    assertThat(listed.path("min_service_gc_safe_point").asLong()).isEqualTo(20);
+    var expiries = listed.findValues("expired_at");
+    assertThat(expiries.get(0).asLong() - clock.wallMillis() / 1000).isBetween(3_000L, 3_610L);
+    assertThat(expiries.get(1).asLong()).isEqualTo(Long.MAX_VALUE);
+
+    for (var id : List.of("br%2F1%20a", "ticdc", "native_br", "absent")) {
+      assertThat(http("DELETE", path + "/" + id, ""))
+          .contains("Delete service GC safepoint successfully.");
+    }
+    assertThat(json.readTree(http("GET", path, "")))
+        .hasToString("{\"service_gc_safe_points\":[],\"gc_safe_point\":0}");
+    assertThat(advanceTxn(CLUSTER, 90).getNewTxnSafePoint()).isEqualTo(90);
+    assertThat(advanceTxn(OWN, 90).getNewTxnSafePoint()).isEqualTo(10);
   }
 
   @Test

@@ -144,8 +144,10 @@ final class FullDiskIT {
           UpdateGCSafePointRequest.newBuilder()
               .setHeader(pd.header())
               .setSafePoint(txn.timestamp());
-      assertThat(pd.stub().updateGCSafePoint(safePoint.build()).getNewSafePoint())
-          .isEqualTo(safePoint.getSafePoint());
+      RealCluster.awaiting("PD has resolved the locks and advanced the GC safe point")
+          .until(
+              () -> pd.stub().updateGCSafePoint(safePoint.build()).getNewSafePoint(),
+              reached -> reached == safePoint.getSafePoint());
       RealCluster.awaiting("GC has freed the space of the values")
           .atMost(Duration.ofMinutes(3))
           .until(() -> {

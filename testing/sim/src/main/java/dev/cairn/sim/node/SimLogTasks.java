@@ -121,7 +121,9 @@ public final class SimLogTasks {
 
   /// Advances GC as far towards `target` as the barriers allow, and returns the safe point.
   public long advanceGc(long target) {
-    long safePoint = gc.update(GcScope.CLUSTER, points -> points.updateGcSafePoint(target));
+    long safePoint =
+        gc.update(
+            GcScope.CLUSTER, points -> points.finishClientRound(points.requestGcSafePoint(target)));
     task().ifPresent(task -> checkNotAhead("the GC safe point", safePoint, task.startTs()));
     return safePoint;
   }

@@ -6,8 +6,10 @@ import dev.cairn.pd.service.safepoint.GcScope;
 import dev.cairn.pd.service.safepoint.GcState;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import kvproto.keyspacepb.KeyspaceState;
@@ -38,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles the GC state, safe point and barrier RPCs. For a keyspace without keyspace-level GC,
 /// reads and barriers apply to the cluster scope and advances are rejected, as upstream.
-record GcHandler(RpcDispatcher dispatcher, GcStateManager states) {
+record GcHandler(RpcDispatcher dispatcher, GcStateManager states, GcSafePointAdvancer advancer) {
   GetGCStateResponse state(GetGCStateRequest request) {
     int keyspace = keyspace(request.hasKeyspaceScope(), request.getKeyspaceScope());
     return respond(
@@ -155,19 +157,21 @@ record GcHandler(RpcDispatcher dispatcher, GcStateManager states) {
         });
   }
 
-  AdvanceGCSafePointResponse advanceGcSafePoint(AdvanceGCSafePointRequest request) {
+  CompletableFuture<AdvanceGCSafePointResponse> advanceGcSafePoint(
+      AdvanceGCSafePointRequest request, Duration wait) {
     int keyspace = keyspace(request.hasKeyspaceScope(), request.getKeyspaceScope());
     return respond(
         () ->
-            states.update(
-                states.ownScopeOf(keyspace),
-                points -> points.advanceGcSafePoint(request.getTarget())),
-        (header, advance) -> {
+            advancer.advance(
+                keyspace, points -> points.requestGcSafePointStrictly(request.getTarget()), wait),
+        (header, pending) -> {
           var out = AdvanceGCSafePointResponse.newBuilder().setHeader(header);
-          if (advance != null) {
-            out.setOldGcSafePoint(advance.oldSafePoint()).setNewGcSafePoint(advance.newSafePoint());
-          }
-          return out.build();
+          return pending == null
+              ? CompletableFuture.completedFuture(out.build())
+              : pending.thenApply(advance ->
+                  out.setOldGcSafePoint(advance.oldSafePoint())
+                      .setNewGcSafePoint(advance.newSafePoint())
+                      .build());
         });
   }
 

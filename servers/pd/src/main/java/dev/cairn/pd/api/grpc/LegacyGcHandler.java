@@ -4,8 +4,11 @@ import com.google.protobuf.ByteString;
 import dev.cairn.pd.service.keyspace.KeyspaceException;
 import dev.cairn.pd.service.safepoint.GcScope;
 import dev.cairn.pd.service.safepoint.GcStateManager;
+import dev.cairn.pd.service.safepoint.SafePoints;
 import io.grpc.Status;
 import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import kvproto.pdpb.GCSafePointV2;
 import kvproto.pdpb.GetAllGCSafePointV2Response;
@@ -23,7 +26,8 @@ import kvproto.pdpb.UpdateServiceSafePointV2Response;
 
 /// Handles the GC RPCs that upstream has deprecated. Those ending in V2 name a keyspace; the others
 /// apply to the cluster scope. Errors are returned as gRPC statuses.
-record LegacyGcHandler(RpcDispatcher dispatcher, GcStateManager states) {
+record LegacyGcHandler(
+    RpcDispatcher dispatcher, GcStateManager states, GcSafePointAdvancer advancer) {
   GetGCSafePointResponse get() {
     var out = GetGCSafePointResponse.newBuilder().setHeader(dispatcher.bootstrapCheckedHeader());
     if (!out.getHeader().hasError()) {
@@ -61,25 +65,29 @@ record LegacyGcHandler(RpcDispatcher dispatcher, GcStateManager states) {
     return out.build();
   }
 
-  UpdateGCSafePointResponse update(UpdateGCSafePointRequest request) {
+  CompletableFuture<UpdateGCSafePointResponse> update(
+      UpdateGCSafePointRequest request, Duration wait) {
     var out = UpdateGCSafePointResponse.newBuilder().setHeader(dispatcher.bootstrapCheckedHeader());
-    if (!out.getHeader().hasError()) {
-      out.setNewSafePoint(advance(GcScope.CLUSTER.keyspace(), request.getSafePoint()));
+    if (out.getHeader().hasError()) {
+      return CompletableFuture.completedFuture(out.build());
     }
-    return out.build();
+    return advance(GcScope.CLUSTER.keyspace(), request.getSafePoint(), wait)
+        .thenApply(safePoint -> out.setNewSafePoint(safePoint).build());
   }
 
-  UpdateGCSafePointV2Response updateV2(UpdateGCSafePointV2Request request) {
+  CompletableFuture<UpdateGCSafePointV2Response> updateV2(
+      UpdateGCSafePointV2Request request, Duration wait) {
     var out =
         UpdateGCSafePointV2Response.newBuilder().setHeader(dispatcher.bootstrapCheckedHeader());
-    if (!out.getHeader().hasError()) {
-      int keyspace =
-          request.hasKeyspaceIdentity()
-              ? request.getKeyspaceIdentity().getKeyspaceId()
-              : request.getKeyspaceId();
-      out.setNewSafePoint(advance(keyspace, request.getSafePoint()));
+    if (out.getHeader().hasError()) {
+      return CompletableFuture.completedFuture(out.build());
     }
-    return out.build();
+    int keyspace =
+        request.hasKeyspaceIdentity()
+            ? request.getKeyspaceIdentity().getKeyspaceId()
+            : request.getKeyspaceId();
+    return advance(keyspace, request.getSafePoint(), wait)
+        .thenApply(safePoint -> out.setNewSafePoint(safePoint).build());
   }
 
   UpdateServiceGCSafePointResponse updateService(UpdateServiceGCSafePointRequest request) {
@@ -124,9 +132,10 @@ record LegacyGcHandler(RpcDispatcher dispatcher, GcStateManager states) {
     return out.build();
   }
 
-  private long advance(int keyspace, long target) {
-    return orStatus(() ->
-        states.update(states.ownScopeOf(keyspace), points -> points.updateGcSafePoint(target)));
+  private CompletableFuture<Long> advance(int keyspace, long target, Duration wait) {
+    return orStatus(
+            () -> advancer.advance(keyspace, points -> points.requestGcSafePoint(target), wait))
+        .thenApply(SafePoints.AdvanceResult::newSafePoint);
   }
 
   private static <T> T orStatus(Supplier<T> work) {

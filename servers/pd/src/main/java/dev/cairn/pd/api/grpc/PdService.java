@@ -10,6 +10,7 @@ import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.etcd.EtcdStore;
+import dev.cairn.pd.service.gc.ClientGcWorker;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.pd.service.tso.ExternalTimestamp;
 import dev.cairn.pd.service.tso.TsoAllocator;
@@ -141,6 +142,7 @@ public final class PdService extends PDGrpc.PDImplBase {
       ExternalTimestamp externalTimestamp,
       IdAllocator ids,
       GcStateManager safePoints,
+      ClientGcWorker clientGc,
       FormatCoordinator formats,
       List<HeartbeatListener> listeners,
       EtcdStore etcd,
@@ -175,8 +177,9 @@ public final class PdService extends PDGrpc.PDImplBase {
             components.listeners);
     this.regions = new RegionHandler(dispatcher, components.driver, components.listeners);
     this.queries = new QueryRegionHandler(dispatcher, components.driver, regions);
-    this.gc = new GcHandler(dispatcher, components.safePoints);
-    this.legacyGc = new LegacyGcHandler(dispatcher, components.safePoints);
+    var advancer = new GcSafePointAdvancer(components.safePoints, components.clientGc);
+    this.gc = new GcHandler(dispatcher, components.safePoints, advancer);
+    this.legacyGc = new LegacyGcHandler(dispatcher, components.safePoints, advancer);
     this.globalConfig = new GlobalConfigHandler(components.etcd);
     this.heartbeats =
         new HeartbeatStreams(
@@ -402,7 +405,8 @@ public final class PdService extends PDGrpc.PDImplBase {
   @Override
   public void updateGCSafePoint(
       UpdateGCSafePointRequest request, StreamObserver<UpdateGCSafePointResponse> out) {
-    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> legacyGc.update(request));
+    var wait = GcSafePointAdvancer.allowedWait();
+    dispatcher.respondWhenComplete(request.getHeader(), out, () -> legacyGc.update(request, wait));
   }
 
   @Override
@@ -427,7 +431,9 @@ public final class PdService extends PDGrpc.PDImplBase {
   @Override
   public void updateGCSafePointV2(
       UpdateGCSafePointV2Request request, StreamObserver<UpdateGCSafePointV2Response> out) {
-    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> legacyGc.updateV2(request));
+    var wait = GcSafePointAdvancer.allowedWait();
+    dispatcher.respondWhenComplete(
+        request.getHeader(), out, () -> legacyGc.updateV2(request, wait));
   }
 
   @Override
@@ -452,7 +458,9 @@ public final class PdService extends PDGrpc.PDImplBase {
   @Override
   public void advanceGCSafePoint(
       AdvanceGCSafePointRequest request, StreamObserver<AdvanceGCSafePointResponse> out) {
-    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.advanceGcSafePoint(request));
+    var wait = GcSafePointAdvancer.allowedWait();
+    dispatcher.respondWhenComplete(
+        request.getHeader(), out, () -> gc.advanceGcSafePoint(request, wait));
   }
 
   @Override

@@ -5,6 +5,8 @@ import dev.cairn.base.error.ErrorCode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -12,6 +14,7 @@ import kvproto.pdpb.Error;
 import kvproto.pdpb.ErrorType;
 import kvproto.pdpb.RequestHeader;
 import kvproto.pdpb.ResponseHeader;
+import org.jspecify.annotations.Nullable;
 
 /// Runs PD's RPC handlers: checks the request header, picks the thread, and converts results and
 /// exceptions to responses and gRPC statuses. Thread-safe.
@@ -42,12 +45,41 @@ final class RpcDispatcher {
 
   /// Runs `work`, which may wait for a metadata commit, on the commit pool.
   <T> void respondOnCommitPool(RequestHeader header, StreamObserver<T> out, Supplier<T> work) {
-    if (checkClusterId(header, out) && !threads.commitPool().tryExecute(() -> run(out, work))) {
+    submitToCommitPool(header, out, () -> run(out, work));
+  }
+
+  /// Runs `work` on the commit pool, and responds when its result is complete.
+  <T> void respondWhenComplete(
+      RequestHeader header, StreamObserver<T> out, Supplier<CompletableFuture<T>> work) {
+    submitToCommitPool(
+        header,
+        out,
+        () -> {
+          var result = callOrFail(out, work);
+          if (result != null) {
+            var _ = result.whenComplete((_, _) -> run(out, () -> join(result)));
+          }
+        });
+  }
+
+  private void submitToCommitPool(RequestHeader header, StreamObserver<?> out, Runnable task) {
+    if (checkClusterId(header, out) && !threads.commitPool().tryExecute(task)) {
       out.onError(
           Status.UNAVAILABLE
               .withDescription(
                   "PD is busy: too many requests are waiting for metadata commits; retry later")
               .asRuntimeException());
+    }
+  }
+
+  private static <T> T join(CompletableFuture<T> completed) {
+    try {
+      return completed.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof CairnException cause) {
+        throw new CairnException(cause.code(), String.valueOf(cause.getMessage()), e);
+      }
+      throw Status.fromThrowable(e).withCause(e).asRuntimeException();
     }
   }
 
@@ -129,21 +161,25 @@ final class RpcDispatcher {
   }
 
   private <T> void run(StreamObserver<T> out, Supplier<T> work) {
-    T response;
+    T response = callOrFail(out, work);
+    if (response != null) {
+      out.onNext(response);
+      out.onCompleted();
+    }
+  }
+
+  /// The result of `work`, or null after failing `out` with its exception.
+  private <T> @Nullable T callOrFail(StreamObserver<?> out, Supplier<T> work) {
     try {
-      response = work.get();
+      return work.get();
     } catch (StatusRuntimeException e) {
       out.onError(e);
-      return;
     } catch (IllegalArgumentException e) {
       out.onError(invalidArgument(e));
-      return;
     } catch (CairnException e) {
       out.onError(onFailure(e));
-      return;
     }
-    out.onNext(response);
-    out.onCompleted();
+    return null;
   }
 
   static StatusRuntimeException invalidArgument(IllegalArgumentException e) {

@@ -32,7 +32,9 @@ import java.util.HexFormat;
 /// gc/keeper               number   when a client took over GC, Unix ms; absent while PD runs GC
 /// gc/takeover-point       number   the txn safe point at that time
 /// gc/service/<name>       number, number: safe point, expiry in Unix ms
-/// gc/keyspace/<id>/...             the same five for a keyspace with keyspace-level GC
+/// gc/barrier-time         number   when the expiry times were last right, Unix ms; may be absent
+/// gc/keyspace/<id>/...             the same six for a keyspace with keyspace-level GC
+/// gc/time                 number   see gc.GcHorizon, Unix ms; may be absent
 /// etcd/compacted          number   the etcd compaction revision
 /// etcd/event/<id>/<n>     mvccpb.Event   the change with main revision <id> and sub revision <n>
 /// etcd/lease/<id>         number   the granted TTL in seconds
@@ -75,6 +77,9 @@ public final class MetaKeys {
 
   /// The cluster-wide GC state.
   public static final Gc CLUSTER_GC = new Gc("gc/");
+
+  /// A time that has certainly passed, whatever the wall clocks read.
+  public static final Key GC_TIME = Key.of("gc/time");
 
   /// The voting members.
   public static final KeyRange MEMBERS = prefixRange("member");
@@ -163,6 +168,11 @@ public final class MetaKeys {
     /// The txn safe point when the client took over.
     public Key takeoverPoint() {
       return Key.of(prefix + "takeover-point");
+    }
+
+    /// The time from which the next leader counts the barriers' TTLs.
+    public Key barrierTime() {
+      return Key.of(prefix + "barrier-time");
     }
 
     public Key barrier(String id) {

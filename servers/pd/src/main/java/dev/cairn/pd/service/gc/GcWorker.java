@@ -3,6 +3,8 @@ package dev.cairn.pd.service.gc;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.pd.metadata.kv.MetaStore;
 import dev.cairn.pd.service.safepoint.GcOwner;
 import dev.cairn.pd.service.safepoint.GcScope;
 import dev.cairn.pd.service.safepoint.GcState;
@@ -32,14 +34,17 @@ import org.slf4j.LoggerFactory;
 ///
 /// One thread calls [#tick] and [#close]; the rounds run on a separate thread.
 public final class GcWorker implements AutoCloseable {
+  static final int REGIONS_PER_BATCH = 256;
+
   private static final Logger log = LoggerFactory.getLogger(GcWorker.class);
-  private static final int REGIONS_PER_BATCH = 256;
   private static final int FAILED_BATCHES_PER_WARNING = 600;
 
   private final Dependencies dependencies;
+  private final MetaStore meta;
   private final long startNanos;
   private final AtomicBoolean busy = new AtomicBoolean();
   private final Map<GcScope, ScopeWorker> scopeWorkers = new HashMap<>();
+  private @Nullable GcHorizon horizon;
   private volatile boolean closed;
 
   /// The worker's dependencies.
@@ -57,8 +62,9 @@ public final class GcWorker implements AutoCloseable {
       Consumer<Throwable> onFailure) {}
 
   /// The first round starts after half of the life time.
-  public GcWorker(Dependencies dependencies) {
+  public GcWorker(Dependencies dependencies, MetaStore meta) {
     this.dependencies = dependencies;
+    this.meta = meta;
     this.startNanos = dependencies.clock().monotonicNanos();
   }
 
@@ -72,18 +78,33 @@ public final class GcWorker implements AutoCloseable {
   private void runBatch() {
     try {
       dependencies.states().tick();
+      var lifeTime = dependencies.lifeTime().get();
+      horizon().tick(lifeTime);
       for (var state : dependencies.states().states()) {
         if (state.owner() == GcOwner.PD) {
-          scopeWorkers.computeIfAbsent(state.scope(), _ -> new ScopeWorker()).runBatch(state);
+          scopeWorkers
+              .computeIfAbsent(state.scope(), _ -> new ScopeWorker())
+              .runBatch(state, lifeTime);
         } else {
           scopeWorkers.remove(state.scope());
         }
       }
     } catch (CairnException e) {
-      dependencies.onFailure().accept(e);
+      // No timestamp can hold the wall clock's time; that ends when the clock is corrected.
+      if (e.code() != ErrorCode.REQUEST_FAILED) {
+        dependencies.onFailure().accept(e);
+      }
     } finally {
       busy.set(false);
     }
+  }
+
+  /// Created by the first batch, because that may need a timestamp.
+  private GcHorizon horizon() {
+    if (horizon == null) {
+      horizon = new GcHorizon(meta, dependencies.clock(), dependencies.timestamps());
+    }
+    return horizon;
   }
 
   /// Starts no more batches, and ends the running one after its current RPC.
@@ -92,17 +113,26 @@ public final class GcWorker implements AutoCloseable {
     closed = true;
   }
 
+  static void warnIfStalled(
+      int failedBatches, GcScope scope, @Nullable ResolveLocksTask round, Exception cause) {
+    if (failedBatches % FAILED_BATCHES_PER_WARNING == 0) {
+      log.atWarn()
+          .addKeyValue("scope", scope.label())
+          .addKeyValue("key", round == null ? "" : round.nextKey().toString())
+          .addKeyValue("reason", cause.getMessage())
+          .log("GC is stalled and keeps retrying; old versions stay until the cause is fixed");
+    }
+  }
+
   /// The GC round state of one scope.
   private final class ScopeWorker {
     private long lastRoundNanos = startNanos;
     private @Nullable ResolveLocksTask round;
     private int failedBatches;
-    private final GcHorizon horizon =
-        new GcHorizon(dependencies.timestamps().getAsLong(), dependencies.clock().monotonicNanos());
 
-    void runBatch(GcState state) {
+    void runBatch(GcState state, Duration lifeTime) {
       try {
-        var current = round == null ? startRound(state) : round;
+        var current = round == null ? startRound(state, lifeTime) : round;
         round = current;
         if (current != null && current.run(REGIONS_PER_BATCH, () -> !closed)) {
           dependencies
@@ -112,38 +142,29 @@ public final class GcWorker implements AutoCloseable {
           failedBatches = 0;
         }
       } catch (IOException | UncheckedIOException e) {
-        failedBatches++;
-        if (failedBatches % FAILED_BATCHES_PER_WARNING == 0) {
-          log.atWarn()
-              .addKeyValue("scope", state.scope().label())
-              .addKeyValue("key", round == null ? "" : round.nextKey().toString())
-              .addKeyValue("reason", e.getMessage())
-              .log("GC is stalled and keeps retrying; old versions stay until the cause is fixed");
-        }
+        warnIfStalled(++failedBatches, state.scope(), round, e);
       }
     }
 
-    private @Nullable ResolveLocksTask startRound(GcState state) {
-      var lifeTime = dependencies.lifeTime().get();
+    private @Nullable ResolveLocksTask startRound(GcState state, Duration lifeTime) {
       long now = dependencies.clock().monotonicNanos();
       if (!lifeTime.isPositive() || now - lastRoundNanos < lifeTime.toNanos() / 2) {
         return null;
       }
       var scope = state.scope();
-      long timestamp = dependencies.timestamps().getAsLong();
-      long target = horizon.advance(timestamp, dependencies.clock().monotonicNanos(), lifeTime);
+      long target = horizon().before(lifeTime);
       long reachable =
           dependencies.states().update(scope, points -> points.limitByBarriers(target));
       lastRoundNanos = now;
       if (Long.compareUnsigned(reachable, state.gcSafePoint()) <= 0) {
         return null;
       }
-      return new ResolveLocksTask(
+      return ResolveLocksTask.ofScope(
           dependencies.client(),
           dependencies.timestamps(),
           reachable,
-          scope.range(),
-          key -> dependencies.states().scopeOfKey(key.toByteArray()).equals(scope));
+          dependencies.states(),
+          scope);
     }
   }
 }

@@ -6,6 +6,8 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.net.txn.LockInfos;
 import dev.cairn.net.txn.TxnStatus;
 import dev.cairn.net.txn.TxnStatusResolver;
+import dev.cairn.pd.service.safepoint.GcScope;
+import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -55,6 +57,21 @@ final class ResolveLocksTask {
     this.inScope = inScope;
     this.nextKey = range.start();
     this.resolvedUpTo = maxStartTs;
+  }
+
+  /// Creates a task for the locks of one scope.
+  static ResolveLocksTask ofScope(
+      LockResolverClient client,
+      LongSupplier timestamps,
+      long maxStartTs,
+      GcStateManager states,
+      GcScope scope) {
+    return new ResolveLocksTask(
+        client,
+        timestamps,
+        maxStartTs,
+        scope.range(),
+        key -> states.scopeOfKey(key.toByteArray()).equals(scope));
   }
 
   /// Once the scan has finished, the timestamp up to which all locks are resolved. A live

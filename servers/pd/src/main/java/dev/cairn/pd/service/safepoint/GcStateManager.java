@@ -185,7 +185,7 @@ public final class GcStateManager {
   /// Removes expired barriers and repairs etcd keys that may be behind. Call it periodically.
   public synchronized void tick() {
     loadNewKeyspaces();
-    scopes.values().forEach(points -> points.barriers().removeExpired());
+    scopes.values().forEach(points -> points.barriers().tick());
     publish();
     recordRecent();
   }

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The safe points of one [GcScope]. Both only grow: the txn safe point up to the oldest barrier,
-/// the GC safe point up to the txn safe point.
+/// the GC safe point up to the txn safe point. The GC safe point moves only after PD has resolved
+/// the older locks, whoever asked for it.
 ///
 /// A client becomes the owner with its first accepted request to advance either point, even if the
 /// target is behind it. A target of 0 only reads. Only [#setOwner] makes PD the owner again.
@@ -91,28 +92,33 @@ public final class SafePoints {
     return blocker;
   }
 
-  /// UpdateGCSafePoint: advances both points as far towards `target` as barriers allow. Returns the
-  /// GC safe point.
-  public long updateGcSafePoint(long target) {
+  /// UpdateGCSafePoint: advances the txn safe point as far towards `target` as barriers allow.
+  /// Returns how far the GC safe point may follow with [#finishClientRound].
+  public long requestGcSafePoint(long target) {
     long next =
         isAfter(target, txnSafePoint) ? later(txnSafePoint, limitByBarriers(target)) : target;
     transferOwnershipToClient(target);
-    advance(next, next);
-    return gcSafePoint;
+    advance(gcSafePoint, next);
+    return next;
   }
 
-  /// AdvanceGCSafePoint: `target` must not be beyond the txn safe point.
-  public AdvanceResult advanceGcSafePoint(long target) {
-    long old = gcSafePoint;
-    checkNotDecreasing("GC", "[PD:gc:ErrDecreasingGCSafePoint]", old, target);
+  /// AdvanceGCSafePoint: like [#requestGcSafePoint], but `target` must not be beyond the txn safe
+  /// point.
+  public long requestGcSafePointStrictly(long target) {
+    checkNotDecreasing("GC", "[PD:gc:ErrDecreasingGCSafePoint]", gcSafePoint, target);
     if (isAfter(target, txnSafePoint)) {
       throw new IllegalArgumentException(
           "the GC safe point cannot advance to %s, beyond the txn safe point %s"
               .formatted(text(target), text(txnSafePoint)));
     }
-    transferOwnershipToClient(target);
-    advance(target, txnSafePoint);
-    return new AdvanceResult(old, gcSafePoint, "");
+    return requestGcSafePoint(target);
+  }
+
+  /// Advances the GC safe point for a client, once no lock of the scope is older than `resolved`.
+  /// Returns the GC safe point.
+  public long finishClientRound(long resolved) {
+    advance(earlier(resolved, txnSafePoint), txnSafePoint);
+    return gcSafePoint;
   }
 
   /// AdvanceTxnSafePoint: as far towards `target` as barriers allow.

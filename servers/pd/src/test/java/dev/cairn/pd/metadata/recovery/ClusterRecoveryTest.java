@@ -193,7 +193,9 @@ final class ClusterRecoveryTest {
   void gcAndReplicaSchedulingWaitForTheOperator() {
     var store = onlyStore();
     store.safePoint = 500;
-    pd.gc().update(GcScope.CLUSTER, points -> points.updateGcSafePoint(9_000));
+    pd.gc()
+        .update(
+            GcScope.CLUSTER, points -> points.finishClientRound(points.requestGcSafePoint(9_000)));
     pd.start(PLAIN);
     assertThat(pd.report(store).held()).isTrue();
     pd.electLeader();
@@ -207,7 +209,9 @@ final class ClusterRecoveryTest {
   }
 
   private long advanceGc() {
-    return pd.gc().update(GcScope.CLUSTER, points -> points.updateGcSafePoint(800));
+    return pd.gc()
+        .update(
+            GcScope.CLUSTER, points -> points.finishClientRound(points.requestGcSafePoint(800)));
   }
 
   private boolean mayRun(Operator.Kind kind) {
@@ -263,7 +267,9 @@ final class ClusterRecoveryTest {
     var old = recovered(onlyStore());
     old.recovery.resume();
     old.gc().keyspaces().create("shop", Map.of());
-    old.gc().update(GcScope.CLUSTER, points -> points.updateGcSafePoint(900));
+    old.gc()
+        .update(
+            GcScope.CLUSTER, points -> points.finishClientRound(points.requestGcSafePoint(900)));
     assertThatThrownBy(() -> old.start(request(true, 5, Set.of()))).hasMessageContaining("4242");
     old.start(FROM_OLD_MEMBER);
     var added = new SurveyBuilder(2, whole(2, 1, 2));
@@ -286,7 +292,9 @@ final class ClusterRecoveryTest {
     var old = recovered(onlyStore());
     old.recovery.resume();
     old.gc().keyspaces().create("shop", Map.of());
-    old.gc().update(GcScope.CLUSTER, points -> points.updateGcSafePoint(200));
+    old.gc()
+        .update(
+            GcScope.CLUSTER, points -> points.finishClientRound(points.requestGcSafePoint(200)));
     var batch = new MetaBatch().put(MetaKeys.purgedStore(3), 1).put(MetaKeys.ID_BOUND, HUGE_ID);
     for (int i = 0; i < 3; i++) {
       batch.put(Key.of("large/" + i), new byte[BatchWriter.BATCH_BYTES]);

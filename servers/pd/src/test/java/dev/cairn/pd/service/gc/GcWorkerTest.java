@@ -27,18 +27,25 @@ final class GcWorkerTest {
       new GcStateManager(meta, clock, keyspaces, () -> FormatLevel.SUPPORTED, etcd);
   private final FakeLockResolverClient cluster = new FakeLockResolverClient("m");
   private Duration lifeTime = LIFE;
-  private final GcWorker keeper =
-      new GcWorker(
-          new GcWorker.Dependencies(
-              clock,
-              new InlineLoops(),
-              states,
-              cluster,
-              () -> lifeTime,
-              this::now,
-              thrown -> {
-                throw new AssertionError(thrown);
-              }));
+  private GcWorker keeper = startTerm();
+
+  private GcWorker startTerm() {
+    var worker =
+        new GcWorker(
+            new GcWorker.Dependencies(
+                clock,
+                new InlineLoops(),
+                states,
+                cluster,
+                () -> lifeTime,
+                this::now,
+                thrown -> {
+                  throw new AssertionError(thrown);
+                }),
+            meta);
+    worker.tick();
+    return worker;
+  }
 
   private GcScope createKeyspace() {
     var config = Map.of("gc_management_type", "keyspace_level");
@@ -159,6 +166,31 @@ final class GcWorkerTest {
     lifeTime = LIFE;
     advanceTime(Duration.ofSeconds(1));
     assertThat(states.state(GcScope.CLUSTER).txnSafePoint()).isEqualTo(ago(LIFE));
+  }
+
+  @Test
+  void historyStaysReadableForTheLifeTimeUnderSuccessiveLeadersWhoseTimestampsAreAhead() {
+    advanceTime(LIFE);
+    long beforeFailover = now();
+    clock.shiftWallClock(Duration.ofDays(1));
+    for (int term = 0; term < 2; term++) {
+      keeper = startTerm();
+      advanceTime(LIFE.dividedBy(2));
+    }
+    assertThat(states.state(GcScope.CLUSTER).txnSafePoint()).isEqualTo(beforeFailover);
+    advanceTime(LIFE.dividedBy(2));
+    assertThat(states.state(GcScope.CLUSTER).txnSafePoint()).isEqualTo(ago(LIFE));
+  }
+
+  @Test
+  void aClockJumpJustBeforeAHandBackCollectsNothingEarly() {
+    states.update(GcScope.CLUSTER, points -> points.setOwner(GcOwner.CLIENT));
+    advanceTime(LIFE);
+    long due = ago(LIFE);
+    clock.shiftWallClock(Duration.ofDays(1));
+    states.update(GcScope.CLUSTER, points -> points.setOwner(GcOwner.PD));
+    keeper.tick();
+    assertThat(states.state(GcScope.CLUSTER).txnSafePoint()).isEqualTo(due);
   }
 
   @Test

@@ -66,7 +66,7 @@ final class LogBackupTasksTest {
 
   /// Advances GC as far as it can go.
   private long collect(GcScope scope) {
-    return gc.update(scope, points -> points.updateGcSafePoint(NOW));
+    return gc.update(scope, points -> points.finishClientRound(points.requestGcSafePoint(NOW)));
   }
 
   @Test
@@ -80,7 +80,8 @@ final class LogBackupTasksTest {
 
   @Test
   void anInvalidStartLeavesNoTaskAndNoBarrier() {
-    gc.update(GcScope.CLUSTER, points -> points.updateGcSafePoint(START - 10));
+    gc.update(
+        GcScope.CLUSTER, points -> points.finishClientRound(points.requestGcSafePoint(START - 10)));
     Map.of(
             "task name", request().setName("a b"),
             "storage URL", request().clearStorageUrl(),

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.testing.ManualClock;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.service.gc.GcHorizon;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -23,8 +26,8 @@ final class SafePointsTest {
 
   @Test
   void theSafePointOnlyIncreasesAcrossRestarts() {
-    assertThat(points.updateGcSafePoint(10)).isEqualTo(10);
-    assertThat(points.updateGcSafePoint(5)).isEqualTo(10);
+    assertThat(points.finishClientRound(points.requestGcSafePoint(10))).isEqualTo(10);
+    assertThat(points.finishClientRound(points.requestGcSafePoint(5))).isEqualTo(10);
     points = load();
     assertThat(points.state().gcSafePoint()).isEqualTo(10);
   }
@@ -67,7 +70,7 @@ final class SafePointsTest {
   @Test
   void theSafePointNeverPassesABarrier() {
     points.setBarrier("backup", 15, 60);
-    assertThat(points.updateGcSafePoint(20)).isEqualTo(15);
+    assertThat(points.finishClientRound(points.requestGcSafePoint(20))).isEqualTo(15);
     assertThat(points.advanceTxnSafePoint(20))
         .isEqualTo(new SafePoints.AdvanceResult(15, 15, "GC barrier backup"));
     assertThat(points.deleteBarrier("backup")).isEqualTo(new GcBarrier("backup", 60, 15));
@@ -82,8 +85,8 @@ final class SafePointsTest {
     List<LongConsumer> advances =
         List.of(
             target -> points.advanceTxnSafePoint(target),
-            target -> points.advanceGcSafePoint(target),
-            target -> points.updateGcSafePoint(target),
+            target -> points.requestGcSafePointStrictly(target),
+            target -> points.finishClientRound(points.requestGcSafePoint(target)),
             target -> points.updateServiceSafePoint(SafePoints.GC_WORKER, target, Long.MAX_VALUE));
     for (var advance : advances) {
       points.setOwner(GcOwner.PD);
@@ -110,9 +113,11 @@ final class SafePointsTest {
   @Test
   void theGcSafePointNeverPassesTheTxnSafePoint() {
     points.advanceTxnSafePoint(20);
-    assertThatThrownBy(() -> points.advanceGcSafePoint(21)).hasMessageContaining("beyond");
-    assertThat(points.advanceGcSafePoint(18)).isEqualTo(new SafePoints.AdvanceResult(0, 18, ""));
-    assertThatThrownBy(() -> points.advanceGcSafePoint(17)).hasMessageContaining("go back");
+    assertThatThrownBy(() -> points.requestGcSafePointStrictly(21)).hasMessageContaining("beyond");
+    assertThat(points.requestGcSafePointStrictly(18)).isEqualTo(18);
+    assertThat(points.state().gcSafePoint()).as("before the locks are resolved").isZero();
+    assertThat(points.finishClientRound(18)).isEqualTo(18);
+    assertThatThrownBy(() -> points.requestGcSafePointStrictly(17)).hasMessageContaining("go back");
     assertThatThrownBy(() -> points.advanceTxnSafePoint(19))
         .hasMessageContainingAll("go back", "PD:gc:ErrDecreasingTxnSafePoint");
     points = load();
@@ -140,7 +145,7 @@ final class SafePointsTest {
     assertThat(points.state().gcSafePoint()).isEqualTo(10);
     points.updateServiceSafePoint("backup", 25, 60);
     assertThat(points.state().owner()).isEqualTo(GcOwner.PD);
-    points.updateGcSafePoint(20);
+    points.finishClientRound(points.requestGcSafePoint(20));
     points = load();
     assertThat(points.state().owner()).isEqualTo(GcOwner.CLIENT);
     assertThat(points.finishGcRound(30)).isEqualTo(20);
@@ -149,10 +154,40 @@ final class SafePointsTest {
   @Test
   void readingTheSafePointDoesNotTakeOwnership() {
     points.finishGcRound(10);
-    assertThat(points.updateGcSafePoint(0)).isZero();
+    assertThat(points.finishClientRound(points.requestGcSafePoint(0))).isZero();
     points.advanceTxnSafePoint(0);
     points.updateServiceSafePoint(SafePoints.GC_WORKER, 0, Long.MAX_VALUE);
     assertThat(points.state().owner()).isEqualTo(GcOwner.PD);
+  }
+
+  @Test
+  void theNextLeaderContinuesABarriersTtlWhateverTheClocksRead() {
+    points.setBarrier("backup", 15, 60);
+    clock.shiftWallClock(Duration.ofDays(1));
+    clock.advance(Duration.ofSeconds(20));
+    points.barriers().tick();
+    for (int term = 0; term < 2; term++) {
+      clock.shiftWallClock(Duration.ofDays(1));
+      points = load();
+      points.setBarrier("other", 15, 5);
+      assertThat(points.state().barriers()).contains(new GcBarrier("backup", 40, 15));
+    }
+    clock.advance(Duration.ofSeconds(40));
+    points.barriers().tick();
+    assertThat(load().state().barriers()).isEmpty();
+    assertThat(meta.get(MetaKeys.CLUSTER_GC.barrierTime())).isNull();
+  }
+
+  @Test
+  void aBarrierOfAnEarlierReleaseCountsFromItsLastTimestamps() {
+    long now = clock.wallMillis();
+    meta.apply(
+        new MetaBatch()
+            .put(MetaKeys.TSO_BOUND, now + 3_000)
+            .put(MetaKeys.CLUSTER_GC.barrier("old"), GcBarrierStore.encode(15, now + 60_000)));
+    clock.shiftWallClock(Duration.ofDays(1));
+    GcHorizon.inheritTime(meta, Duration.ofSeconds(3));
+    assertThat(load().state().barriers()).containsExactly(new GcBarrier("old", 60, 15));
   }
 
   @ParameterizedTest
