@@ -50,13 +50,14 @@ public final class CompiledModule {
   /// An instance whose code has not run yet. It serves one call.
   record Fresh(Instance instance, HostCalls host) {}
 
-  private CompiledModule(WasmModule module, int pagesMax) {
-    this.module = module;
+  private CompiledModule(byte[] binary, int pagesMax) {
+    var original = Parser.parse(binary);
     this.pagesMax = pagesMax;
-    this.imports = imports(module);
-    this.entryPoints = entryPoints(module);
-    this.initialPages = initialPages(module, pagesMax);
-    checkInstructions(module);
+    this.imports = imports(original);
+    this.entryPoints = entryPoints(original);
+    this.initialPages = initialPages(original, pagesMax);
+    checkInstructions(original);
+    this.module = LoopPolls.addTo(original, binary);
     this.machines =
         MachineFactoryCompiler.builder(module)
             .withInterpreterFallback(InterpreterFallback.FAIL)
@@ -73,7 +74,7 @@ public final class CompiledModule {
     return explainingFailure(() -> {
       var compiled =
           new CompiledModule(
-              Parser.parse(ModuleSections.checkAndStrip(module)),
+              ModuleSections.checkAndStrip(module),
               Math.toIntExact(memoryBytesMax / Memory.PAGE_SIZE));
       var trial = compiled.instantiate().instance;
       for (var name : compiled.entryPoints) {

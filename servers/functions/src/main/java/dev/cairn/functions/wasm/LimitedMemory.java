@@ -11,10 +11,19 @@ import dev.cairn.functions.FunctionException;
 
 /// The memory of an instance. Growing past its limit ends the call with an error that says so. Bulk
 /// operations check the time limit, which compiled code does only in loops and calls.
+///
+/// It also counts loop iterations (see [LoopPolls]) and the bytes of bulk operations, and lets the
+/// JVM stop the thread at short intervals.
 @SuppressWarnings({"deprecation", "removal"}) // Memory has deprecated abstract methods
 final class LimitedMemory implements Memory {
+  /// A step is one loop iteration, or [#BYTES_PER_STEP] of a bulk operation.
+  private static final int STEPS_PER_SAFEPOINT = 1_024;
+
+  private static final int BYTES_PER_STEP = 1_024;
+
   private final ByteArrayMemory memory;
   private final int pagesMax;
+  private int stepsLeft = STEPS_PER_SAFEPOINT;
 
   LimitedMemory(MemoryLimits declared, int pagesMax) {
     this.memory =
@@ -56,7 +65,17 @@ final class LimitedMemory implements Memory {
     memory.initPassiveSegment(segment, to, offset, length);
   }
 
+  private void countSteps(int steps) {
+    stepsLeft -= steps;
+    if (stepsLeft < 0) {
+      stepsLeft = STEPS_PER_SAFEPOINT;
+      // A native method is a safepoint that no compiler removes. This one makes no system call.
+      var _ = Thread.holdsLock(this);
+    }
+  }
+
   private void checkBulk(int address, int length) {
+    countSteps(Integer.divideUnsigned(length, BYTES_PER_STEP));
     if (Thread.currentThread().isInterrupted()) {
       throw new ChicoryInterruptedException("interrupted");
     }
@@ -68,6 +87,7 @@ final class LimitedMemory implements Memory {
 
   @Override
   public int pages() {
+    countSteps(1);
     return memory.pages();
   }
 
