@@ -32,7 +32,8 @@ public interface ReplicatedKv {
   void read(RegionContext context, Consumer<ReadOutcome> callback);
 
   /// The error for any request to a Region that this store redirects to other stores because of its
-  /// disk, or null. Call it before queueing a request behind work that may be stuck on that disk.
+  /// disk or because it is starting, or null. Call it before queueing a request behind work that
+  /// may be stuck on that disk, and before rejecting one for the format level.
   default @Nullable RegionError redirect(long region) {
     return null;
   }

@@ -56,6 +56,12 @@ public final class RestoreService extends RestoreGrpc.RestoreImplBase {
   @Override
   public void describe(
       RestoreDescribeRequest request, StreamObserver<RestoreDescribeResponse> observer) {
+    // Only a store that is starting redirects without a Region. It does not know the format level.
+    if (write.kv().redirect(/* region= */ 0) != null) {
+      observer.onError(
+          Status.UNAVAILABLE.withDescription("the store is starting").asRuntimeException());
+      return;
+    }
     var response =
         RestoreDescribeResponse.newBuilder()
             .setRawFormat(write.format().name())

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Forwards requests to the store once it has started. The gRPC port opens first, because PD must
 /// be given its address. Until [#open], client requests get a retryable error and Raft streams get
-/// UNAVAILABLE.
+/// UNAVAILABLE. The format level is not known until then either, so handlers call [#redirect]
+/// before they check it.
 ///
 /// Thread-safe.
 public final class StartupGate
@@ -89,7 +90,9 @@ public final class StartupGate
   @Override
   public @Nullable RegionError redirect(long region) {
     var current = target;
-    return current == null ? null : current.store.redirect(region);
+    return current == null
+        ? new RegionError.NotLeader(region, null)
+        : current.store.redirect(region);
   }
 
   @Override

@@ -94,7 +94,6 @@ final class TxnWriteHandler<Q extends MessageLite, R> implements RequestHandler<
             ? writer.rules().validateWrites(name, requestContext, txnCommand.keys())
             : writer.rules().validateLockedKeys(name, requestContext, txnCommand.keys());
     invalid = invalid != null ? invalid : UnsupportedFields.check(request);
-    invalid = invalid != null ? invalid : writer.validateFormat(txnCommand);
     if (invalid != null) {
       callback.send(txnCommand.errorResponse(KeyErrors.abort(invalid)));
       return;
@@ -103,6 +102,12 @@ final class TxnWriteHandler<Q extends MessageLite, R> implements RequestHandler<
     var redirect = writer.transactions().redirect(requestContext.getRegionId());
     if (redirect != null) {
       callback.send(toResponse(new TxnOutcome.Refused<>(redirect)));
+      return;
+    }
+    // After the redirect, because a store that is starting does not know the format level.
+    var unsupported = writer.validateFormat(txnCommand);
+    if (unsupported != null) {
+      callback.send(txnCommand.errorResponse(KeyErrors.abort(unsupported)));
       return;
     }
     var checked =
