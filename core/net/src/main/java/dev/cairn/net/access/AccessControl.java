@@ -177,6 +177,11 @@ public final class AccessControl implements AutoCloseable {
   public String deny(Caller caller, String route, Permission required) {
     audit.denial(caller, route);
     denialListener.accept(route);
+    return denial(caller, route, required);
+  }
+
+  /// The message of a denial.
+  public static String denial(Caller caller, String route, Permission required) {
     var who =
         caller.name().isEmpty() ? "a caller without a certificate name" : "'" + caller.name() + "'";
     return "permission denied for " + who + ": " + route + " requires " + required.requirement();

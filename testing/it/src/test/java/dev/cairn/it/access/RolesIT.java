@@ -22,6 +22,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import kvproto.etcdserverpb.KVGrpc;
+import kvproto.etcdserverpb.RangeRequest;
 import kvproto.kvrpcpb.CheckTxnStatusRequest;
 import kvproto.kvrpcpb.CommitRequest;
 import kvproto.kvrpcpb.Mutation;
@@ -33,8 +36,12 @@ import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawPutResponse;
 import kvproto.kvrpcpb.ResolveLockRequest;
+import kvproto.meta_storagepb.GetRequest;
+import kvproto.meta_storagepb.MetaStorageGrpc;
 import kvproto.tikvpb.BatchCommandsRequest.Request;
 import kvproto.tikvpb.TikvGrpc;
+import org.assertj.core.api.Assertions;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -542,6 +549,64 @@ final class RolesIT extends RefusalCases {
                     line -> line.matches(auditLine("admin", "POST /pd/api/v2/keyspaces", "200")))
                 .anyMatch(line ->
                     line.matches(auditLine("admin", "etcdserverpb.KV/Put", "INVALID_ARGUMENT"))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void etcdKeysNeedTheRoleOfTheRoutesThatShowThem(boolean forwarded) {
+    var safePoint = "/tidb/store/gcworker/saved_safe_point";
+    for (var open :
+        List.of(
+            safePoint + " ",
+            "/tidb/ /tidb0",
+            "/a /cairn/",
+            "/cairn0 /d",
+            "resource_group/controller ")) {
+      assertThat(etcdReads("reader", forwarded, open)).as(open).containsOnly("OK");
+    }
+    for (var range :
+        List.of(
+            "/cairn/function/pop ",
+            "/cairn/function/ /cairn/function0",
+            "/cairn/quota/ /cairn/quota0",
+            "/cairn/jobs/1 ",
+            "/global/config/source_id ",
+            "resource_group/settings/default ",
+            "resource_group/keyspace/settings/1/default ",
+            "/a /d",
+            "\0 \0")) {
+      assertThat(etcdReads("reader", forwarded, range))
+          .as(range)
+          .allMatch(
+              result -> result.matches("PERMISSION_DENIED: " + DENIED + " 'reader'.*viewer role"));
+      for (var name : List.of("viewer", "admin", "member")) {
+        assertThat(etcdReads(name, forwarded, range)).as(range).containsOnly("OK");
+      }
+    }
+    assertThat(etcdReads("monitor", forwarded, "\0 \0"))
+        .allMatch(result -> result.contains(DENIED));
+    var pd = forwarded ? cluster.follower() : cluster.leader();
+    var audited = auditLine("monitor", "etcdserverpb.KV/Range", "denied");
+    await()
+        .atMost(RolesCluster.TIMEOUT)
+        .until(() -> cluster.auditLines(pd).stream().anyMatch(line -> line.matches(audited)));
+  }
+
+  /// The outcomes of reading a range with both protocols. A space separates its key and its end.
+  private static List<String> etcdReads(String name, boolean forwarded, String range) {
+    var channel = cluster.pdChannel(name, forwarded);
+    var key = ByteString.copyFromUtf8(range.substring(0, range.indexOf(' ')));
+    var end = ByteString.copyFromUtf8(range.substring(range.indexOf(' ') + 1));
+    return Stream.<ThrowingCallable>of(
+            () ->
+                KVGrpc.newBlockingStub(channel)
+                    .range(RangeRequest.newBuilder().setKey(key).setRangeEnd(end).build()),
+            () ->
+                MetaStorageGrpc.newBlockingStub(channel)
+                    .get(GetRequest.newBuilder().setKey(key).setRangeEnd(end).build()))
+        .map(Assertions::catchThrowable)
+        .map(failure -> failure == null ? "OK" : failure.getMessage())
+        .toList();
   }
 
   private static String auditLine(String name, String route, String result) {

@@ -12,6 +12,7 @@ import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.net.access.AccessControl;
+import dev.cairn.net.access.Caller;
 import dev.cairn.net.access.CertificateNames;
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.PermissionTable;
@@ -42,14 +43,40 @@ record AccessDecorator(PermissionTable table, @Nullable AccessControl access)
     var route = route(context);
     var required = table.required(route);
     var caller = access.identify(context.sslSession(), context.remoteAddress());
-    if (!access.role(caller).permits(required)) {
+    var role = access.role(caller);
+    if (!role.permits(required)) {
       return refusal(context, Status.Code.PERMISSION_DENIED, access.deny(caller, route, required));
+    }
+    if (PdPermissions.ETCD_READS.contains(route) && !role.permits(Permission.INSPECT)) {
+      return service.serve(context, restrictEtcdRead(access, caller, context, request));
     }
     if (required == Permission.ADMIN) {
       var _ =
           context.log().whenComplete().thenAccept(log -> access.audit(caller, route, result(log)));
     }
     return service.serve(context, request);
+  }
+
+  /// Has the leader's [EtcdReadInterceptor] check the keys, and audits its denial here.
+  private static HttpRequest restrictEtcdRead(
+      AccessControl access, Caller caller, ServiceRequestContext context, HttpRequest request) {
+    var route = route(context);
+    var denial = AccessControl.denial(caller, route + " of these keys", Permission.INSPECT);
+    var restricted =
+        request.withHeaders(
+            request.headers().toBuilder()
+                .set(EtcdReadInterceptor.DENIAL_HEADER, StatusMessageEscaper.escape(denial)));
+    context.updateRequest(restricted);
+    var _ =
+        context
+            .log()
+            .whenComplete()
+            .thenAccept(log -> {
+              if (grpcStatus(log) == Status.Code.PERMISSION_DENIED) {
+                var _ = access.deny(caller, route, Permission.INSPECT);
+              }
+            });
+    return restricted;
   }
 
   private HttpResponse serveAnonymous(

@@ -156,7 +156,7 @@ public final class ClientPort implements AutoCloseable {
       follower.requestLimits.addGrpc(
           server,
           GrpcService.builder()
-              .intercept(new NamespaceInterceptor())
+              .intercept(new NamespaceInterceptor(), new EtcdReadInterceptor())
               .addService(pd)
               .addService(follower.statusRoutes.dependencies().diagnostics())
               .addServices(extraServices.toArray(BindableService[]::new))

@@ -1,7 +1,6 @@
 package dev.cairn.pd.api.grpc;
 
 import com.google.protobuf.Message;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -16,11 +15,21 @@ import kvproto.keyspacepb.NamespaceRef;
 /// Refuses keyspace and GC requests that name a namespace. Cairn has none, and would otherwise act
 /// on the keyspace with the same name or id.
 final class NamespaceInterceptor implements ServerInterceptor {
+  private static final Status REFUSAL =
+      Status.INVALID_ARGUMENT.withDescription(
+          "Cairn does not support namespaces; name the keyspace by its id or name alone");
+
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     var listener = next.startCall(call, headers);
-    return mayNameKeyspace(call.getMethodDescriptor()) ? new Check<>(call, listener) : listener;
+    return mayNameKeyspace(call.getMethodDescriptor())
+        ? new RefusingListener<>(
+            call,
+            listener,
+            request -> request instanceof Message message && namesNamespace(message),
+            REFUSAL)
+        : listener;
   }
 
   private static boolean mayNameKeyspace(MethodDescriptor<?, ?> method) {
@@ -41,35 +50,5 @@ final class NamespaceInterceptor implements ServerInterceptor {
           message.getAllFields().values().stream()
               .anyMatch(field -> field instanceof Message inner && namesNamespace(inner));
     };
-  }
-
-  private static final class Check<Q> extends SimpleForwardingServerCallListener<Q> {
-    private final ServerCall<Q, ?> call;
-    private boolean isRefused;
-
-    Check(ServerCall<Q, ?> call, ServerCall.Listener<Q> delegate) {
-      super(delegate);
-      this.call = call;
-    }
-
-    @Override
-    public void onMessage(Q request) {
-      isRefused = request instanceof Message message && namesNamespace(message);
-      if (isRefused) {
-        call.close(
-            Status.INVALID_ARGUMENT.withDescription(
-                "Cairn does not support namespaces; name the keyspace by its id or name alone"),
-            new Metadata());
-      } else {
-        super.onMessage(request);
-      }
-    }
-
-    @Override
-    public void onHalfClose() {
-      if (!isRefused) {
-        super.onHalfClose();
-      }
-    }
   }
 }

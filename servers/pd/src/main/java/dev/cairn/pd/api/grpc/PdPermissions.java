@@ -1,13 +1,36 @@
 package dev.cairn.pd.api.grpc;
 
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.recovery.RecoveryApi;
+import dev.cairn.pd.service.etcd.BlockingEtcd;
+import dev.cairn.pd.service.etcd.EtcdStore;
+import dev.cairn.pd.service.resourcegroup.ResourceGroups;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// What each route of PD requires. Unlisted routes require ADMIN.
 final class PdPermissions {
   private static final String PD = "pdpb.PD/";
   private static final String GET_API = "GET /pd/api/v1/";
+
+  /// The routes by which any role may read etcd keys. All other etcd reads require INSPECT or more.
+  static final Set<String> ETCD_READS =
+      Set.of("etcdserverpb.KV/Range", "meta_storagepb.MetaStorage/Get");
+
+  /// The etcd keys that require INSPECT, as the routes that show their content do: Cairn's own,
+  /// such as functions, quotas and jobs; resource groups; and the global config.
+  static final List<KeyRange> INSPECTED_ETCD_KEYS =
+      Stream.of(
+              "/cairn/",
+              ResourceGroups.SETTINGS,
+              ResourceGroups.KEYSPACE_SETTINGS,
+              "/global/config/")
+          .map(BlockingEtcd::under)
+          .map(request -> EtcdStore.rangeOf(request.getKey(), request.getRangeEnd()))
+          .toList();
 
   /// The routes of the client port.
   static final PermissionTable CLIENT_PORT =

@@ -1,6 +1,7 @@
 package dev.cairn.pd.service.etcd;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.RandomSource;
@@ -111,6 +112,11 @@ public final class EtcdStore {
       }
       tick();
     });
+  }
+
+  /// The keys that a request with this `key` and `range_end` covers. Any thread may call it.
+  public static KeyRange rangeOf(ByteString key, ByteString rangeEnd) {
+    return RevisionedMap.rangeOf(key, rangeEnd);
   }
 
   public void range(RangeRequest request, EtcdCallback<RangeResponse> callback) {

@@ -25,8 +25,11 @@ public final class ResourceGroups {
   /// Groups are stored below it, under upstream's keys, because clients watch those for changes.
   public static final String DIRECTORY = "resource_group/";
 
-  private static final String SETTINGS = DIRECTORY + "settings/";
-  private static final String KEYSPACE_SETTINGS = DIRECTORY + "keyspace/settings/";
+  /// The groups of clients without a keyspace.
+  public static final String SETTINGS = DIRECTORY + "settings/";
+
+  /// The groups of keyspaces.
+  public static final String KEYSPACE_SETTINGS = DIRECTORY + "keyspace/settings/";
 
   /// The keyspace id of a client that uses no keyspace.
   private static final int NO_KEYSPACE = -1;
