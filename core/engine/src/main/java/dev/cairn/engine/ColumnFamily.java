@@ -11,8 +11,11 @@ public enum ColumnFamily {
   LOCK,
   /// Transaction write records.
   WRITE,
-  /// Region metadata and apply state.
+  /// Region metadata and apply state, and under [#DATA_PREFIX] the receipts of functions.
   RAFT;
+
+  /// The first byte of a store's replicated keys. Its own metadata sorts before them.
+  public static final byte DATA_PREFIX = 'z';
 
   private final String familyName = name().toLowerCase(Locale.ROOT);
 

@@ -2,7 +2,6 @@ package dev.cairn.server;
 
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.RegionError;
-import dev.cairn.engine.rocks.DataFile;
 import dev.cairn.multiraft.transport.grpc.GrpcTransport;
 import dev.cairn.multiraft.transport.grpc.RaftReceiver;
 import dev.cairn.multiraft.transport.grpc.Recipient;
@@ -85,9 +84,7 @@ final class RaftstoreComponent implements AutoCloseable {
       var _ = fetchSafePoints(pd, store).exceptionally(_ -> GcSafePoints.NONE).join();
       abortRequestsOnDiskHang(store, dependencies.inFlight());
       StoreMetrics.register(context.metrics(), store.health(), store.semiSync());
-      store
-          .corruption()
-          .setFileRanges(storage.dataFiles().corrupt().stream().map(DataFile::range).toList());
+      store.corruption().setFileRanges(CorruptFileRepair.damagedRanges(storage.dataFiles()));
       store.start();
       startRepair(context, storage, store, opened);
       startBlobFiles(context, dependencies, opened);

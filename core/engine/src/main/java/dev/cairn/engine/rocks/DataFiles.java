@@ -6,6 +6,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Compaction;
+import dev.cairn.engine.CorruptDataException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -14,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.LiveFileMetaData;
@@ -36,6 +38,10 @@ public final class DataFiles {
   /// Reads of a known corrupt blob file keep failing. So meanwhile, a search for further ones waits
   /// for this many calls of [#verifySuspects] per blob file.
   private static final int SEARCH_PAUSE_PER_FILE = 20;
+
+  /// The keys of the column family `raft` of which no other store has a copy.
+  private static final KeyRange METADATA =
+      new KeyRange(Key.EMPTY, Key.of(new byte[] {ColumnFamily.DATA_PREFIX}));
 
   private final Path directory;
   private final RocksEngine engine;
@@ -171,8 +177,8 @@ public final class DataFiles {
   }
 
   /// Reads a whole file and adds it to [#corrupt] if it is damaged or missing. Does nothing if the
-  /// engine no longer has it. Throws FILE_CORRUPT for a file of the store's own metadata, of which
-  /// there is no other copy.
+  /// engine no longer has it. Throws FILE_CORRUPT if the damage affects the store's own metadata,
+  /// of which there is no other copy.
   public void verify(String name) {
     if (name.equals(BlobFile.UNKNOWN_NAME)) {
       isBlobSearchWanted = true;
@@ -186,7 +192,8 @@ public final class DataFiles {
       if (file == null) {
         return;
       }
-      if (file.family() == ColumnFamily.RAFT) {
+      if (file.family() == ColumnFamily.RAFT
+          && (METADATA.contains(file.range()) || !isMetadataReadable())) {
         throw new CairnException(
             ErrorCode.FILE_CORRUPT,
             path + " holds the store's metadata and is corrupt: " + problem);
@@ -201,6 +208,27 @@ public final class DataFiles {
     } catch (RocksDBException e) {
       throw engine.errors().of("verify " + name, e);
     }
+  }
+
+  private boolean isMetadataReadable() {
+    try {
+      forEachMetadataPair((_, _) -> {});
+      return true;
+    } catch (CorruptDataException _) {
+      return false;
+    }
+  }
+
+  private void forEachMetadataPair(BiConsumer<byte[], byte[]> action) {
+    try (var cursor = engine.cursor(ColumnFamily.RAFT, METADATA)) {
+      for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
+        action.accept(cursor.key(), cursor.value());
+      }
+    }
+  }
+
+  private static boolean hasMetadata(DataFile file) {
+    return file.family() == ColumnFamily.RAFT && file.range().overlaps(METADATA);
   }
 
   /// Verifies the files that an earlier run has marked, which may have been restored since, and
@@ -230,9 +258,12 @@ public final class DataFiles {
     }
   }
 
-  /// Removes a corrupt file and deletes everything in its range, which must not be in use. Returns
+  /// Removes a corrupt file and deletes the data in its range, which must not be in use. Returns
   /// false if that needs the engine to be reopened; see [RepairableEngine#open].
   public boolean tryRemove(DataFile file) {
+    if (hasMetadata(file)) {
+      return false;
+    }
     clearRange(file);
     if (checksRelaxed) {
       return false;
@@ -254,9 +285,14 @@ public final class DataFiles {
   }
 
   /// Without the file, the older values that it overwrites or deletes would be visible again.
+  ///
+  /// If the file has metadata, that is written again, so nothing else may write meanwhile.
   void clearRange(DataFile file) {
     try (var batch = engine.batch()) {
       batch.deleteRange(file.family(), file.range());
+      if (hasMetadata(file)) {
+        forEachMetadataPair((key, value) -> batch.put(ColumnFamily.RAFT, key, value));
+      }
       engine.write(batch);
     }
     engine.flush();

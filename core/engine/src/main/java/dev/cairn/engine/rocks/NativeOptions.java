@@ -17,6 +17,7 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.RateLimiter;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBufferManager;
@@ -50,6 +51,12 @@ final class NativeOptions implements AutoCloseable {
   private static final int ARENA_BLOCKS = 8;
   private static final long ARENA_BLOCK_BYTES_MAX = 8 * MEBIBYTE;
 
+  /// Compactions of the column family `raft` start a new file when this prefix changes. That
+  /// separates the store's metadata, which cannot be repaired, from each slot of receipts.
+  private static final int RAFT_FILE_PREFIX_BYTES = 2;
+
+  private final SstPartitionerFixedPrefixFactory raftFiles =
+      new SstPartitionerFixedPrefixFactory(RAFT_FILE_PREFIX_BYTES);
   private final TablePropertiesCollectorFactory deletions =
       TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
           DELETIONS_WINDOW, DELETIONS_IN_WINDOW, DELETIONS_RATIO);
@@ -70,7 +77,11 @@ final class NativeOptions implements AutoCloseable {
       database.setRateLimiter(rateLimiter);
     }
     for (var name : ColumnFamily.values()) {
-      families.put(name, family(options, options.tuning().of(name), cache));
+      var family = family(options, options.tuning().of(name), cache);
+      if (name == ColumnFamily.RAFT) {
+        family.setSstPartitionerFactory(raftFiles);
+      }
+      families.put(name, family);
     }
   }
 
@@ -197,5 +208,6 @@ final class NativeOptions implements AutoCloseable {
       rateLimiter.close();
     }
     deletions.close();
+    raftFiles.close();
   }
 }

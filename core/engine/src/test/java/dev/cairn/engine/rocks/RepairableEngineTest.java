@@ -1,6 +1,7 @@
 package dev.cairn.engine.rocks;
 
 import static dev.cairn.engine.ColumnFamily.DEFAULT;
+import static dev.cairn.engine.ColumnFamily.RAFT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +11,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.Compaction;
 import dev.cairn.engine.CorruptDataException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -251,12 +253,95 @@ final class RepairableEngineTest {
 
   @Test
   void corruptMetadataIsFatal() throws IOException {
-    var file = writeFile(ColumnFamily.RAFT, "a", 1);
+    var file = writeFile(RAFT, "a", 1);
     Damage.FLIPPED_DATA.apply(directory.resolve(file.name()));
 
     assertThatThrownBy(() -> opened.files().verify(file.name()))
         .isExactlyInstanceOf(CairnException.class)
         .hasMessageContaining(file.name() + " holds the store's metadata and is corrupt");
+  }
+
+  /// Writes a file with metadata, under `a`, and receipts, under `z`, over an older one.
+  private DataFile writeMetadataAndReceipts() {
+    for (int version = 1; version <= 2; version++) {
+      try (var batch = opened.engine().batch()) {
+        batch.put(RAFT, key("a", 0), value(0, version));
+        batch.put(RAFT, key("a", version), value(0, version));
+        batch.delete(RAFT, key("a", 3 - version));
+        opened.engine().write(batch);
+      }
+      writeFile(RAFT, "z", version);
+    }
+    return opened.files().all().getLast();
+  }
+
+  private void assertOnlyTheCurrentMetadataIsLeft() {
+    assertThat(opened.files().corrupt()).isEmpty();
+    assertThat(opened.files().removedCount()).isOne();
+    try (var cursor = opened.engine().cursor(RAFT, KeyRange.ALL)) {
+      assertThat(cursor.seekToFirst()).isTrue();
+      assertThat(cursor.key()).isEqualTo(key("a", 0));
+      assertThat(cursor.value()).isEqualTo(value(0, 2));
+      assertThat(cursor.next()).isTrue();
+      assertThat(cursor.key()).isEqualTo(key("a", 2));
+      assertThat(cursor.next()).isFalse();
+    }
+  }
+
+  private void assertReceiptsAreRightOrUnreadable() {
+    int failed = 0;
+    for (int i = 0; i < KEYS; i++) {
+      try {
+        assertThat(opened.engine().get(RAFT, key("z", i))).isEqualTo(value(i, 2));
+      } catch (CorruptDataException _) {
+        failed++;
+      }
+    }
+    assertThat(failed).isPositive();
+  }
+
+  @Test
+  void theMetadataOfAFileWithCorruptReceiptsSurvivesItsRemoval() throws IOException {
+    var file = writeMetadataAndReceipts();
+    damage(file, Damage.FLIPPED_DATA);
+
+    assertReceiptsAreRightOrUnreadable();
+    opened.files().verifySuspects();
+    assertThat(opened.files().corrupt()).containsExactly(file);
+    assertThat(opened.files().tryRemove(file)).isFalse();
+
+    reopen(false);
+    assertOnlyTheCurrentMetadataIsLeft();
+  }
+
+  @Test
+  void corruptMetadataIsFatalAlsoInAFileWithReceipts() throws IOException {
+    var file = writeMetadataAndReceipts();
+    opened.close();
+    var bytes = Files.readAllBytes(directory.resolve(file.name()));
+    bytes[20] ^= 1;
+    Files.write(directory.resolve(file.name()), bytes);
+    open(true);
+
+    assertThatThrownBy(() -> opened.files().verify(file.name()))
+        .hasMessageContaining(file.name() + " holds the store's metadata and is corrupt");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void compactedReceiptsHaveFilesOfTheirOwnThatMayHaveAnyDamage(Damage damage) throws IOException {
+    writeMetadataAndReceipts();
+    assertThat(opened.engine().compaction(RAFT, KeyRange.ALL, Compaction.Options.DEFAULT).run())
+        .isTrue();
+    var file = opened.files().all().getLast();
+    damage(file, damage);
+
+    assertReceiptsAreRightOrUnreadable();
+    opened.files().verifySuspects();
+    assertThat(opened.files().corrupt()).containsExactly(file);
+
+    reopen(false);
+    assertOnlyTheCurrentMetadataIsLeft();
   }
 
   /// Padding with edits that change nothing moves the removal across a block boundary.

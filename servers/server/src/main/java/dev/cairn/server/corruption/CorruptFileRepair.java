@@ -1,17 +1,21 @@
 package dev.cairn.server.corruption;
 
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
+import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.rocks.DataFile;
 import dev.cairn.engine.rocks.DataFiles;
 import dev.cairn.store.Store;
 import dev.cairn.store.region.DataKeys;
 import dev.cairn.store.region.LocalStateStorage;
+import dev.cairn.store.region.StoredReceipts;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -52,7 +56,20 @@ public final class CorruptFileRepair implements AutoCloseable {
   public static boolean isInUse(Reads engine, DataFile file) {
     return LocalStateStorage.allPeers(engine).stream()
         .anyMatch(peer ->
-            !peer.isTombstone() && DataKeys.encode(peer.region().range()).overlaps(file.range()));
+            !peer.isTombstone()
+                && DataKeys.encode(peer.region().range()).overlaps(dataRange(file)));
+  }
+
+  /// The data ranges of the corrupt files, for [dev.cairn.store.corruption.DamagedRegions].
+  public static List<KeyRange> damagedRanges(DataFiles files) {
+    return files.corrupt().stream().map(CorruptFileRepair::dataRange).toList();
+  }
+
+  /// The engine keys of the data whose Regions depend on the file.
+  private static KeyRange dataRange(DataFile file) {
+    return file.family() == ColumnFamily.RAFT
+        ? DataKeys.encode(StoredReceipts.anchorsIn(file.range()))
+        : file.range();
   }
 
   private void step() {
@@ -68,14 +85,14 @@ public final class CorruptFileRepair implements AutoCloseable {
   }
 
   private void publish() {
-    store.corruption().setFileRanges(files.corrupt().stream().map(DataFile::range).toList());
+    store.corruption().setFileRanges(damagedRanges(files));
   }
 
   private void removeIfUnused(DataFile file) {
     store
         .corruption()
         .runIfUnused(
-            file.range(),
+            dataRange(file),
             () -> {
               if (!files.tryRemove(file)) {
                 throw new ReopenRequiredException(file.name());

@@ -2,13 +2,14 @@ package dev.cairn.store.region;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.ColumnFamily;
 import java.util.Arrays;
 
 /// Maps client keys to engine keys by adding the prefix `z`, so that they can share column families
 /// with local keys.
 public final class DataKeys {
   /// The prefix of every data key.
-  public static final byte PREFIX = 'z';
+  public static final byte PREFIX = ColumnFamily.DATA_PREFIX;
 
   private static final Key END = Key.of(new byte[] {PREFIX + 1});
 

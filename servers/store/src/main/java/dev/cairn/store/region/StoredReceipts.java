@@ -2,7 +2,9 @@ package dev.cairn.store.region;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.WriteBatch;
@@ -11,6 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Writes and expires the [Receipt]s of a store. New ones go to the current slot. A rotation clears
 /// the other slot and makes it the current one, so expiry does not depend on the wall clock.
@@ -37,6 +41,33 @@ public final class StoredReceipts {
     return DataKeys.encode(Receipt.inSlot(slot, region));
   }
 
+  /// A range of client keys that contains the anchors of all receipts in a range of engine keys,
+  /// such as that of a file.
+  public static KeyRange anchorsIn(KeyRange stored) {
+    var slots =
+        IntStream.range(0, Receipt.SLOTS)
+            .mapToObj(slot -> range(slot, KeyRange.ALL))
+            .filter(stored::overlaps)
+            .toList();
+    if (slots.size() != 1) {
+      return KeyRange.ALL;
+    }
+    var first = anchorOf(stored.start(), slots.getFirst());
+    var last = anchorOf(stored.end(), slots.getFirst());
+    return new KeyRange(first == null ? Key.EMPTY : first, last == null ? Key.EMPTY : last.next());
+  }
+
+  /// Null unless `bound` lies in the slot and has an anchor.
+  private static @Nullable Key anchorOf(Key bound, KeyRange slot) {
+    if (!slot.contains(bound) || bound.length() < PREFIX_BYTES) {
+      return null;
+    }
+    byte[] encoded =
+        MemComparable.withoutWhatFollows(
+            Arrays.copyOfRange(bound.bytes(), PREFIX_BYTES, bound.length()));
+    return MemComparable.isEncoded(encoded) ? Key.of(MemComparable.decode(encoded)) : null;
+  }
+
   /// Adds the receipts of a snapshot file, whose slots are those of another store.
   public static void install(Engine engine, Path file) {
     int slot = currentSlot(engine);
@@ -56,16 +87,22 @@ public final class StoredReceipts {
 
   /// Call it after each [#ROTATION_INTERVAL] of running. Writes nothing if there are no receipts.
   public static void rotate(Engine engine) {
-    try (var cursor = engine.cursor(ColumnFamily.RAFT, DataKeys.encode(KeyRange.ALL))) {
-      if (!cursor.seekToFirst()) {
-        return;
-      }
+    if (isEmpty(engine)) {
+      return;
     }
     int next = (currentSlot(engine) + 1) % Receipt.SLOTS;
     try (var batch = engine.batch()) {
       batch.deleteRange(ColumnFamily.RAFT, range(next, KeyRange.ALL));
       batch.put(ColumnFamily.RAFT, LocalKeys.RECEIPT_SLOT, new byte[] {(byte) next});
       engine.write(batch);
+    }
+  }
+
+  private static boolean isEmpty(Reads engine) {
+    try (var cursor = engine.cursor(ColumnFamily.RAFT, DataKeys.encode(KeyRange.ALL))) {
+      return !cursor.seekToFirst();
+    } catch (CorruptDataException _) {
+      return false;
     }
   }
 
