@@ -583,13 +583,16 @@ final class RolesIT extends RefusalCases {
         assertThat(etcdReads(name, forwarded, range)).as(range).containsOnly("OK");
       }
     }
-    assertThat(etcdReads("monitor", forwarded, "\0 \0"))
-        .allMatch(result -> result.contains(DENIED));
     var pd = forwarded ? cluster.follower() : cluster.leader();
     var audited = auditLine("monitor", "etcdserverpb.KV/Range", "denied");
+    // Repeated, because other tests may have used up this minute's audit lines for denials.
     await()
-        .atMost(RolesCluster.TIMEOUT)
-        .until(() -> cluster.auditLines(pd).stream().anyMatch(line -> line.matches(audited)));
+        .atMost(RolesCluster.TIMEOUT.multipliedBy(2))
+        .untilAsserted(() -> {
+          assertThat(etcdReads("monitor", forwarded, "\0 \0"))
+              .allMatch(result -> result.contains(DENIED));
+          assertThat(cluster.auditLines(pd)).anyMatch(line -> line.matches(audited));
+        });
   }
 
   /// The outcomes of reading a range with both protocols. A space separates its key and its end.
