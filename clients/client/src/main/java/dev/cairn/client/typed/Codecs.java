@@ -74,6 +74,9 @@ public final class Codecs {
   }
 
   /// The fields of a record as JSON. Unknown fields are skipped, and missing ones are null or zero.
+  ///
+  /// A number that is declared as `Object` or `Number` keeps its exact value. An integer is read as
+  /// a `Long` or `BigInteger`, and any other as a `Double` or `BigDecimal`.
   public static <T> Codec<T> json(Class<T> type) {
     return new JsonCodec<>(type);
   }

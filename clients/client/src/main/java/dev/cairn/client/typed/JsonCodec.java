@@ -73,7 +73,7 @@ final class JsonCodec<T> implements Codec<T> {
 
   @SuppressWarnings("JavaUtilDate") // Gson's own format drops the milliseconds and the zone
   private static Gson gson() {
-    return new GsonBuilder()
+    return JsonNumbers.keepExact(new GsonBuilder())
         .setStrictness(Strictness.STRICT)
         .enableComplexMapKeySerialization()
         .serializeNulls()
