@@ -98,7 +98,9 @@ public final class KvTransaction extends KvReader implements AutoCloseable {
 
   private void write(ByteString key, @Nullable ByteString value) {
     checkUsable();
-    if (isPessimistic && !hasScanned && !ownValues.containsKey(key)) {
+    // The first lock is on the primary key, which cannot be empty. The commit checks such a write.
+    boolean canLock = !key.isEmpty() || !ownValues.isEmpty();
+    if (isPessimistic && canLock && !hasScanned && !ownValues.containsKey(key)) {
       var unused = getForUpdate(key);
     }
     ownValues.put(key, Optional.ofNullable(value));

@@ -66,7 +66,7 @@ final class PessimisticLocker {
 
   /// Returns the latest values of the keys that exist, or throws [CairnException].
   Map<ByteString, ByteString> lock(List<ByteString> keys, CallDeadline deadline) {
-    var primaryKey = primary == null ? keys.get(0) : primary;
+    var primaryKey = primary == null ? PrimaryKeys.choose(keys) : primary;
     primary = primaryKey;
     requested.addAll(keys);
     var values = new ConcurrentHashMap<ByteString, ByteString>();

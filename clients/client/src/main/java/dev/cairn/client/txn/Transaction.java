@@ -214,6 +214,8 @@ public final class Transaction {
     Committer committer;
     try {
       if (startedAtCommit && isSmall()) {
+        // Fail on this thread, not on the one that receives the timestamp.
+        var unused = PrimaryKeys.choose(writeBuffer.keySet());
         committer =
             Committer.beginAndPrewrite(
                 sender, writeBuffer.keySet(), startTs -> committer(begin(startTs), true), deadline);
@@ -285,7 +287,12 @@ public final class Transaction {
     var primary = locks.primary();
     if (primary == null) {
       return new CommitPlan(
-          startTs, startedAtCommit, writeBuffer, writeBuffer.firstKey(), Set.of(), 0);
+          startTs,
+          startedAtCommit,
+          writeBuffer,
+          PrimaryKeys.choose(writeBuffer.keySet()),
+          Set.of(),
+          0);
     }
     var mutations = new TreeMap<>(writeBuffer);
     // Keys that were only locked stay locked until the commit.
