@@ -1,14 +1,19 @@
 package dev.cairn.server.quota;
 
 import com.google.protobuf.Message;
+import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import kvproto.cairnpb.Tenant;
 import kvproto.cairnpb.TenantUsage;
+import kvproto.kvrpcpb.PrewriteRequest;
+import org.jspecify.annotations.Nullable;
 
 /// The token bucket of one tenant on this store. A request may run once the balance is not
-/// negative, whatever it costs, and later ones wait for its debt. Thread-safe.
+/// negative, whatever it costs, and later ones wait for its debt or use a [Reserve]. Thread-safe.
 final class TenantBucket {
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -26,12 +31,21 @@ final class TenantBucket {
   /// The weight of the latest response in the moving average of their costs.
   private static final double SMOOTHING = 0.25;
 
+  /// The debt up to which a request passes at once if its transaction holds locks, which may block
+  /// other tenants.
+  private static final long SETTLING_NANOS_MAX = 60_000_000_000L;
+
+  /// How a request can pass this bucket.
+  ///
+  /// @param reserve the reserve that spares it the wait
+  record Admission(TenantBucket bucket, long waitNanos, @Nullable Reserve reserve) {}
+
   private final Tenant tenant;
+  private final TokenBucket tokens;
+  private final Map<Reserve, TokenBucket> reserves = new EnumMap<>(Reserve.class);
+  private final PrewritingTransactions transactions = new PrewritingTransactions();
   private final Map<String, Double> usualResponseUnits = new HashMap<>();
   private long rejectedNanos;
-  private double rate;
-  private double balance;
-  private long refilledNanos;
 
   private double total;
   private double reportedTotal;
@@ -40,9 +54,11 @@ final class TenantBucket {
 
   TenantBucket(Tenant tenant, double rate, long nowNanos) {
     this.tenant = tenant;
-    this.rate = rate;
-    this.balance = rate * BURST_SECONDS;
-    this.refilledNanos = nowNanos;
+    this.tokens = new TokenBucket(rate, BURST_SECONDS, nowNanos);
+    for (var reserve : Reserve.values()) {
+      reserves.put(
+          reserve, new TokenBucket(rate * reserve.partOfRate, reserve.burstSeconds, nowNanos));
+    }
     this.reportedNanos = nowNanos;
     this.rejectedNanos = nowNanos - WAIT_NANOS_MAX;
   }
@@ -60,15 +76,37 @@ final class TenantBucket {
   }
 
   synchronized void setRate(double unitsPerSecond, long nowNanos) {
-    refill(nowNanos);
-    rate = unitsPerSecond;
+    tokens.setRate(unitsPerSecond, nowNanos);
+    reserves.forEach(
+        (reserve, bucket) -> bucket.setRate(unitsPerSecond * reserve.partOfRate, nowNanos));
   }
 
-  /// How long a request that arrives now has to wait.
-  synchronized long waitNanos(long nowNanos) {
-    refill(nowNanos);
-    wasThrottled |= balance < 0;
-    return (long) (Math.max(0, -balance) / rate * NANOS_PER_SECOND);
+  /// How a request that arrives now can pass.
+  synchronized Admission admission(Message request, long nowNanos) {
+    wasThrottled |= tokens.isInDebt(nowNanos);
+    long debtNanos = tokens.debtNanos(nowNanos);
+    if (debtNanos == 0 || (debtNanos <= SETTLING_NANOS_MAX && holdsLocks(request, nowNanos))) {
+      return new Admission(this, 0, null);
+    }
+    var reserve = Reserve.of(request);
+    return reserve == null || tokensOf(reserve).isInDebt(nowNanos)
+        ? new Admission(this, debtNanos, null)
+        : new Admission(this, 0, reserve);
+  }
+
+  private boolean holdsLocks(Message request, long nowNanos) {
+    return request instanceof PrewriteRequest prewrite
+        ? transactions.isOverdue(prewrite, nowNanos)
+        : RequestUnits.settlesLocks(request);
+  }
+
+  private TokenBucket tokensOf(Reserve reserve) {
+    return Objects.requireNonNull(reserves.get(reserve));
+  }
+
+  /// Notes what became of a prewrite.
+  synchronized void onPrewrite(PrewriteRequest request, boolean isAdmitted, long nowNanos) {
+    transactions.record(request, isAdmitted, nowNanos);
   }
 
   /// Whether a request may wait this long. If not, the caller must reject it.
@@ -83,26 +121,28 @@ final class TenantBucket {
 
   /// Charges a request, and returns what must be given its response. The method's usual cost is
   /// taken in advance, or many large scans could start before the first is paid.
-  synchronized Consumer<Message> charge(String method, double units, long nowNanos) {
-    refill(nowNanos);
+  synchronized Consumer<Message> charge(
+      String method, double units, @Nullable Reserve reserve, long nowNanos) {
+    var payers = reserve == null ? List.of(tokens) : List.of(tokens, tokensOf(reserve));
     double advance = usualResponseUnits.getOrDefault(method, 0.0);
-    balance -= units + advance;
+    payers.forEach(payer -> payer.take(units + advance, nowNanos));
 
     return response -> {
       if (RequestUnits.isRedirect(response)) {
-        refund(units + advance);
+        refund(payers, units + advance);
       } else {
-        settle(method, units, advance, RequestUnits.ofResponse(response));
+        settle(payers, method, units, advance, RequestUnits.ofResponse(response));
       }
     };
   }
 
-  private synchronized void refund(double units) {
-    balance += units;
+  private synchronized void refund(List<TokenBucket> payers, double units) {
+    payers.forEach(payer -> payer.giveBack(units));
   }
 
-  private synchronized void settle(String method, double units, double advance, double actual) {
-    balance += advance - actual;
+  private synchronized void settle(
+      List<TokenBucket> payers, String method, double units, double advance, double actual) {
+    refund(payers, advance - actual);
     total += units + actual;
     usualResponseUnits.merge(
         method, actual, (usual, latest) -> usual + SMOOTHING * (latest - usual));
@@ -114,23 +154,16 @@ final class TenantBucket {
 
   /// The use since the previous call.
   synchronized TenantUsage takeUsage(long nowNanos) {
-    refill(nowNanos);
     var usage =
         TenantUsage.newBuilder()
             .setTenant(tenant)
             .setUnitsPerSecond(
                 (total - reportedTotal) * NANOS_PER_SECOND / Math.max(1, nowNanos - reportedNanos))
-            .setThrottled(wasThrottled || balance < 0)
+            .setThrottled(wasThrottled || tokens.isInDebt(nowNanos))
             .build();
     reportedTotal = total;
     reportedNanos = nowNanos;
     wasThrottled = false;
     return usage;
-  }
-
-  private void refill(long nowNanos) {
-    long elapsed = Math.max(0, nowNanos - refilledNanos);
-    balance = Math.min(rate * BURST_SECONDS, balance + rate * elapsed / NANOS_PER_SECOND);
-    refilledNanos += elapsed;
   }
 }

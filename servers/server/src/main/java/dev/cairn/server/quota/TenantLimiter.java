@@ -21,14 +21,12 @@ import java.util.function.Supplier;
 import kvproto.cairnpb.Tenant;
 import kvproto.cairnpb.TenantShare;
 import kvproto.cairnpb.TenantUsage;
+import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.RawCoprocessorRequest;
 
 /// Charges reads and writes to the quotas of their caller, keyspace and function. A request beyond
 /// a quota waits for its turn, or gets ServerIsBusy if that is too far off. Thread-safe.
 public final class TenantLimiter {
-  /// The debt up to which a request that settles locks passes at once.
-  private static final long SETTLING_NANOS_MAX = 60_000_000_000L;
-
   private static final long BACKOFF_MILLIS_MAX = 2_000;
 
   private final Dependencies dependencies;
@@ -81,21 +79,26 @@ public final class TenantLimiter {
 
   /// Call it on the request's event loop.
   public void admit(Rpc<?, ?, ?> rpc, Message request, Limited limited) {
-    var charged = bucketsOf(rpc, request);
     long now = dependencies.clock.monotonicNanos();
-    long waitNanos = RequestUnits.settlesLocks(request) ? SETTLING_NANOS_MAX : 0;
+    var charged = bucketsOf(rpc, request);
+    var admissions = charged.stream().map(bucket -> bucket.admission(request, now)).toList();
+    long waitNanos = 0;
     TenantBucket tightest = null;
-    for (var bucket : charged) {
-      long nanos = bucket.waitNanos(now);
-      if (nanos > waitNanos) {
-        waitNanos = nanos;
-        tightest = bucket;
+    for (var admission : admissions) {
+      if (admission.waitNanos() > waitNanos) {
+        waitNanos = admission.waitNanos();
+        tightest = admission.bucket();
       }
     }
     var wait = Duration.ofNanos(waitNanos);
     long bytes = (long) request.getSerializedSize() + MemoryQuota.OVERHEAD_BYTES;
-    if (tightest != null
-        && (!tightest.allowsWait(waitNanos, now) || !dependencies.waiting.tryAcquire(bytes))) {
+    boolean isAdmitted =
+        tightest == null
+            || (tightest.allowsWait(waitNanos, now) && dependencies.waiting.tryAcquire(bytes));
+    if (request instanceof PrewriteRequest prewrite) {
+      charged.forEach(bucket -> bucket.onPrewrite(prewrite, isAdmitted, now));
+    }
+    if (tightest != null && !isAdmitted) {
       throttled.labelValues(tightest.label(), "rejected").inc();
       limited.reject(
           new RegionError.ServerBusy(
@@ -105,7 +108,9 @@ public final class TenantLimiter {
     }
     double units = RequestUnits.ofRequest(rpc.kind(), request);
     var unsettled =
-        charged.stream().map(bucket -> bucket.charge(rpc.method().getName(), units, now)).toList();
+        admissions.stream()
+            .map(each -> each.bucket().charge(rpc.method().getName(), units, each.reserve(), now))
+            .toList();
     Consumer<Message> onResponse = response -> unsettled.forEach(settle -> settle.accept(response));
     if (tightest == null) {
       limited.run(onResponse);

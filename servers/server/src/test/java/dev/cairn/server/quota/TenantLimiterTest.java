@@ -18,10 +18,20 @@ import kvproto.cairnpb.Tenant;
 import kvproto.cairnpb.TenantShare;
 import kvproto.kvrpcpb.CommitRequest;
 import kvproto.kvrpcpb.CommitResponse;
+import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.GetRequest;
+import kvproto.kvrpcpb.GetResponse;
+import kvproto.kvrpcpb.Mutation;
+import kvproto.kvrpcpb.PrewriteRequest;
+import kvproto.kvrpcpb.PrewriteResponse;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawGetResponse;
 import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawPutResponse;
+import kvproto.kvrpcpb.RawScanRequest;
+import kvproto.kvrpcpb.RawScanResponse;
+import kvproto.kvrpcpb.TxnHeartBeatRequest;
+import kvproto.kvrpcpb.TxnHeartBeatResponse;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +39,10 @@ final class TenantLimiterTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("r\0\0\7key");
   private static final Message PUT =
       RawPutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFrom(new byte[1012])).build();
+
+  private static final ByteString TXN_KEY = ByteString.copyFromUtf8("x\0\0\7key");
+  private static final Context RENEWAL =
+      Context.newBuilder().setRequestSource("cairn_lease_renewal").build();
 
   private final ManualClock clock = new ManualClock();
   private final List<Runnable> delayed = new ArrayList<>();
@@ -88,7 +102,9 @@ final class TenantLimiterTest {
     send(
         get.build(),
         RawGetResponse.newBuilder().setValue(ByteString.copyFrom(new byte[20 << 20])).build());
-    send(get.build(), RawGetResponse.getDefaultInstance());
+    send(
+        RawScanRequest.newBuilder().setStartKey(KEY).setEndKey(KEY).setLimit(256).build(),
+        RawScanResponse.getDefaultInstance());
     assertThat(rejected).isOne();
 
     send(CommitRequest.newBuilder().addKeys(KEY).build(), CommitResponse.getDefaultInstance());
@@ -108,6 +124,99 @@ final class TenantLimiterTest {
     }
 
     assertThat(served + delayed.size()).isEqualTo(3);
+  }
+
+  private static PrewriteRequest.Builder prewrite(long startTs, int kibibytes) {
+    return PrewriteRequest.newBuilder()
+        .setStartVersion(startTs)
+        .setPrimaryLock(TXN_KEY)
+        .addMutations(
+            Mutation.newBuilder()
+                .setKey(TXN_KEY)
+                .setValue(ByteString.copyFrom(new byte[kibibytes << 10])));
+  }
+
+  private boolean isAdmitted(Message request, Message response) {
+    int before = rejected;
+    send(request, response);
+    return rejected == before;
+  }
+
+  private boolean isAdmitted(PrewriteRequest.Builder prewrite) {
+    return isAdmitted(prewrite.build(), PrewriteResponse.getDefaultInstance());
+  }
+
+  private boolean isGetAdmitted(Context context) {
+    return isAdmitted(
+        GetRequest.newBuilder().setContext(context).setKey(TXN_KEY).build(),
+        GetResponse.getDefaultInstance());
+  }
+
+  private void oweSeconds(int seconds) {
+    assertThat(isAdmitted(prewrite(1, 200 * (seconds + 1)))).isTrue();
+  }
+
+  @Test
+  void smallRequestsPassALargeDebt() {
+    oweSeconds(70);
+
+    assertThat(isGetAdmitted(Context.getDefaultInstance())).isTrue();
+    assertThat(isAdmitted(prewrite(2, 1))).isTrue();
+    assertThat(isAdmitted(prewrite(3, 9))).isFalse();
+    assertThat(isAdmitted(prewrite(3, 9).setContext(RENEWAL))).isFalse();
+  }
+
+  @Test
+  void renewalsAndHeartbeatsPassALargeDebtAndAFloodOfSmallRequests() {
+    oweSeconds(70);
+    var heartbeat = TxnHeartBeatRequest.newBuilder().setPrimaryLock(TXN_KEY).build();
+    for (int second = 0; second < 120; second++) {
+      clock.advance(Duration.ofSeconds(1));
+      int before = rejected;
+      for (int i = 0; i < 200; i++) {
+        send(PUT, RawPutResponse.getDefaultInstance());
+      }
+      assertThat(rejected).isGreaterThan(before);
+
+      assertThat(isGetAdmitted(RENEWAL)).isTrue();
+      assertThat(isAdmitted(prewrite(2 + second, 0).setContext(RENEWAL))).isTrue();
+      assertThat(isAdmitted(heartbeat, TxnHeartBeatResponse.getDefaultInstance())).isTrue();
+    }
+  }
+
+  @Test
+  void claimingBothReservesGetsNoMoreThanTheQuota() {
+    var claimed = prewrite(1, 1).setTryOnePc(true).setContext(RENEWAL).build();
+    for (int i = 0; i < 20_000; i++) {
+      clock.advance(Duration.ofMillis(5));
+      send(claimed, PrewriteResponse.getDefaultInstance());
+      send(PUT, RawPutResponse.getDefaultInstance());
+    }
+
+    assertThat(served + delayed.size()).as("writes of two units in 100 s").isBetween(9_500, 10_200);
+  }
+
+  @Test
+  void aPartlyAdmittedTransactionIsThrottledOnlyUntilClientsWouldGiveUp() {
+    oweSeconds(30);
+    assertThat(isAdmitted(prewrite(2, 200))).isFalse();
+    clock.advance(Duration.ofSeconds(14));
+    assertThat(isAdmitted(prewrite(1, 200))).isFalse();
+
+    clock.advance(Duration.ofSeconds(1));
+    assertThat(isAdmitted(prewrite(1, 200))).isTrue();
+    assertThat(isAdmitted(prewrite(2, 200))).as("a transaction without locks").isFalse();
+  }
+
+  @Test
+  void anEndlessTransactionGetsOnlyAMinuteOfTheQuotaInAdvance() {
+    var tenSeconds = prewrite(1, 2_000);
+    for (int second = 0; second < 1_000; second++) {
+      clock.advance(Duration.ofSeconds(1));
+      var _ = isAdmitted(tenSeconds);
+    }
+
+    assertThat(served + delayed.size()).isBetween(100, 107);
   }
 
   /// Otherwise followers claim shares of the quota, which the leader then lacks.
