@@ -41,7 +41,7 @@ final class FakeCluster implements AfterEachCallback {
     pd.setStore(1, storeServer.address());
   }
 
-  private static kvproto.pdpb.Region region(long id, String start, String end) {
+  static kvproto.pdpb.Region region(long id, String start, String end) {
     var peer = Peer.newBuilder().setId(10 + id).setStoreId(1);
     var region =
         Region.newBuilder()

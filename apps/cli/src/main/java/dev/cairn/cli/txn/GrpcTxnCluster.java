@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import kvproto.metapb.Peer;
@@ -75,6 +76,11 @@ public final class GrpcTxnCluster implements TxnCluster, AutoCloseable {
   @Override
   public void later(Runnable task) {
     delegate.later(task);
+  }
+
+  @Override
+  public void repeat(Duration delay, BooleanSupplier isNeeded, Runnable task) {
+    delegate.repeat(delay, isNeeded, task);
   }
 
   @Override

@@ -58,10 +58,8 @@ public final class AsyncCalls implements CallRunner, AutoCloseable {
   }
 
   @Override
-  public void checkOpen() {
-    if (closed.get()) {
-      throw new IllegalStateException("the client is closed");
-    }
+  public boolean isClosed() {
+    return closed.get();
   }
 
   /// Starts a non-blocking call. `start` must not throw.

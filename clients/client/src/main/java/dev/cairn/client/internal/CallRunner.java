@@ -10,7 +10,9 @@ public interface CallRunner {
   CallRunner INLINE =
       new CallRunner() {
         @Override
-        public void checkOpen() {}
+        public boolean isClosed() {
+          return false;
+        }
 
         @Override
         public <T> CompletableFuture<T> submit(Supplier<T> call) {
@@ -18,8 +20,15 @@ public interface CallRunner {
         }
       };
 
+  /// Whether the client is closed.
+  boolean isClosed();
+
   /// Throws [IllegalStateException] if the client is closed.
-  void checkOpen();
+  default void checkOpen() {
+    if (isClosed()) {
+      throw new IllegalStateException("the client is closed");
+    }
+  }
 
   /// Runs a blocking call on another thread.
   <T> CompletableFuture<T> submit(Supplier<T> call);

@@ -22,7 +22,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,6 +33,8 @@ import kvproto.metapb.Peer;
 /// Runs transactions on a [ClusterConnection]. Thread-safe; close it before its connection.
 
 public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
+  private static final Duration THREAD_RETRY_DELAY = Duration.ofMillis(100);
+
   private final ClusterConnection cluster;
   private final Supplier<CompletableFuture<Long>> safePoint;
   private final TaskThreads threads = new TaskThreads();
@@ -171,21 +175,44 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
 
   @Override
   public void later(Runnable task) {
-    threads.runInBackground(task);
+    threads.runCleanup(task);
   }
 
   @Override
   public void later(Duration delay, Runnable task) {
+    laterIf(delay, () -> true, task);
+  }
+
+  /// Holds no thread between the runs.
+  @Override
+  public void repeat(Duration delay, BooleanSupplier isNeeded, Runnable task) {
+    laterIf(
+        delay,
+        isNeeded,
+        () -> {
+          task.run();
+          repeat(delay, isNeeded, task);
+        });
+  }
+
+  private void laterIf(Duration delay, BooleanSupplier isNeeded, Runnable task) {
     var unused =
         cluster
             .timers()
             .after(delay)
             .thenRun(() -> {
               // A dropped timer would end a chain of renewals.
-              if (!threads.runInBackground(task)) {
-                later(Duration.ofMillis(100), task);
+              if (isNeeded.getAsBoolean() && !threads.tryRunRenewal(task)) {
+                laterIf(THREAD_RETRY_DELAY, isNeeded, task);
               }
             });
+  }
+
+  /// Uses the JDK's timer thread, which outlives the client and waits for no event loop.
+  @Override
+  public void callBackLater(Duration delay, Runnable task) {
+    CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, threads::runCallback)
+        .execute(task);
   }
 
   /// Waits up to five seconds for background commits and rollbacks.

@@ -35,6 +35,11 @@ public record TxnContext(
         client, cluster, router, KeyCodec.TXN, config.timeout(), CallRunner.INLINE);
   }
 
+  /// A copy for the transactions that renew leases; see [TxnClient#forRenewals].
+  public TxnContext forRenewals() {
+    return new TxnContext(client.forRenewals(), cluster, router, codec, timeout, calls);
+  }
+
   /// Runs a blocking call of the public API and records it in the metrics.
   public <T> T call(String operation, Supplier<T> call) {
     calls.checkOpen();

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,9 @@ public final class Lease implements AutoCloseable {
 
   private static final Duration RELEASE_DELAY = Duration.ofMillis(20);
 
+  /// The final value of `expiresNanos`.
+  private static final long ENDED = Long.MIN_VALUE;
+
   private final Transactions transactions;
   private final StoredLock lock;
   private final long token;
@@ -33,8 +37,12 @@ public final class Lease implements AutoCloseable {
   private final CompletableFuture<Lease> ended = new CompletableFuture<>();
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final Set<KvTransaction> guarded = ConcurrentHashMap.newKeySet();
-  private long expiresNanos;
-  private boolean hasEnded;
+  private final AtomicBoolean isNotifying = new AtomicBoolean();
+
+  /// No monitor guards it, because a renewal could queue there behind a virtual thread that has no
+  /// carrier.
+  private final AtomicLong expiresNanos;
+
   private volatile boolean hasNotified;
 
   /// @param startNanos a time before the acquiring transaction began
@@ -43,9 +51,9 @@ public final class Lease implements AutoCloseable {
     this.lock = lock;
     this.token = token;
     this.length = length;
-    this.expiresNanos = startNanos + length.toNanos();
+    this.expiresNanos = new AtomicLong(startNanos + length.toNanos());
     this.renewal =
-        new RepeatedTask(
+        RepeatedTask.renewal(
             transactions.context(), "renewing " + lock, length.dividedBy(4), this::renew);
   }
 
@@ -64,7 +72,8 @@ public final class Lease implements AutoCloseable {
     return !remaining().isZero();
   }
 
-  /// Completes with this lease when it is lost or closed.
+  /// Completes with this lease when it is lost or closed. It does so also while the application
+  /// keeps all virtual threads busy, and after the client has been closed.
   public CompletableFuture<Lease> whenEnded() {
     return ended.copy();
   }
@@ -133,14 +142,15 @@ public final class Lease implements AutoCloseable {
     if (isHeld() && lock.renew(token, length)) {
       extendFrom(startNanos);
     } else {
-      end();
+      expiresNanos.set(ENDED);
+      renewal.stop();
+      transactions.context().cluster().callBackLater(Duration.ZERO, this::end);
     }
   }
 
-  private synchronized void extendFrom(long startNanos) {
-    if (isHeld()) {
-      expiresNanos = startNanos + length.toNanos();
-    }
+  private void extendFrom(long startNanos) {
+    expiresNanos.updateAndGet(
+        expires -> isOver(expires, nowNanos()) ? ENDED : startNanos + length.toNanos());
   }
 
   /// Has its own timer, since a renewal can wait for longer than the lease lasts.
@@ -149,16 +159,14 @@ public final class Lease implements AutoCloseable {
     if (remaining.isZero()) {
       end();
     } else {
-      transactions.context().cluster().later(remaining, this::endOnExpiry);
+      transactions.context().cluster().callBackLater(remaining, this::endOnExpiry);
     }
   }
 
   private void end() {
-    synchronized (this) {
-      if (hasEnded) {
-        return;
-      }
-      hasEnded = true;
+    expiresNanos.set(ENDED);
+    if (isNotifying.getAndSet(true)) {
+      return;
     }
     renewal.stop();
     ended.complete(this);
@@ -170,8 +178,15 @@ public final class Lease implements AutoCloseable {
     return hasNotified;
   }
 
-  private synchronized Duration remaining() {
-    return Duration.ofNanos(hasEnded ? 0 : Math.max(0, expiresNanos - nowNanos()));
+  /// Records an expiry, so that a renewal in progress cannot undo it.
+  private Duration remaining() {
+    long now = nowNanos();
+    long expires = expiresNanos.updateAndGet(current -> isOver(current, now) ? ENDED : current);
+    return expires == ENDED ? Duration.ZERO : Duration.ofNanos(expires - now);
+  }
+
+  private static boolean isOver(long expires, long now) {
+    return expires == ENDED || expires - now <= 0;
   }
 
   private long nowNanos() {

@@ -92,8 +92,8 @@ public final class Locks {
 
   /// Competes for a lock in the background, and again whenever it is lost.
   ///
-  /// @param onElected runs on a thread of the client for each new lease. If it throws, the lease is
-  ///   closed. It may block, but no new lease is acquired until it returns.
+  /// @param onElected runs on a platform thread of the client for each new lease. If it throws, the
+  ///   lease is closed. It may block or compute, but no new lease is acquired until it returns.
   public Election elect(String name, Consumer<Lease> onElected) {
     var election =
         new Election(

@@ -71,13 +71,14 @@ final class StoredLock {
 
   /// Returns false if the lock has another owner, or none.
   boolean renew(long token, Duration lease) {
-    return transactions.transact(txn -> {
-      boolean isOwner = isOwner(txn, token);
-      if (isOwner) {
-        extend(txn, token, lease);
-      }
-      return isOwner;
-    });
+    return new Transactions(transactions.context().forRenewals())
+        .transact(txn -> {
+          boolean isOwner = isOwner(txn, token);
+          if (isOwner) {
+            extend(txn, token, lease);
+          }
+          return isOwner;
+        });
   }
 
   /// If this returns true, `txn` can commit only before the next change of the owner.

@@ -19,6 +19,7 @@ import dev.cairn.net.channel.Backoff;
 import io.opentelemetry.api.trace.Tracer;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import kvproto.kvrpcpb.Context;
 
@@ -31,12 +32,29 @@ final class RegionRequestSender {
   private final Router router;
   private final KeyCodec codec;
   private final Tracer tracer;
+  private final String requestSource;
 
   RegionRequestSender(TxnCluster cluster, Router router, KeyCodec codec, Tracer tracer) {
+    this(cluster, router, codec, tracer, "");
+  }
+
+  private RegionRequestSender(
+      TxnCluster cluster, Router router, KeyCodec codec, Tracer tracer, String requestSource) {
     this.cluster = cluster;
     this.router = router;
     this.codec = codec;
     this.tracer = tracer;
+    this.requestSource = requestSource;
+  }
+
+  /// A copy whose requests have this `request_source`.
+  RegionRequestSender withRequestSource(String source) {
+    return new RegionRequestSender(cluster, router, codec, tracer, source);
+  }
+
+  /// The context of a request to `target`.
+  Context.Builder context(Target target) {
+    return target.context(codec).setRequestSource(requestSource);
   }
 
   TxnCluster cluster() {
@@ -67,10 +85,6 @@ final class RegionRequestSender {
   /// Monotonic time.
   long nanos() {
     return router.clock().monotonicNanos();
-  }
-
-  void sleep(Duration time) {
-    cluster.pause(time);
   }
 
   Backoff backoff() {
@@ -170,7 +184,7 @@ final class RegionRequestSender {
     var target = router.replica(location, mode, deadline);
     Reply<R> reply;
     try (var call = beginSpan(rpc)) {
-      var built = request.apply(call.inject(target.context(codec)));
+      var built = request.apply(call.inject(context(target)));
       reply = cluster.send(target.peer(), rpc, built, attemptTimeout(deadline));
     }
     var attempt = classifyReply(target, rpc, reply, deadline);
@@ -226,9 +240,9 @@ final class RegionRequestSender {
     cluster.later(ignoringFailures(task));
   }
 
-  /// The same after a delay.
-  void runInBackground(Duration delay, Runnable task) {
-    cluster.later(delay, ignoringFailures(task));
+  /// See [TxnCluster#repeat]. A failure does not end the runs, since the cluster may recover.
+  void repeatInBackground(Duration delay, BooleanSupplier isNeeded, Runnable task) {
+    cluster.repeat(delay, isNeeded, ignoringFailures(task));
   }
 
   private static Runnable ignoringFailures(Runnable task) {

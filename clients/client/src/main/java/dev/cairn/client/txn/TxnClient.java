@@ -9,6 +9,7 @@ import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.ScanCursor;
+import dev.cairn.net.txn.RequestSources;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
@@ -56,9 +57,19 @@ public final class TxnClient {
   /// Not a public API. Creates a client that shares `router`. Its keys are wire keys.
   public TxnClient(
       TxnCluster cluster, Router router, KeyCodec codec, TxnConfig config, Tracer tracer) {
+    this(new RegionRequestSender(cluster, router, codec, tracer), config);
+  }
+
+  private TxnClient(RegionRequestSender sender, TxnConfig config) {
     this.config = config;
-    this.sender = new RegionRequestSender(cluster, router, codec, tracer);
+    this.sender = sender;
     this.resolver = new LockResolver(sender);
+  }
+
+  /// Not a public API. A copy whose requests say that they renew a lease, for which stores reserve
+  /// a part of each quota.
+  public TxnClient forRenewals() {
+    return new TxnClient(sender.withRequestSource(RequestSources.LEASE_RENEWAL), config);
   }
 
   /// Begins a transaction, which sees everything committed before its first read.

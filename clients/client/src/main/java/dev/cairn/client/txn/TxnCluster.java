@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -117,11 +118,32 @@ public interface TxnCluster {
   /// Runs a task in the background. It is safe to drop the task.
   void later(Runnable task);
 
-  /// Like [#later(Runnable)], after a delay.
+  /// Runs a task in the background after a delay. Renewals use it, so it should not depend on
+  /// threads that the application can occupy.
   default void later(Duration delay, Runnable task) {
     later(() -> {
       pause(delay);
       task.run();
     });
+  }
+
+  /// Like [#later(Duration, Runnable)], and again with that delay between the runs.
+  ///
+  /// @param isNeeded ends the runs by returning false; may run on any thread and must not block
+  default void repeat(Duration delay, BooleanSupplier isNeeded, Runnable task) {
+    later(
+        delay,
+        () -> {
+          while (isNeeded.getAsBoolean()) {
+            task.run();
+            pause(delay);
+          }
+        });
+  }
+
+  /// Like [#later(Duration, Runnable)], for a task that calls the application. It may compute or
+  /// block without delaying other tasks, and it also runs if the client has been closed.
+  default void callBackLater(Duration delay, Runnable task) {
+    later(delay, task);
   }
 }

@@ -1,7 +1,6 @@
 package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.base.error.CairnException;
 import dev.cairn.client.routing.CallDeadline;
 import java.time.Duration;
 import kvproto.kvrpcpb.TxnHeartBeatRequest;
@@ -40,19 +39,10 @@ final class TxnHeartbeater {
       return;
     }
     isRunning = true;
-    // Most transactions end before the first heartbeat, so no thread waits for it.
-    sender.runInBackground(
+    sender.repeatInBackground(
         lockTtl.dividedBy(3),
-        () -> {
-          while (!ended && sender.nanos() - startNanos < AGE_MAX.toNanos()) {
-            try {
-              heartbeat(primary, sender.deadlineIn(lockTtl));
-            } catch (CairnException unused) {
-              // Keep trying: the cluster may recover before the locks expire.
-            }
-            sender.sleep(lockTtl.dividedBy(3));
-          }
-        });
+        () -> !ended && sender.nanos() - startNanos < AGE_MAX.toNanos(),
+        () -> heartbeat(primary, sender.deadlineIn(lockTtl)));
   }
 
   /// Sends one heartbeat if a third of the TTL has passed since the last.

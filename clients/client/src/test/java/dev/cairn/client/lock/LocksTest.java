@@ -52,6 +52,28 @@ final class LocksTest {
   }
 
   @Test
+  void onlyRenewalsClaimTheReserveOfAQuota() {
+    var lease = ann.tryAcquire("job").orElseThrow();
+    lease.execute(t -> t.put("result", "ann"));
+    assertThat(cluster.requestSources).containsOnly("");
+    cluster.requestSources.clear();
+
+    cluster.pause(LEASE.dividedBy(3));
+    assertThat(cluster.requestSources).hasSize(2).containsOnly("cairn_lease_renewal");
+  }
+
+  @Test
+  void aRenewalThatFindsAnotherOwnerEndsTheLease() {
+    var lease = ann.tryAcquire("job").orElseThrow();
+    txn.execute(t -> t.delete("cairn/lock/lease/job"));
+    assertThat(bob.tryAcquire("job")).isPresent();
+
+    cluster.pause(LEASE.dividedBy(3));
+    assertThat(lease.isHeld()).isFalse();
+    assertThat(lease.whenEnded()).isDone();
+  }
+
+  @Test
   void aTransactionFromBeforeTheLockIsRefused() {
     var early = txn.begin();
     assertThat(early.get("result")).isEmpty();

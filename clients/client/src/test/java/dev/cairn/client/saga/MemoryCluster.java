@@ -63,6 +63,9 @@ public final class MemoryCluster implements TxnCluster {
   /// The keys that gets and scans have returned.
   final List<String> keysRead = new ArrayList<>();
 
+  /// The `request_source` of each get and prewrite.
+  public final List<String> requestSources = new ArrayList<>();
+
   public Transactions client() {
     var random =
         new RandomSource() {
@@ -112,6 +115,11 @@ public final class MemoryCluster implements TxnCluster {
     if (isLost((Message) request)) {
       freeze(timeout);
       return new Reply.Lost<>();
+    }
+    if (request instanceof GetRequest get) {
+      requestSources.add(get.getContext().getRequestSource());
+    } else if (request instanceof PrewriteRequest prewrite) {
+      requestSources.add(prewrite.getContext().getRequestSource());
     }
     Message response =
         switch (request) {

@@ -14,6 +14,12 @@ public interface Loops {
   /// Runs `task` on a new virtual thread. For tasks that mostly wait.
   void spawn(String name, Runnable task);
 
+  /// Runs `task` on a new platform thread. For rare tasks that must make progress while virtual
+  /// threads that compute occupy all carriers.
+  default void spawnOnPlatformThread(String name, Runnable task) {
+    spawn(name, task);
+  }
+
   /// Threads that share one queue.
   interface Pool extends AutoCloseable {
     /// Queues `task`. Returns false if the queue is full or the pool is closed; the caller then

@@ -24,6 +24,13 @@ final class SystemLoops implements Loops {
     VirtualThreads.create(name, task).start();
   }
 
+  @Override
+  public void spawnOnPlatformThread(String name, Runnable task) {
+    var thread = new Thread(task, name);
+    thread.setDaemon(true);
+    thread.start();
+  }
+
   private static final class SystemPool implements Pool {
     private final ThreadPoolExecutor executor;
     private final Consumer<Throwable> onFatal;

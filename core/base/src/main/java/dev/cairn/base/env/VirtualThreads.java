@@ -25,7 +25,8 @@ public final class VirtualThreads {
     return thread;
   }
 
-  static boolean isVirtual(Thread thread) {
+  /// Always false before Java 21.
+  public static boolean isVirtual(Thread thread) {
     try {
       return IS_VIRTUAL != null && Boolean.TRUE.equals(IS_VIRTUAL.invoke(thread));
     } catch (ReflectiveOperationException e) {

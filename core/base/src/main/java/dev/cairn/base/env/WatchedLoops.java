@@ -67,6 +67,11 @@ public final class WatchedLoops implements Loops {
     loops.spawn(name, task);
   }
 
+  @Override
+  public void spawnOnPlatformThread(String name, Runnable task) {
+    loops.spawnOnPlatformThread(name, task);
+  }
+
   private final class WatchedLoop implements Loop {
     private final String name;
     private final Loop loop;

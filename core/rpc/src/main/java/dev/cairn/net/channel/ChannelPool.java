@@ -146,7 +146,7 @@ public final class ChannelPool implements AutoCloseable {
             ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(config.connectTimeout.toMillis()))
         .proxyDetector(proxy == null ? null : through(proxy))
         .directExecutor()
-        .offloadExecutor(task -> loops.spawn("resolve-" + address, task))
+        .offloadExecutor(task -> loops.spawnOnPlatformThread("resolve-" + address, task))
         .disableRetry()
         .disableServiceConfigLookUp()
         .keepAliveTime(config.keepAliveTime.toNanos(), TimeUnit.NANOSECONDS)

@@ -7,6 +7,7 @@ import dev.cairn.client.error.DeadlockException;
 import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
+import dev.cairn.client.internal.TaskThreads;
 import java.util.function.Function;
 
 /// Resolves the undetermined commits of transactions that can read whether they have committed.
@@ -21,7 +22,13 @@ public final class IdempotentCommits {
 
   /// Like [Transactions#transact]. `body` must read a key, and write it unless it shows that the
   /// work is done. Throws [UndeterminedException] only if the cluster stays unavailable.
+  ///
+  /// Its locks are removed promptly, because these transactions write leases.
   public static <T> T transact(Transactions txn, Function<KvTransaction, T> body) {
+    return TaskThreads.withPromptCleanup(() -> transactUntilDetermined(txn, body));
+  }
+
+  private static <T> T transactUntilDetermined(Transactions txn, Function<KvTransaction, T> body) {
     try {
       return txn.transact(body);
     } catch (UndeterminedException undetermined) {

@@ -14,12 +14,14 @@ import java.util.Optional;
 /// with every write of the old owner.
 public final class TxnRunStore implements RunStore {
   private final Transactions txn;
+  private final Transactions renewals;
   private final KeySpace<RunRecord> runs;
   private final KeySpace<RunLease> leases;
 
   /// A store whose keys begin with `prefix`.
   public TxnRunStore(Transactions txn, String prefix) {
     this.txn = txn;
+    this.renewals = new Transactions(txn.context().forRenewals());
     this.runs = KeySpace.runs(prefix);
     this.leases = KeySpace.leases(prefix);
   }
@@ -84,17 +86,17 @@ public final class TxnRunStore implements RunStore {
 
   @Override
   public boolean renew(RunRecord run, long expiresMillis) {
-    return replaceLease(run, new RunLease(run.token(), expiresMillis));
+    return replaceLease(renewals, run, new RunLease(run.token(), expiresMillis));
   }
 
   @Override
   public void release(RunRecord run) {
-    var unused = replaceLease(run, RunLease.RELEASED);
+    var unused = replaceLease(txn, run, RunLease.RELEASED);
   }
 
-  private boolean replaceLease(RunRecord run, RunLease next) {
+  private boolean replaceLease(Transactions transactions, RunRecord run, RunLease next) {
     return IdempotentCommits.transact(
-        txn,
+        transactions,
         transaction -> {
           boolean isOwner =
               leases.get(transaction, run.id()).orElse(RunLease.RELEASED).token() == run.token();
