@@ -12,6 +12,7 @@ public final class ChangeSet {
 
   enum Kind {
     COMMIT,
+    COMMIT_PART,
     PAGE,
     LAST_PAGE
   }
@@ -34,12 +35,15 @@ public final class ChangeSet {
 
   /// Whether it is a page of the snapshot.
   public boolean isSnapshot() {
-    return kind != Kind.COMMIT;
+    return kind == Kind.PAGE || kind == Kind.LAST_PAGE;
   }
 
-  /// A watch from here returns exactly the later sets. Empty before the last page of a snapshot.
+  /// A watch from here returns exactly the later sets. Empty before the last page of a snapshot,
+  /// and before the last part of a commit (see [WatchOptions#withLargeCommitsInParts]).
   public OptionalLong checkpoint() {
-    return kind == Kind.PAGE ? OptionalLong.empty() : OptionalLong.of(timestamp);
+    return kind == Kind.PAGE || kind == Kind.COMMIT_PART
+        ? OptionalLong.empty()
+        : OptionalLong.of(timestamp);
   }
 
   @Override

@@ -5,6 +5,8 @@ import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.feed.FeedReader;
 import dev.cairn.client.feed.FeedTransport;
+import dev.cairn.client.internal.SystemTempFiles;
+import dev.cairn.client.internal.TempFiles;
 import dev.cairn.client.internal.TxnContext;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,14 +34,16 @@ public final class Watch implements Iterator<ChangeSet>, AutoCloseable {
   private static final long PROGRESS_INTERVAL = Timestamps.ofMillis(1_000);
   private static final int PAGE_KEYS = 1_024;
   private static final int PAGE_BYTES = 1 << 20;
+  private static final int PART_BYTES = 4 << 20;
 
   /// How many messages that have already arrived are still handled after a timeout.
   private static final int LATE_MESSAGES_MAX = 256;
 
   private final TxnContext context;
   private final FeedTransport transport;
+  private final TempFiles files;
   private final FeedReader reader;
-  private final boolean reportsProgress;
+  private final WatchOptions options;
   private final WatchPublisher publisher = new WatchPublisher(this);
   private final List<Change> page = new ArrayList<>();
   private @Nullable Iterator<KeyValue> snapshot;
@@ -53,6 +57,16 @@ public final class Watch implements Iterator<ChangeSet>, AutoCloseable {
   /// Not a public API. Applications use [CairnClient#watch(Range, WatchOptions)].
   public Watch(
       Transactions transactions, FeedTransport transport, Range range, WatchOptions options) {
+    this(transactions, transport, new SystemTempFiles(), range, options);
+  }
+
+  /// Not a public API.
+  public Watch(
+      Transactions transactions,
+      FeedTransport transport,
+      TempFiles files,
+      Range range,
+      WatchOptions options) {
     this.context = transactions.context();
     var keys = range.cursor(context.codec(), false);
     if (keys.isDone()) {
@@ -63,8 +77,10 @@ public final class Watch implements Iterator<ChangeSet>, AutoCloseable {
             ? transactions.snapshot()
             : transactions.snapshotAt(options.checkpoint);
     this.transport = transport;
-    this.reader = new FeedReader(context, transport, keys, start.timestamp(), options.bufferBytes);
-    this.reportsProgress = options.reportsProgress;
+    this.files = files;
+    this.reader =
+        new FeedReader(context, transport, files, keys, start.timestamp(), options.bufferBytes);
+    this.options = options;
     this.reportedTs = start.timestamp();
     this.snapshot = options.hasSnapshot ? start.scan(range).iterator() : null;
     this.checkpoint =
@@ -131,8 +147,13 @@ public final class Watch implements Iterator<ChangeSet>, AutoCloseable {
       }
       return null;
     } catch (RejectedException e) {
+      if (isClosed) {
+        // Another thread has closed the files.
+        return null;
+      }
       failure = e;
       transport.close();
+      files.close();
       throw e;
     }
   }
@@ -146,16 +167,27 @@ public final class Watch implements Iterator<ChangeSet>, AutoCloseable {
   }
 
   private @Nullable ChangeSet nextCommit() {
-    var rows = reader.next();
+    var rows =
+        reader.next(
+            options.splitsCommits
+                ? Math.min(PART_BYTES, options.bufferBytes)
+                : options.bufferBytes);
     if (rows.isEmpty()
-        && (!reportsProgress || reader.checkpoint() - reportedTs < PROGRESS_INTERVAL)) {
+        && (!options.reportsProgress || reader.checkpoint() - reportedTs < PROGRESS_INTERVAL)) {
       return null;
     }
-    reportedTs = reader.checkpoint();
+    reportedTs = rows.isEmpty() ? reader.checkpoint() : rows.get(0).getCommitTs();
+    boolean isComplete = reportedTs == reader.checkpoint();
+    if (!isComplete && !options.splitsCommits) {
+      throw new RejectedException(
+          "the transactions right after checkpoint %d do not fit in the watch's buffer of %d bytes; resume with a larger buffer, or with withLargeCommitsInParts"
+              .formatted(reader.checkpoint(), options.bufferBytes),
+          null);
+    }
     return new ChangeSet(
         rows.stream().map(row -> new Change(row, context.codec())).toList(),
         reportedTs,
-        ChangeSet.Kind.COMMIT);
+        isComplete ? ChangeSet.Kind.COMMIT : ChangeSet.Kind.COMMIT_PART);
   }
 
   private @Nullable ChangeSet nextPage(Iterator<KeyValue> pairs) {
@@ -184,5 +216,6 @@ public final class Watch implements Iterator<ChangeSet>, AutoCloseable {
   public void close() {
     isClosed = true;
     transport.close();
+    files.close();
   }
 }

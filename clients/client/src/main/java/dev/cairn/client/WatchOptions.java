@@ -10,19 +10,25 @@ public final class WatchOptions {
 
   final boolean hasSnapshot;
   final boolean reportsProgress;
+  final boolean splitsCommits;
   final long bufferBytes;
 
   private WatchOptions(
-      long checkpoint, boolean hasSnapshot, boolean reportsProgress, long bufferBytes) {
+      long checkpoint,
+      boolean hasSnapshot,
+      boolean reportsProgress,
+      boolean splitsCommits,
+      long bufferBytes) {
     this.checkpoint = checkpoint;
     this.hasSnapshot = hasSnapshot;
     this.reportsProgress = reportsProgress;
+    this.splitsCommits = splitsCommits;
     this.bufferBytes = bufferBytes;
   }
 
   /// The commits after the watch is created.
   public static WatchOptions fromNow() {
-    return new WatchOptions(0, false, false, BUFFER_BYTES);
+    return new WatchOptions(0, false, false, false, BUFFER_BYTES);
   }
 
   /// The commits after a checkpoint, or after any other timestamp from PD.
@@ -30,27 +36,35 @@ public final class WatchOptions {
     if (checkpoint <= 0) {
       throw new IllegalArgumentException(checkpoint + " is not a timestamp from PD");
     }
-    return new WatchOptions(checkpoint, false, false, BUFFER_BYTES);
+    return new WatchOptions(checkpoint, false, false, false, BUFFER_BYTES);
   }
 
   /// Begins with all keys that exist at the start.
   public WatchOptions withSnapshot() {
-    return new WatchOptions(checkpoint, true, reportsProgress, bufferBytes);
+    return new WatchOptions(checkpoint, true, reportsProgress, splitsCommits, bufferBytes);
   }
 
   /// Also returns a set without changes about once a second while nothing is committed, so that a
   /// saved checkpoint stays above the GC safe point.
   public WatchOptions withProgress() {
-    return new WatchOptions(checkpoint, hasSnapshot, true, bufferBytes);
+    return new WatchOptions(checkpoint, hasSnapshot, true, splitsCommits, bufferBytes);
   }
 
-  /// Limits the memory for sorting; the default is 64 MiB. The largest transaction must fit, with
+  /// Returns a commit of more than 4 MiB, or more than the buffer, as several sets in key order, so
+  /// that it may have any size. Only the last has a checkpoint; a watch that resumes before that
+  /// returns all of them again.
+  public WatchOptions withLargeCommitsInParts() {
+    return new WatchOptions(checkpoint, hasSnapshot, reportsProgress, true, bufferBytes);
+  }
+
+  /// Limits the memory for sorting; the default is 64 MiB. A larger backlog is sorted in files in
+  /// `java.io.tmpdir`. Without [#withLargeCommitsInParts], the largest transaction must fit, with
   /// its old values and 256 bytes for each key.
   public WatchOptions withBufferBytes(long bytes) {
     if (bytes < BUFFER_BYTES_MIN) {
       throw new IllegalArgumentException(
           "the buffer must have at least " + BUFFER_BYTES_MIN + " bytes, but has " + bytes);
     }
-    return new WatchOptions(checkpoint, hasSnapshot, reportsProgress, bytes);
+    return new WatchOptions(checkpoint, hasSnapshot, reportsProgress, splitsCommits, bytes);
   }
 }

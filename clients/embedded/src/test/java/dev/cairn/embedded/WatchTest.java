@@ -9,10 +9,14 @@ import dev.cairn.client.CairnClient;
 import dev.cairn.client.Change;
 import dev.cairn.client.ChangeSet;
 import dev.cairn.client.Range;
+import dev.cairn.client.Watch;
 import dev.cairn.client.WatchOptions;
 import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.feed.FeedTransport;
+import dev.cairn.client.feed.GrpcFeedTransport;
 import dev.cairn.client.internal.ClusterConnection;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -20,6 +24,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import kvproto.kvrpcpb.PrepareFlashbackToVersionRequest;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.tikvpb.TikvGrpc;
@@ -84,6 +89,85 @@ final class WatchTest {
       long last = put(client, "", "b/last");
       assertThat(other.next().timestamp()).isEqualTo(last);
       commits.forEach(ts -> assertThat(stalled.next().timestamp()).isEqualTo(ts));
+    }
+  }
+
+  @Test
+  void aBacklogOfManyBuffersIsReceivedOnce(EmbeddedCluster cluster) {
+    var client = cluster.client();
+    var options = WatchOptions.from(client.txn().timestamp()).withBufferBytes(4 << 10);
+    var commits =
+        IntStream.range(0, 60)
+            .mapToObj(i -> put(client, "x".repeat(1_000), "h/" + i * 7 % 60))
+            .toList();
+    try (var connection = connect(cluster);
+        var transport = new CountingTransport(connection);
+        var watch = new Watch(client.txn(), transport, Range.prefix("h/"), options)) {
+      commits.forEach(ts -> assertThat(watch.next().timestamp()).isEqualTo(ts));
+      // A store may end a subscription, which then repeats its scan.
+      assertThat(transport.rows).isBetween(60, 200);
+    }
+  }
+
+  @Test
+  void aCommitOfManyBuffersComesInPartsAndOnlyTheLastHasACheckpoint(EmbeddedCluster cluster) {
+    var client = cluster.client();
+    var options = WatchOptions.fromNow().withBufferBytes(16 << 10).withLargeCommitsInParts();
+    var keys = IntStream.range(1_000, 1_300).mapToObj(i -> "i/" + i).toList();
+    try (var watch = client.watch(Range.prefix("i/"), options)) {
+      put(client, "", "i/first");
+      var _ = watch.next();
+      // With two Regions the watch gets prewrites, which do not fit.
+      cluster.txnRegions().splitAt("i/1150");
+      put(client, "", "i/0", "i/second");
+      var _ = watch.next();
+      long commit = put(client, "x".repeat(200), keys.toArray(String[]::new));
+      var received = new ArrayList<String>();
+      while (received.size() < keys.size()) {
+        assertThat(watch.checkpoint().orElseThrow()).isLessThan(commit);
+        var set = watch.next();
+        set.changes().forEach(change -> received.add(change.keyString()));
+        assertThat(set.changes()).hasSizeBetween(1, 50);
+        assertThat(set.timestamp()).isEqualTo(commit);
+        assertThat(set.isSnapshot()).isFalse();
+        assertThat(set.checkpoint().isPresent()).isEqualTo(received.size() == keys.size());
+      }
+      assertThat(received).isEqualTo(keys);
+      assertThat(watch.checkpoint()).hasValue(commit);
+    }
+  }
+
+  @Test
+  void aPreparedFlashbackIsNamedAsTheObstacle(EmbeddedCluster cluster) {
+    var client = cluster.client();
+    cluster.txnRegions().splitAt("y", "z");
+    long version = put(client, "1", "y1");
+    try (var connection = connect(cluster)) {
+      var key = ByteString.copyFromUtf8("y1");
+      var stored = ByteString.copyFrom(client.txn().context().codec().toStored(key).bytes());
+      var request =
+          PrepareFlashbackToVersionRequest.newBuilder()
+              .setStartKey(ByteString.copyFromUtf8("y"))
+              .setEndKey(ByteString.copyFromUtf8("z"))
+              .setVersion(version)
+              .setStartTs(client.txn().timestamp());
+      var region = connection.pd().region(stored).join().orElseThrow().getRegion();
+      request
+          .getContextBuilder()
+          .setRegionId(region.getId())
+          .setRegionEpoch(region.getRegionEpoch())
+          .setPeer(region.getPeers(0));
+      var address = connection.stores().address(region.getPeers(0).getStoreId()).join();
+      var response =
+          TikvGrpc.newBlockingStub(connection.channels().channel(address))
+              .kvPrepareFlashbackToVersion(request.build());
+      assertThat(response.toString()).isEmpty();
+    }
+    try (var watch = client.watch(Range.prefix("y"))) {
+      while (!watch.obstacle().orElse("").contains("returned: ")) {
+        var _ = watch.poll(Duration.ofMillis(100));
+      }
+      assertThat(watch.obstacle().orElseThrow()).contains("a flashback of Region");
     }
   }
 
@@ -238,6 +322,34 @@ final class WatchTest {
       assertThat(second.seen.take()).contains("only one subscriber");
     }
     assertThat(first.seen.take()).isEqualTo("complete");
+  }
+
+  private static final class CountingTransport implements FeedTransport {
+    private final FeedTransport grpc;
+    int rows;
+
+    CountingTransport(ClusterConnection connection) {
+      this.grpc = new GrpcFeedTransport(connection, 0);
+    }
+
+    @Override
+    public Stream open(long store, Duration timeout) {
+      return grpc.open(store, timeout);
+    }
+
+    @Override
+    public Delivery poll(Duration timeout) {
+      var delivery = grpc.poll(timeout);
+      if (delivery != null && delivery.message() != null) {
+        delivery.message().getEventsList().forEach(e -> rows += e.getEntries().getEntriesCount());
+      }
+      return delivery;
+    }
+
+    @Override
+    public void close() {
+      grpc.close();
+    }
   }
 
   private static final class Signals implements Flow.Subscriber<ChangeSet> {

@@ -27,6 +27,13 @@ final class FeedErrors {
               .getEpochNotMatchBuilder()
               .addAllCurrentRegions(current.stream().map(RegionCodec::toProto).toList());
       case RegionError.ServerBusy busy -> error.getServerIsBusyBuilder().setReason(busy.reason());
+      case RegionError.FlashbackInProgress _ -> {
+        // Clients act on the first. Only the second has room for the cause.
+        error.getRegionNotFoundBuilder().setRegionId(region);
+        error
+            .getServerIsBusyBuilder()
+            .setReason("a flashback of Region " + region + " is prepared and has not finished");
+      }
       default -> error.getRegionNotFoundBuilder().setRegionId(region);
     }
     return error.build();

@@ -1,6 +1,11 @@
 package dev.cairn.client.feed;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.feed.SortedRun.Head;
+import dev.cairn.client.internal.TempFiles;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -12,15 +17,20 @@ import org.jspecify.annotations.Nullable;
 
 /// Matches prewrites with their outcomes, and sorts commits by timestamp without duplicates.
 ///
-/// An incremental scan comes in key order and may exceed the buffer. The newest rows are then
-/// dropped, which lowers the horizon: commits are complete only up to it, and the reader has to
-/// subscribe again from there.
+/// An incremental scan comes in key order and may exceed the buffer. Its commits then go to
+/// temporary files. Prewrites have to stay in memory; if they do not fit, or if the files fail, the
+/// newest rows are dropped. That lowers the horizon: commits are complete only up to it, and the
+/// reader has to subscribe again from there.
 final class CommitSorter {
   private static final long ROW_BYTES = 256;
   private static final Comparator<ByteString> KEY_ORDER =
       ByteString.unsignedLexicographicalComparator();
 
+  /// Commits go to a file only if they take one of this many shares of the buffer.
+  private static final int SPILL_SHARES = 4;
+
   private final long bytesMax;
+  private final SpilledCommits spilled;
 
   /// By start ts.
   private final NavigableMap<Long, NavigableMap<ByteString, Row>> prewrites = new TreeMap<>();
@@ -28,11 +38,19 @@ final class CommitSorter {
   /// By commit ts.
   private final NavigableMap<Long, NavigableMap<ByteString, Row>> commits = new TreeMap<>();
 
-  private long bytes;
+  private long prewriteBytes;
+  private long commitBytes;
   private long horizon = Long.MAX_VALUE;
+  private @Nullable IOException spillFailure;
 
-  CommitSorter(long bytesMax) {
+  CommitSorter(long bytesMax, TempFiles files) {
     this.bytesMax = bytesMax;
+    this.spilled = new SpilledCommits(files);
+  }
+
+  /// Why it has stopped writing temporary files, or null.
+  @Nullable IOException spillFailure() {
+    return spillFailure;
   }
 
   long horizon() {
@@ -55,7 +73,8 @@ final class CommitSorter {
     if (known == null
         || row.getGeneration() > known.getGeneration()
         || (row.getGeneration() == known.getGeneration() && !row.getValue().isEmpty())) {
-      add(prewrites, row.getStartTs(), row);
+      prewriteBytes += add(prewrites, row.getStartTs(), row);
+      makeRoom();
     }
   }
 
@@ -63,7 +82,7 @@ final class CommitSorter {
     var keys = prewrites.get(outcome.getStartTs());
     var removed = keys == null ? null : keys.remove(outcome.getKey());
     if (keys != null && removed != null) {
-      bytes -= size(removed);
+      prewriteBytes -= size(removed);
       if (keys.isEmpty()) {
         prewrites.remove(outcome.getStartTs());
       }
@@ -75,46 +94,125 @@ final class CommitSorter {
   void removePrewrites(ByteString low, ByteString high) {
     for (var keys : prewrites.values()) {
       var part = high.isEmpty() ? keys.tailMap(low) : keys.subMap(low, high);
-      release(part.values());
+      prewriteBytes -= size(part.values());
       part.clear();
     }
     prewrites.values().removeIf(Map::isEmpty);
   }
 
   void addCommit(Row row) {
-    add(commits, row.getCommitTs(), row);
+    commitBytes += add(commits, row.getCommitTs(), row);
+    makeRoom();
   }
 
-  /// Removes the rows of the oldest commit ts; none if that is after `resolvedTs`.
-  List<Row> poll(long resolvedTs) {
-    if (commits.isEmpty() || commits.firstKey() > resolvedTs) {
+  /// The oldest commit ts; [Long#MAX_VALUE] if there is no commit.
+  long oldestCommitTs() {
+    var head = head();
+    return head == null ? Long.MAX_VALUE : head.commitTs();
+  }
+
+  /// Removes the first rows of the oldest commit ts: as many as fit in `limitBytes`, and at least
+  /// one. None if that commit ts is after `resolvedTs`.
+  List<Row> poll(long resolvedTs, long limitBytes) {
+    long commitTs = oldestCommitTs();
+    if (commitTs > resolvedTs) {
       return List.of();
     }
-    var rows = List.copyOf(commits.pollFirstEntry().getValue().values());
-    release(rows);
+    var rows = new ArrayList<Row>();
+    long bytes = 0;
+    for (var head = head(); head != null && head.commitTs() == commitTs; head = head()) {
+      bytes += ROW_BYTES + head.rowBytes();
+      if (bytes > limitBytes && !rows.isEmpty()) {
+        break;
+      }
+      rows.add(take(head));
+    }
     return rows;
   }
 
-  private void add(Map<Long, NavigableMap<ByteString, Row>> groups, long ts, Row row) {
-    if (isBeyondHorizon(row)) {
-      return;
+  private @Nullable Head head() {
+    var inFiles = spilled.head();
+    if (commits.isEmpty()) {
+      return inFiles;
     }
-    var replaced =
-        groups.computeIfAbsent(ts, unused -> new TreeMap<>(KEY_ORDER)).put(row.getKey(), row);
-    bytes += size(row) - (replaced == null ? 0 : size(replaced));
-    while (bytes > bytesMax) {
-      boolean dropsCommit =
-          prewrites.isEmpty() || (!commits.isEmpty() && commits.lastKey() > prewrites.lastKey());
-      var newest = (dropsCommit ? commits : prewrites).pollLastEntry();
-      horizon = Math.min(horizon, dropsCommit ? newest.getKey() - 1 : newest.getKey());
-      release(newest.getValue().values());
+    var inMemory = Head.of(commits.firstEntry().getValue().firstEntry().getValue());
+    return inFiles != null && Head.ORDER.compare(inFiles, inMemory) < 0 ? inFiles : inMemory;
+  }
+
+  /// The first row may be in memory, in the files, or in both.
+  private Row take(Head head) {
+    var keys = commits.get(head.commitTs());
+    var row = keys == null ? null : keys.remove(head.key());
+    if (keys != null && row != null) {
+      commitBytes -= size(row);
+      if (keys.isEmpty()) {
+        commits.remove(head.commitTs());
+      }
+      var inFiles = spilled.head();
+      if (inFiles == null || Head.ORDER.compare(inFiles, head) != 0) {
+        return row;
+      }
+    }
+    try {
+      return spilled.take();
+    } catch (IOException e) {
+      throw new RejectedException(
+          "the watch cannot read its temporary file: " + e + "; resume from its checkpoint", e);
     }
   }
 
-  private void release(Collection<Row> rows) {
-    for (var row : rows) {
-      bytes -= size(row);
+  /// Returns by how many bytes the groups have grown.
+  private long add(Map<Long, NavigableMap<ByteString, Row>> groups, long ts, Row row) {
+    if (isBeyondHorizon(row)) {
+      return 0;
     }
+    var replaced =
+        groups.computeIfAbsent(ts, unused -> new TreeMap<>(KEY_ORDER)).put(row.getKey(), row);
+    return size(row) - (replaced == null ? 0 : size(replaced));
+  }
+
+  private void makeRoom() {
+    while (prewriteBytes + commitBytes > bytesMax) {
+      if (spillFailure == null && commitBytes >= bytesMax / SPILL_SHARES) {
+        spill();
+      } else if (prewrites.isEmpty()
+          || (spillFailure != null
+              && !commits.isEmpty()
+              && commits.lastKey() > prewrites.lastKey())) {
+        var newest = commits.pollLastEntry();
+        horizon = Math.min(horizon, newest.getKey() - 1);
+        commitBytes -= size(newest.getValue().values());
+      } else {
+        var newest = prewrites.pollLastEntry();
+        horizon = Math.min(horizon, newest.getKey());
+        prewriteBytes -= size(newest.getValue().values());
+      }
+    }
+  }
+
+  private void spill() {
+    var rows = new ArrayList<Row>();
+    commits.values().forEach(keys -> rows.addAll(keys.values()));
+    try {
+      spilled.add(rows.iterator());
+      commits.clear();
+      commitBytes = 0;
+    } catch (IOException e) {
+      spillFailure = e;
+    }
+  }
+
+  /// Removes its temporary files.
+  void close() {
+    spilled.clear();
+  }
+
+  private static long size(Collection<Row> rows) {
+    long bytes = 0;
+    for (var row : rows) {
+      bytes += size(row);
+    }
+    return bytes;
   }
 
   private static long size(Row row) {

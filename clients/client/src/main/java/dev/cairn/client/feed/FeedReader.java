@@ -2,6 +2,7 @@ package dev.cairn.client.feed;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.internal.TempFiles;
 import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.routing.ScanCursor;
 import java.time.Duration;
@@ -21,6 +22,7 @@ public final class FeedReader {
 
   private final TxnContext context;
   private final FeedTransport transport;
+  private final TempFiles files;
   private final ScanCursor range;
   private final long bufferBytes;
   private final AtomicBoolean isResolvingLocks = new AtomicBoolean();
@@ -34,17 +36,19 @@ public final class FeedReader {
   public FeedReader(
       TxnContext context,
       FeedTransport transport,
+      TempFiles files,
       ScanCursor range,
       long checkpoint,
       long bufferBytes) {
     this.context = context;
     this.transport = transport;
+    this.files = files;
     this.range = range;
     this.checkpoint = checkpoint;
     this.bufferBytes = bufferBytes;
     this.passStart = checkpoint;
     this.receivedNanos = context.router().clock().monotonicNanos();
-    this.sorter = new CommitSorter(bufferBytes);
+    this.sorter = new CommitSorter(bufferBytes, files);
     this.feed = new RangeFeed(context, transport, sorter, range, checkpoint);
   }
 
@@ -58,11 +62,15 @@ public final class FeedReader {
     return stuckNanos < STUCK_NANOS ? Optional.empty() : Optional.of(feed.obstacle());
   }
 
-  /// The rows of the next commit ts, in key order; none if more has to be [received][#receive].
-  public List<Row> next() {
+  /// The next rows of one commit ts, in key order and up to `limitBytes`; none if more has to be
+  /// [received][#receive]. The checkpoint reaches that commit ts with its last row.
+  public List<Row> next(long limitBytes) {
     long complete = Math.min(feed.resolvedTs(), sorter.horizon());
-    var rows = sorter.poll(complete);
+    var rows = sorter.poll(complete, limitBytes);
     long reached = rows.isEmpty() ? complete : rows.get(0).getCommitTs();
+    if (sorter.oldestCommitTs() == reached) {
+      return rows;
+    }
     if (reached > checkpoint) {
       checkpoint = reached;
       stuckNanos = 0;
@@ -72,7 +80,9 @@ public final class FeedReader {
 
   /// Handles one message, after [#next] has returned none. Returns false if none came in time.
   public boolean receive(Duration timeout) {
-    if (checkpoint >= sorter.horizon()) {
+    // While the resolved ts waits for a transaction whose prewrites did not fit, another pass would
+    // drop them again. Once it has committed, its rows can go to files.
+    if (checkpoint >= sorter.horizon() && feed.resolvedTs() > checkpoint) {
       startNextPass();
     }
     var clock = context.router().clock();
@@ -94,15 +104,22 @@ public final class FeedReader {
   }
 
   private void startNextPass() {
-    if (checkpoint == passStart) {
+    var failure = sorter.spillFailure();
+    if (failure != null && checkpoint == passStart) {
       throw new RejectedException(
-          "the transactions right after checkpoint %d do not fit in the watch's buffer of %d bytes; resume with a larger buffer"
-              .formatted(checkpoint, bufferBytes),
-          null);
+          "the transactions right after checkpoint %d fit neither in the watch's buffer of %d bytes nor in temporary files (%s); resume with a larger buffer, or make room in java.io.tmpdir"
+              .formatted(checkpoint, bufferBytes, failure),
+          failure);
+    }
+    if (failure != null) {
+      log.warn(
+          "a watch cannot write temporary files, so it reads its backlog in several passes: {}; make room in java.io.tmpdir, or enlarge its buffer",
+          failure.toString());
     }
     feed.cancel();
     passStart = checkpoint;
-    sorter = new CommitSorter(bufferBytes);
+    sorter.close();
+    sorter = new CommitSorter(bufferBytes, files);
     feed = new RangeFeed(context, transport, sorter, range, checkpoint);
   }
 

@@ -208,6 +208,9 @@ final class RangeFeed {
                 error.getAllFields().keySet().stream()
                     .map(field -> field.getName())
                     .collect(Collectors.joining(", ")));
+    if (!error.getServerIsBusy().getReason().isEmpty()) {
+      converted.setMessage(error.getServerIsBusy().getReason());
+    }
     if (error.hasNotLeader()) {
       converted.setNotLeader(error.getNotLeader());
     } else if (error.hasEpochNotMatch()) {

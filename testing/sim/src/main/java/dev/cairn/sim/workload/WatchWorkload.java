@@ -29,6 +29,7 @@ final class WatchWorkload {
   private long snapshotTs;
   private long checkpoint;
   private long bufferBytes;
+  private int watches;
   private String obstacle = "";
 
   WatchWorkload(Workload.Client client, String low, String high) {
@@ -80,6 +81,8 @@ final class WatchWorkload {
         new Watch(
             transactions,
             new SimFeedTransport(client),
+            // Every third watch soon finds its disk full.
+            new SimTempFiles(++watches % 3 == 0 ? bufferBytes : Long.MAX_VALUE),
             Range.of(low, high),
             options.withBufferBytes(bufferBytes))) {
       while (checkpoint < end.getAsLong()
