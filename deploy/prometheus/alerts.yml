@@ -160,7 +160,7 @@ groups:
           summary: "{{ $labels.instance }} keeps ending change feed subscriptions, which then scan their Regions again"
           action: "Make the consumers faster, or raise change-feed.memory-quota for large transactions."
       - alert: StandbyLagging
-        expr: time() - cairn_standby_checkpoint_seconds > 60
+        expr: cairn_standby_lag_seconds > 60
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -49,7 +49,7 @@ tests:
     input_series:
       - {series: 'cairn_cdc_lag_seconds{instance="store"}', values: 0x20 60+60x30}
       - {series: 'cairn_cdc_congestions_total{instance="store"}', values: 0x20 1+1x30}
-      - {series: 'cairn_standby_checkpoint_seconds{standby="7"}', values: 0+60x20 1200x30}
+      - {series: 'cairn_standby_lag_seconds{standby="7"}', values: 0x20 60+60x30}
     promql_expr_test:
       - expr: count(ALERTS{alertname=~"ChangeFeed.*|Standby.*"})
         eval_time: 19m

@@ -53,6 +53,7 @@ import dev.cairn.pd.monitoring.metrics.GcMetrics;
 import dev.cairn.pd.monitoring.metrics.LogBackupMetrics;
 import dev.cairn.pd.monitoring.metrics.PdMetrics;
 import dev.cairn.pd.monitoring.metrics.ResourceGroupMetrics;
+import dev.cairn.pd.monitoring.metrics.StandbyMetrics;
 import dev.cairn.pd.monitoring.metrics.TsoMetrics;
 import dev.cairn.pd.monitoring.ready.PdReadinessChecks;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
@@ -362,6 +363,8 @@ public final class PdServer implements AutoCloseable {
     CertificateChecks.registerMetric(metrics, routeDependencies.tls());
     GcMetrics.register(
         metrics, () -> gcStates(leaderServices.get()), () -> driver(leaderServices.get()));
+    StandbyMetrics.register(
+        metrics, () -> gcStates(leaderServices.get()), () -> tsoClock(leaderServices.get()));
     TsoMetrics.register(metrics, () -> tsoClock(leaderServices.get()));
     LogBackupMetrics.register(
         metrics, () -> tsoClock(leaderServices.get()), () -> logBackupTasks(leaderServices.get()));

@@ -1,7 +1,6 @@
 package dev.cairn.pd.monitoring.metrics;
 
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.net.placement.FeedTotals;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.safepoint.GcOwner;
 import dev.cairn.pd.service.safepoint.GcState;
@@ -40,23 +39,6 @@ public final class GcMetrics {
         .help("The history kept where PD runs GC (gc-life-time); 0 keeps everything")
         .callback(gauge -> lifeTime(gauge, leaderDriver.get()))
         .register(registry);
-    GaugeWithCallback.builder()
-        .name("cairn_standby_checkpoint_seconds")
-        .help("The time up to which cairn replicate has copied changes to a standby, as Unix time")
-        .labelNames("scope", "standby")
-        .callback(gauge -> states.get().forEach(state -> standbys(gauge, state)))
-        .register(registry);
-  }
-
-  private static void standbys(GaugeWithCallback.Callback gauge, GcState state) {
-    for (var barrier : state.barriers()) {
-      if (barrier.id().startsWith(FeedTotals.REPLICATION_PREFIX)) {
-        gauge.call(
-            seconds(barrier.timestamp()),
-            state.scope().label(),
-            barrier.id().substring(FeedTotals.REPLICATION_PREFIX.length()));
-      }
-    }
   }
 
   private static void owner(GaugeWithCallback.Callback gauge, GcState state) {
