@@ -15,7 +15,7 @@ final class BufferFlag {
       names = "--buffer",
       paramLabel = "SIZE",
       description =
-          "Memory for sorting changes. The largest transaction must fit. Default and maximum: a"
+          "Memory for sorting changes. More goes to temporary files. Default and maximum: a"
               + " third of the Java heap.")
   private @Nullable String size;
 

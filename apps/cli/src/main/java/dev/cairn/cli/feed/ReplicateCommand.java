@@ -3,11 +3,14 @@ package dev.cairn.cli.feed;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.DurationConverter;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.tools.replicate.ReplicationState;
+import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.tools.io.PdHttpClient;
+import dev.cairn.tools.replicate.CutOver;
 import dev.cairn.tools.replicate.Replicator;
 import dev.cairn.tools.replicate.Standby;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,7 +48,8 @@ public final class ReplicateCommand implements Callable<Integer> {
 
   @Option(
       names = "--status",
-      description = "Print the standby's latest consistent timestamp and its lag.")
+      description =
+          "Print the standby's state and lag. Exit with 1 unless it is consistent, at most a minute behind, and has a replicator.")
   private boolean status;
 
   @Option(
@@ -68,6 +72,12 @@ public final class ReplicateCommand implements Callable<Integer> {
           "With --cut-over: do not ask the primary. Commits that have not arrived are left out.")
   private boolean force;
 
+  @Option(
+      names = "--force-timestamp",
+      description =
+          "With --cut-over: advance the standby's timestamps past the primary's even by more than a day.")
+  private boolean forceTimestamp;
+
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Option(
       names = "--gc-ttl",
@@ -86,6 +96,7 @@ public final class ReplicateCommand implements Callable<Integer> {
     require(!verify || !(status || cutOver), "specify --verify without --status and --cut-over");
     require(!skipVerify || cutOver, "--skip-verify requires --cut-over");
     require(!force || cutOver, "--force requires --cut-over");
+    require(!forceTimestamp || cutOver, "--force-timestamp requires --cut-over");
     require(
         status || force || clusters.hasPrimary(),
         cutOver ? "specify --from, or --force if the primary is lost" : "specify --from");
@@ -94,38 +105,79 @@ public final class ReplicateCommand implements Callable<Integer> {
     try (var client = clusters.connectStandby()) {
       var standby = new Standby(client);
       if (status) {
-        console.say(standby.state().describeWithLag());
-      } else if (force) {
-        reportCutOver(standby.cutOver());
+        return printStatus(standby, bufferBytes);
+      }
+      if (cutOver) {
+        cutOver(standby, bufferBytes);
       } else {
-        replicate(standby, bufferBytes);
+        withPrimary(standby, bufferBytes, verify ? it -> verify(it, standby) : this::replicate);
       }
     }
     return Exit.OK;
   }
 
-  private void replicate(Standby standby, long bufferBytes) {
+  private int printStatus(Standby standby, long bufferBytes) {
+    var found = standby.status();
+    console.say(found.describe());
+    found.advice().ifPresent(this::warn);
+    if (found.needsPrimaryCheck() && clusters.hasPrimary()) {
+      withPrimary(standby, bufferBytes, Replicator::checkResumable);
+    } else if (found.needsPrimaryCheck()) {
+      warn("the primary's GC may have passed the standby; add --from to check that");
+    }
+    return found.isHealthy() ? Exit.OK : Exit.FAILED;
+  }
+
+  private void replicate(Replicator replicator) {
+    replicator.run();
+    console.say("the standby was cut over");
+  }
+
+  private void verify(Replicator replicator, Standby standby) {
+    console.say(replicator.verify() + " keys are equal");
+    var found = standby.status();
+    if (!found.isHealthy()) {
+      warn("that is as of the standby's checkpoint: " + found.describe());
+    }
+    replicator.checkRawKeys().ifPresent(this::warn);
+  }
+
+  private void cutOver(Standby standby, long bufferBytes) {
+    var target = clusters.standby();
+    try (var http = new JsonHttpClient(target.timeout(), target.tls())) {
+      var ending =
+          new CutOver(standby, new PdHttpClient(target.pd(), http), forceTimestamp, console::note);
+      if (force) {
+        var result = ending.force();
+        console.say("cut over: " + result.summary());
+        result.warnings().forEach(this::warn);
+        return;
+      }
+      withPrimary(
+          standby,
+          bufferBytes,
+          replicator -> {
+            console.say("cut over: " + replicator.cutOver(ending, !skipVerify));
+            // Afterwards, since in API V1 this reads the keys of all long values.
+            replicator.checkRawKeys().ifPresent(this::warn);
+          });
+    }
+  }
+
+  private void withPrimary(Standby standby, long bufferBytes, Consumer<Replicator> work) {
     try (var client = clusters.connectPrimary();
         var connection = clusters.primary().connect(1)) {
-      var replicator =
+      work.accept(
           new Replicator(
               new Replicator.Primary(client, connection, clusters.keyspace(), gcTtl),
               standby,
               bufferBytes,
-              console::note);
-      if (cutOver) {
-        reportCutOver(replicator.cutOver(!skipVerify));
-      } else if (verify) {
-        console.say(replicator.verify() + " keys are equal");
-      } else {
-        replicator.run();
-        console.say("the standby was cut over");
-      }
+              console::note));
     }
   }
 
-  private void reportCutOver(ReplicationState last) {
-    console.say("cut over: " + last.describe());
+  private void warn(String text) {
+    console.note("cairn: " + text);
   }
 
   private void require(boolean holds, String message) {

@@ -100,10 +100,12 @@ final class ReplicationFlags {
     return connect(primary(), keyspace);
   }
 
+  ClusterFlags standby() {
+    return new ClusterFlags(to, timeout, new TlsConfig(toCaPath, toCertPath, toKeyPath, List.of()));
+  }
+
   CairnClient connectStandby() {
-    return connect(
-        new ClusterFlags(to, timeout, new TlsConfig(toCaPath, toCertPath, toKeyPath, List.of())),
-        toKeyspace == null ? keyspace : toKeyspace);
+    return connect(standby(), toKeyspace == null ? keyspace : toKeyspace);
   }
 
   private static CairnClient connect(ClusterFlags cluster, @Nullable String name) {

@@ -79,7 +79,8 @@ public final class WatchCommand implements Callable<Integer> {
     var range = Range.prefix(new KeyText(hex).bytes(prefix, "PREFIX"));
     var options =
         (from == null ? WatchOptions.fromNow() : WatchOptions.from(from))
-            .withBufferBytes(buffer.bytes());
+            .withBufferBytes(buffer.bytes())
+            .withLargeCommitsInParts();
     options = snapshot ? options.withSnapshot() : options;
     options = progress ? options.withProgress() : options;
     try (var client = data.connect();

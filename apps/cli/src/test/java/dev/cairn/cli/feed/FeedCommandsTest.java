@@ -129,8 +129,11 @@ final class FeedCommandsTest {
               context.codec().toWire(ByteString.copyFromUtf8("k")),
               context.codec().toWire(ByteString.copyFromUtf8("l")));
       assertThat(running.join()).contains("a range of keys was deleted");
-      assertThat(cairn(command + " --cut-over")).contains("has missed a change");
-      assertThat(cairn(command + " --cut-over --force")).startsWith("0 cut over");
+      assertThat(cairn(command + " --cut-over")).contains("cannot resume after");
+      assertThat(cairn(command + " --status"))
+          .startsWith("1 cannot resume after")
+          .contains("a range of keys was deleted");
+      assertThat(cairn(command + " --cut-over --force")).startsWith("0 cut over: cannot resume");
     }
   }
 
@@ -155,6 +158,9 @@ final class FeedCommandsTest {
       assertThat(cairn(command + " --verify")).startsWith("0 ").contains("5000 keys are equal");
       standby.txn().execute(txn -> txn.put("z", "v"));
       assertThat(cairn(command + " --cut-over")).contains("has the extra key z");
+      assertThat(cairn(command + " --cut-over --skip-verify")).contains("has the extra key z");
+      standby.txn().execute(txn -> txn.delete("z"));
+      assertThat(cairn(command + " --verify")).startsWith("0 ");
       assertThat(cairn(command + " --cut-over --skip-verify")).startsWith("0 ");
       assertThat(running.join()).startsWith("0 ");
     }

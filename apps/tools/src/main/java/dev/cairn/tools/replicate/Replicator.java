@@ -4,42 +4,35 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.CairnClient;
-import dev.cairn.client.Range;
-import dev.cairn.client.Watch;
-import dev.cairn.client.WatchOptions;
 import dev.cairn.client.error.ConflictException;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.placement.FeedTotals;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.transfer.ServiceSafePoint;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Copies a primary's transactional keys to a [Standby], and then its changes.
-///
-/// The watch runs during the first copy too, and each part is read at its current checkpoint. So no
-/// changes pile up, and GC is held for seconds, however long the copy takes.
 public final class Replicator {
-  private static final int BATCH_KEYS = 4_096;
-  private static final int BATCH_BYTES = 2 << 20;
   private static final Duration WAIT = Duration.ofSeconds(1);
   private static final long REPORT_NANOS = 5_000_000_000L;
+
+  /// Ends the message of a watch that has met a change outside transactions.
+  private static final String GAP_ENDING = "; start again with a snapshot";
 
   private final Primary primary;
   private final Standby standby;
   private final long bufferBytes;
   private final Consumer<String> reports;
-  private final Map<Key, Optional<byte[]>> batch = new HashMap<>();
-  private long batchBytes;
   private long reportDueNanos = System.nanoTime();
   private @Nullable ReplicationState held;
+  private @Nullable ByteString userValue;
 
   /// The cluster that is copied.
   ///
@@ -61,33 +54,75 @@ public final class Replicator {
     }
   }
 
-  /// Starts or resumes, and returns once the standby has been cut over.
+  /// Starts or resumes, and returns once the standby has been cut over. It leaves the hold on GC,
+  /// which after a forced cut-over keeps the history of the commits that were left out.
   public void run() {
+    long standbyNow = standby.client().txn().timestamp();
+    long now = primary.client.txn().timestamp();
     var first =
         new ReplicationState(
-            Standby.identity(primary.client), primary.client.txn().timestamp(), Key.EMPTY, false);
-    hold(checkPrimary(standby.begin(first)));
+            Standby.identity(primary.client),
+            now,
+            Key.EMPTY,
+            null,
+            null,
+            null,
+            new Heartbeat(now, standbyNow, "", false));
+    hold(check(standby.begin(first)));
     runUntil(Long.MAX_VALUE);
-    release();
+    var left =
+        retry(() -> Optional.ofNullable(Standby.userValue(standby.client().txn().snapshot())));
+    if (left.isPresent() && !left.get().equals(userValue)) {
+      throw new RejectedException(
+          "the standby's key %s, which held its progress, has been overwritten; unless it was cut over, %s"
+              .formatted(Standby.STATE_KEY, StandbyStatus.KEEP_ADVICE),
+          null);
+    }
   }
 
   /// Copies everything that the primary has committed so far, and then cuts over.
-  public ReplicationState cutOver(boolean verifies) {
-    checkPrimary(standby.state());
+  ///
+  /// @return describes the standby's data
+  public String cutOver(CutOver cutOver, boolean verifies) {
+    var first = check(standby.state());
     runUntil(primary.client.txn().timestamp());
     if (verifies) {
       reports.accept("comparing the clusters");
       verify();
     }
-    var last = standby.cutOver();
+    // Also before the timestamps advance, which cannot be undone.
+    requireIntact(standby.state());
+    var last = cutOver.finish(first, primary.client.txn().timestamp(), Replicator::requireIntact);
     release();
-    return last;
+    return last.describe();
+  }
+
+  private static void requireIntact(ReplicationState state) {
+    if (state.isBroken()) {
+      throw new RejectedException(
+          "the standby was not cut over: %s. See --status, or accept it with --force"
+              .formatted(state.describe()),
+          null);
+    }
   }
 
   /// Compares all keys, and returns their number. Throws [RejectedException] if one differs.
   public long verify() {
-    checkPrimary(standby.state());
-    return new Verification(primary.client, standby).run();
+    return new Verification(primary.client, standby).run(check(standby.state()));
+  }
+
+  /// A warning if the primary has raw keys that the standby lacks.
+  public Optional<String> checkRawKeys() {
+    return RawKeyCheck.run(primary.client, standby.client());
+  }
+
+  /// Throws [RejectedException] if a replicator could not resume. Writes nothing.
+  public void checkResumable() {
+    var state = checkPrimary(standby.state());
+    var gap = findGap(state);
+    if (gap.isPresent()) {
+      throw cannotResume(state.withGap(gap.get()));
+    }
   }
 
   private ReplicationState checkPrimary(ReplicationState state) {
@@ -96,117 +131,153 @@ public final class Replicator {
       throw new RejectedException(
           "the standby follows cluster " + state.primary() + ", but --from is " + actual, null);
     }
-    if (state.hasGap()) {
-      throw new RejectedException(
-          "the standby has missed a change outside transactions; start again with an empty one",
-          null);
+    if (state.gap() != null) {
+      throw cannotResume(state);
     }
     return state;
   }
 
-  private void runUntil(long timestamp) {
-    while (true) {
-      try {
-        var state = standby.find();
-        if (state.isEmpty() || state.get().hasReached(timestamp)) {
-          return;
-        }
-        follow(checkPrimary(state.get()), timestamp);
-      } catch (UnavailableException | UndeterminedException | ConflictException e) {
-        pauseAfter(e);
-      }
+  /// Like [#checkResumable], but records a gap in the standby.
+  private ReplicationState check(ReplicationState state) {
+    findGap(checkPrimary(state))
+        // The checkpoint of a running replicator may have moved on.
+        .ifPresent(gap ->
+            failAfter((stored, _) -> stored.hasPositionOf(state) ? stored.withGap(gap) : null));
+    return state;
+  }
+
+  /// Why the primary cannot supply the changes after a checkpoint, if PD shows that.
+  private Optional<String> findGap(ReplicationState state) {
+    var txn = primary.client.txn();
+    long now = txn.timestamp();
+    if (now < state.checkpoint()) {
+      return Optional.of("the primary's timestamps have gone back to " + now);
+    }
+    var context = txn.context();
+    long safePoint = context.cluster().safePoint(context.timeout()).orElseThrow();
+    return safePoint > state.checkpoint()
+        ? Optional.of("the primary's GC has passed it, to " + safePoint)
+        : Optional.empty();
+  }
+
+  /// Stores a gap and throws, unless the update declines.
+  private void failAfter(Standby.Update recordGap) {
+    var broken = retry(() -> standby.update(recordGap));
+    if (broken.isPresent()) {
+      release();
+      throw cannotResume(broken.get());
     }
   }
 
-  /// Also returns if someone else has changed the state.
+  private static RejectedException cannotResume(ReplicationState state) {
+    return new RejectedException(
+        "the standby " + state.describe() + "; " + StandbyStatus.KEEP_ADVICE, null);
+  }
+
+  private void runUntil(long timestamp) {
+    boolean isDone = false;
+    while (!isDone) {
+      isDone =
+          retry(() -> {
+            var state = standby.find();
+            if (state.isEmpty() || state.get().hasReached(timestamp)) {
+              return true;
+            }
+            follow(check(state.get()), timestamp);
+            return false;
+          });
+    }
+  }
+
+  /// Also returns if someone else has moved the standby.
   private void follow(ReplicationState start, long timestamp) {
+    var clock =
+        new PrimaryClock(primary.client.txn().timestamp(), primary.connection.pd()::timestamp);
     var state = start;
-    try (var watch =
-        primary.client.watch(
-            Range.all(), WatchOptions.from(start.checkpoint()).withBufferBytes(bufferBytes))) {
+    userValue = start.userValue();
+    try (var reader = new BatchReader(primary.client, start, bufferBytes)) {
       while (!state.hasReached(timestamp)) {
-        var next = fillBatch(watch, state);
-        if (!standby.advance(state, next, batch)) {
+        var batch = reader.next();
+        var update = advance(state, batch.position(), clock, reader.obstacle());
+        var next =
+            batch.isLarge()
+                ? standby.writeInParts(update, batch.parts())
+                : standby.write(update, batch.parts().next());
+        if (next.isEmpty()) {
           return;
         }
-        boolean endsCopy = state.nextKey() != null && next.nextKey() == null;
-        state = next;
-        if (endsCopy || System.nanoTime() - reportDueNanos >= 0) {
-          reportDueNanos = System.nanoTime() + REPORT_NANOS;
-          reports.accept(
-              state.describeWithLag()
-                  + watch.obstacle().map(why -> "; waiting: " + why).orElse(""));
-          hold(state);
-        }
+        report(next.get(), state.nextKey() != null && next.get().nextKey() == null);
+        state = next.get();
+        userValue = state.userValue();
       }
     } catch (RejectedException e) {
-      // A resumed watch would not learn of this gap again.
-      if (String.valueOf(e.getMessage()).endsWith("start again with a snapshot")) {
-        recordGap();
-        release();
+      if (recordFailure(state, ErrorLine.of(e))) {
+        throw e;
       }
-      throw e;
     }
   }
 
-  private void recordGap() {
+  private static Standby.Update advance(
+      ReplicationState from, ReplicationState to, PrimaryClock clock, String obstacle) {
+    return (stored, now) ->
+        !stored.hasPositionOf(from) || stored.gap() != null
+            ? null
+            : stored
+                .at(to.checkpoint(), to.nextKey(), to.userValue())
+                .withHeartbeat(
+                    new Heartbeat(Math.max(clock.now(), to.checkpoint()), now, obstacle, false));
+  }
+
+  /// Leaves the cause for `--status`. Returns false if the failure no longer matters, because the
+  /// standby has moved on or was cut over.
+  private boolean recordFailure(ReplicationState state, String cause) {
+    if (cause.endsWith(GAP_ENDING)) {
+      // A resumed watch would not learn of this gap again.
+      var gap = cause.substring(0, cause.length() - GAP_ENDING.length());
+      failAfter((stored, _) -> stored.withGap(gap));
+      return false;
+    }
+    if (standby.find().filter(state::hasPositionOf).isEmpty()) {
+      return false;
+    }
+    check(state);
+    try {
+      standby.update((stored, now) -> {
+        var beat = stored.heartbeat();
+        return beat == null
+            ? null
+            : stored.withHeartbeat(new Heartbeat(beat.primaryNow(now), now, cause, true));
+      });
+    } catch (CairnException e) {
+      reports.accept("cannot record the failure in the standby: " + ErrorLine.of(e));
+    }
+    return true;
+  }
+
+  private void report(ReplicationState state, boolean endsCopy) {
+    if (endsCopy || System.nanoTime() - reportDueNanos >= 0) {
+      reportDueNanos = System.nanoTime() + REPORT_NANOS;
+      long written = Objects.requireNonNull(state.heartbeat()).standbyTs();
+      reports.accept(new StandbyStatus(state, written).describe());
+      hold(state);
+    }
+  }
+
+  /// Repeats `work` for as long as either cluster is unavailable.
+  private <T> T retry(Supplier<T> work) {
     while (true) {
       try {
-        standby.recordGap();
-        return;
+        return work.get();
       } catch (UnavailableException | UndeterminedException | ConflictException e) {
-        pauseAfter(e);
+        reports.accept("retrying: " + ErrorLine.of(e));
+        standby.client().txn().context().cluster().pause(WAIT);
       }
     }
-  }
-
-  private void pauseAfter(CairnException failure) {
-    reports.accept("retrying: " + ErrorLine.of(failure));
-    standby.client().txn().context().cluster().pause(WAIT);
-  }
-
-  /// Takes whole transactions, and in the room that they leave the next part of the first copy.
-  private ReplicationState fillBatch(Watch watch, ReplicationState state) {
-    batch.clear();
-    batchBytes = 0;
-    var nextKey = state.nextKey();
-    var set = watch.poll(nextKey == null ? WAIT : Duration.ZERO);
-    for (int sets = 1; set.isPresent(); sets++) {
-      for (var change : set.get().changes()) {
-        var key = Key.of(change.key());
-        if (state.isCopied(key)) {
-          batch.put(key, change.value());
-          batchBytes += change.size();
-        }
-      }
-      set = isFull() || sets == BATCH_KEYS ? Optional.empty() : watch.poll(Duration.ZERO);
-    }
-    long checkpoint = watch.checkpoint().orElseThrow();
-    return new ReplicationState(
-        state.primary(), checkpoint, nextKey == null ? null : copy(nextKey, checkpoint), false);
-  }
-
-  /// Returns the first key that did not fit, or null.
-  private @Nullable Key copy(Key from, long timestamp) {
-    for (var pair : primary.client.txn().snapshotAt(timestamp).scan(Range.from(from.bytes()))) {
-      var key = Key.of(pair.key());
-      if (isFull()) {
-        return key;
-      }
-      byte[] value = pair.value();
-      batch.put(key, Optional.of(value));
-      batchBytes += (long) key.length() + value.length;
-    }
-    return null;
-  }
-
-  private boolean isFull() {
-    return batch.size() >= BATCH_KEYS || batchBytes >= BATCH_BYTES;
   }
 
   /// Only progress renews the hold, so a replicator that is stuck does not keep it.
   private void hold(ReplicationState state) {
-    if (state.equals(held)) {
+    if (held != null && state.hasPositionOf(held)) {
       return;
     }
     try {
@@ -223,7 +294,8 @@ public final class Replicator {
       setSafePoint(0, Duration.ZERO);
     } catch (CairnException e) {
       reports.accept(
-          "cannot release the primary's GC; the hold expires by itself: " + ErrorLine.of(e));
+          "cannot release the primary's GC: %s. The hold expires by itself, or with: cairn ctl gc remove-barrier %s"
+              .formatted(ErrorLine.of(e), standby.gcHoldId()));
     }
   }
 
@@ -231,7 +303,7 @@ public final class Replicator {
     ServiceSafePoint.update(
         primary.connection,
         primary.keyspace,
-        ByteString.copyFromUtf8(FeedTotals.REPLICATION_PREFIX + Standby.identity(standby.client())),
+        ByteString.copyFromUtf8(standby.gcHoldId()),
         timestamp,
         ttl);
   }

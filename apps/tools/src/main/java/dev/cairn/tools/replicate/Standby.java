@@ -1,20 +1,33 @@
 package dev.cairn.tools.replicate;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.KvReader;
 import dev.cairn.client.Range;
 import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.txn.StreamedTransaction;
+import dev.cairn.net.placement.FeedTotals;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The cluster that receives the changes. Every transaction also writes its [ReplicationState], so
 /// two replicators, or one and a cut-over, conflict.
 public record Standby(CairnClient client) {
   static final Key STATE_KEY =
       Key.of("\377\377cairn/replication".getBytes(StandardCharsets.ISO_8859_1));
+
+  /// Computes the next state from the stored one and a new timestamp of the standby. Null means
+  /// that nothing is to be written.
+  interface Update extends BiFunction<ReplicationState, Long, @Nullable ReplicationState> {}
 
   /// The cluster id and, in API V2, the keyspace's prefix.
   static String identity(CairnClient client) {
@@ -25,14 +38,25 @@ public record Standby(CairnClient client) {
             : "-" + HexFormat.of().formatHex(codec.prefix().toByteArray()));
   }
 
+  /// The id of the service safe point that holds the primary's GC for this standby.
+  String gcHoldId() {
+    return FeedTotals.REPLICATION_PREFIX + identity(client);
+  }
+
   /// Empty before the start and after the cut-over.
   Optional<ReplicationState> find() {
     return read(client.txn().snapshot());
   }
 
   /// Throws [RejectedException] if this is no standby.
-  public ReplicationState state() {
+  ReplicationState state() {
     return find().orElseThrow(Standby::noStandby);
+  }
+
+  /// Throws [RejectedException] if this is no standby.
+  public StandbyStatus status() {
+    var snapshot = client.txn().snapshot();
+    return new StandbyStatus(read(snapshot).orElseThrow(Standby::noStandby), snapshot.timestamp());
   }
 
   /// Returns the existing state, or else stores `first`.
@@ -42,7 +66,7 @@ public record Standby(CairnClient client) {
             .orElseGet(() -> {
               if (txn.scan(Range.all()).limit(1).iterator().hasNext()) {
                 throw new RejectedException(
-                    "the cluster of --to has transactional keys and is no standby, or was cut over; a new standby must be empty",
+                    "the cluster of --to has transactional keys and is no standby, or was cut over; a new standby must be empty. Save its data before you delete it, since the primary may lack it",
                     null);
               }
               txn.put(STATE_KEY.bytes(), first.encode());
@@ -50,49 +74,99 @@ public record Standby(CairnClient client) {
             }));
   }
 
-  /// Writes the changes, where empty is a deletion. Returns false, without writing, unless the
-  /// state is `expected`.
-  boolean advance(
-      ReplicationState expected, ReplicationState next, Map<Key, Optional<byte[]>> changes) {
+  /// Changes only the state. Returns the new one; empty if nothing was written.
+  Optional<ReplicationState> update(Update update) {
+    return writeAtOnce(update, Map.of());
+  }
+
+  /// Writes the new state together with changes, where empty is a deletion. Returns that state;
+  /// empty if nothing was written.
+  Optional<ReplicationState> write(Update update, Map<Key, Optional<byte[]>> changes) {
+    try {
+      return writeAtOnce(update, changes);
+    } catch (RejectedException _) {
+      // The batch may exceed a limit although none of its keys does. This way has the smallest
+      // requests and locks, and names a key that is really too large.
+      return writeInParts(update, List.of(changes).iterator());
+    }
+  }
+
+  private Optional<ReplicationState> writeAtOnce(
+      Update update, Map<Key, Optional<byte[]>> changes) {
     return client.transact(txn -> {
-      if (!read(txn).equals(Optional.of(expected))) {
-        return false;
+      var next = read(txn).map(stored -> update.apply(stored, txn.startTimestamp()));
+      if (next.isPresent()) {
+        changes.forEach((key, value) ->
+            value.ifPresentOrElse(
+                bytes -> txn.put(key.bytes(), bytes), () -> txn.delete(key.bytes())));
+        txn.put(STATE_KEY.bytes(), next.get().encode());
       }
-      changes.forEach((key, value) ->
-          value.ifPresentOrElse(
-              bytes -> txn.put(key.bytes(), bytes), () -> txn.delete(key.bytes())));
-      // Last, since a primary that is itself a standby has this key too.
-      txn.put(STATE_KEY.bytes(), next.encode());
-      return true;
+      return next;
     });
   }
 
-  void recordGap() {
-    client
-        .txn()
-        .execute(txn ->
-            read(txn)
-                .ifPresent(state ->
-                    txn.put(
-                        STATE_KEY.bytes(),
-                        new ReplicationState(
-                                state.primary(), state.checkpoint(), state.nextKey(), true)
-                            .encode())));
+  /// Like [#write], as one transaction of any size. No key may be in two parts.
+  Optional<ReplicationState> writeInParts(
+      Update update, Iterator<Map<Key, Optional<byte[]>>> parts) {
+    var snapshot = client.txn().snapshot();
+    var next = read(snapshot).map(stored -> update.apply(stored, snapshot.timestamp()));
+    if (next.isEmpty()) {
+      return next;
+    }
+    var context = client.txn().context();
+    try (var txn =
+        new StreamedTransaction(
+            context.cluster(),
+            context.router(),
+            context.codec(),
+            context.timeout(),
+            snapshot.timestamp(),
+            Map.entry(toWire(STATE_KEY), ByteString.copyFrom(next.get().encode())))) {
+      parts.forEachRemaining(part -> prewrite(txn, part));
+      txn.commit();
+    }
+    return next;
+  }
+
+  private void prewrite(StreamedTransaction txn, Map<Key, Optional<byte[]>> part) {
+    var changes = new HashMap<ByteString, Optional<ByteString>>();
+    part.forEach((key, value) -> changes.put(toWire(key), value.map(ByteString::copyFrom)));
+    try {
+      txn.write(changes);
+    } catch (RejectedException e) {
+      throw new RejectedException(
+          "the standby "
+              + e.getMessage()
+              + ". Its storage.max-key-size and raftstore.raft-entry-max-size must allow what the primary accepts; run the command again to resume",
+          e);
+    }
+  }
+
+  private ByteString toWire(Key key) {
+    return client.txn().context().codec().toWire(ByteString.copyFrom(key.bytes()));
   }
 
   /// Makes this an ordinary cluster, to which no replicator writes any more. Returns its last
   /// state.
-  public ReplicationState cutOver() {
+  ///
+  /// @param check throws if that state must not be cut over
+  ReplicationState cutOver(Consumer<ReplicationState> check) {
     return client
         .txn()
         .transactPessimistic(txn -> {
-          var state = consistentState(txn);
-          txn.delete(STATE_KEY.bytes());
+          var state = copiedState(txn);
+          check.accept(state);
+          if (state.userValue() == null) {
+            txn.delete(STATE_KEY.bytes());
+          } else {
+            txn.put(STATE_KEY.bytes(), state.userValue().toByteArray());
+          }
           return state;
         });
   }
 
-  static ReplicationState consistentState(KvReader reader) {
+  /// Throws [RejectedException] unless the first copy is complete.
+  static ReplicationState copiedState(KvReader reader) {
     var state = read(reader).orElseThrow(Standby::noStandby);
     if (state.nextKey() != null) {
       throw new RejectedException(
@@ -101,8 +175,16 @@ public record Standby(CairnClient client) {
     return state;
   }
 
+  /// Null if the state's key has a state, or no value.
+  static @Nullable ByteString userValue(KvReader reader) {
+    return ReplicationState.userValueOf(reader.get(STATE_KEY.bytes()));
+  }
+
   private static Optional<ReplicationState> read(KvReader reader) {
-    return reader.get(STATE_KEY.bytes()).map(ReplicationState::decode);
+    return reader
+        .get(STATE_KEY.bytes())
+        .filter(value -> ReplicationState.isState(ByteString.copyFrom(value)))
+        .map(ReplicationState::decode);
   }
 
   private static RejectedException noStandby() {

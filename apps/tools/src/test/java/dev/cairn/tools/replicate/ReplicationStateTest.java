@@ -3,7 +3,10 @@ package dev.cairn.tools.replicate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,11 +19,25 @@ final class ReplicationStateTest {
     assertThat(ReplicationState.decode(stored).encode()).isEqualTo(stored);
   }
 
+  @Test
+  void anyTextAndAnyUserValueAreReadBack() {
+    var text = "\"line\"\n\u00e9\u0085";
+    var beat = new Heartbeat(1L << 60, 3, text, true);
+    var state = new ReplicationState("7", 9, Key.EMPTY, null, text, text, beat);
+    assertThat(ReplicationState.decode(state.encode())).isEqualTo(state);
+    for (var value : new byte[][] {{}, {'\n', -1, 0, '\r'}}) {
+      var withValue = state.at(10, null, ByteString.copyFrom(value));
+      assertThat(ReplicationState.decode(withValue.encode())).isEqualTo(withValue);
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
         "",
         "2 7 9 complete",
+        "2 7 9 complete\n{",
+        "3 7 9 complete\n{}",
         "1 7 0 complete",
         "1 7 9999999999999999999 complete",
         "1 7 9 copying:0"

@@ -6,6 +6,7 @@ import static dev.cairn.compat.data.LocalServers.cairn;
 import static dev.cairn.compat.data.LocalServers.ctl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
@@ -263,11 +264,12 @@ final class ReleasedFeaturesTest {
   }
 
   private void checkStandbys(FixtureCluster cluster) throws IOException {
-    assertThat(cairn(FeatureData.replicate(cluster, "small") + " --status"))
-        .startsWith("consistent at")
-        .startsWith(Files.readString(root.resolve("standby-status")));
-    assertThat(cairn(FeatureData.replicate(cluster, "large") + " --status"))
-        .startsWith("copying, not consistent yet; next key b,");
+    // Neither has a replicator, so the status fails.
+    assertThatThrownBy(() -> cairn(FeatureData.replicate(cluster, "small") + " --status"))
+        .hasMessageContainingAll(
+            "no replicator", "consistent at", Files.readString(root.resolve("standby-status")));
+    assertThatThrownBy(() -> cairn(FeatureData.replicate(cluster, "large") + " --status"))
+        .hasMessageContaining("copying, not consistent yet; next key b,");
     for (var keyspace : List.of("small", "large")) {
       cairn(FeatureData.replicate(cluster, keyspace) + " --cut-over");
       try (var standby = FeatureData.connect(cluster, keyspace + "-standby")) {

@@ -1,0 +1,371 @@
+package dev.cairn.cli.feed;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.cairn.base.tso.Timestamps;
+import dev.cairn.cli.Main;
+import dev.cairn.cli.raw.ClusterFlags;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.client.ApiVersion;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.Range;
+import dev.cairn.embedded.EmbeddedCluster;
+import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.placement.PdCall;
+import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.tools.io.PdHttpClient;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import kvproto.pdpb.PDGrpc;
+import kvproto.pdpb.UpdateGCSafePointRequest;
+import kvproto.pdpb.UpdateGCSafePointResponse;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// `cairn replicate` between two clusters. The shared standby has lower limits than its primary.
+@Timeout(240)
+@Tag("full")
+final class StandbyTest {
+  private static final byte[] STATE_KEY = "\377\377cairn/replication".getBytes(ISO_8859_1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private static EmbeddedCluster from;
+  private static EmbeddedCluster to;
+
+  @BeforeAll
+  static void start() {
+    from = EmbeddedCluster.builder().stores(1).apiVersion(ApiVersion.V2).start();
+    to =
+        EmbeddedCluster.builder()
+            .stores(1)
+            .apiVersion(ApiVersion.V2)
+            .storeSetting("storage.max-key-size", "1KiB")
+            .storeSetting("raftstore.raft-entry-max-size", "256KiB")
+            .start();
+  }
+
+  @AfterAll
+  static void stop() {
+    from.close();
+    to.close();
+  }
+
+  @Test
+  void aPlannedCutOverKeepsTheOrderOfTimestampsAndNamesRawKeys() {
+    try (var ahead = EmbeddedCluster.builder().stores(1).start();
+        var behind = EmbeddedCluster.builder().stores(1).start();
+        var pair = new Pair(ahead, behind, null)) {
+      advance(ahead, pair.primary, Duration.ofHours(30));
+      pair.put("long", "x".repeat(1_000));
+      pair.replicate("");
+      pair.primary
+          .txn()
+          .executePessimistic(txn -> {
+            txn.put("a", "1");
+            txn.put("", "empty");
+          });
+      pair.awaitCurrent();
+      assertThat(pair.run("--verify")).isEqualTo("0 3 keys are equal\n");
+      pair.primary.raw().put("counter", "1");
+      long token = pair.primary.txn().timestamp();
+      assertThat(pair.run("--cut-over"))
+          .startsWith("1 ")
+          .contains("the standby was not cut over", "--force-timestamp");
+      assertThat(pair.run("--cut-over --force-timestamp"))
+          .startsWith("0 ")
+          .contains("raw keys that the standby lacks, such as counter");
+      assertThat(pair.standby.txn().timestamp()).isGreaterThan(token);
+      pair.assertEqual();
+    }
+  }
+
+  @Test
+  void aDeadReplicatorIsReportedAndAForcedCutOverPassesThePrimarysLaterTimestamps()
+      throws IOException {
+    try (var pair = new Pair(from, to, "dead")) {
+      advance(from, pair.primary, Duration.ofMinutes(10));
+      pair.replicate("");
+      await(() -> pair.run("--status").startsWith("0 consistent at "));
+      pair.stopReplicator();
+      long silent = pair.standby.txn().timestamp() + Timestamps.ofMillis(10_000);
+      await(() -> pair.standby.txn().timestamp() > silent);
+      assertThat(pair.run("--status"))
+          .startsWith("1 no replicator has reported for ")
+          .containsPattern(", lag [1-9]\\d+\\.\\d s");
+      assertThat(metrics(from))
+          .containsPattern(
+              "cairn_standby_lag_seconds.*%s\"} (9|[1-9]\\d+)\\."
+                  .formatted(identity(pair.standby)));
+      long token = pair.primary.txn().timestamp();
+      assertThat(pair.run("--cut-over --force")).startsWith("0 ");
+      assertThat(pair.standby.txn().timestamp()).isGreaterThan(token);
+    }
+  }
+
+  @Test
+  void aForcedCutOverLeavesTheGcHoldAndSaysHowToRemoveIt() {
+    try (var pair = new Pair(from, to, "held")) {
+      pair.replicate("");
+      var hold = "cairn-replicate-" + identity(pair.standby);
+      assertThat(pair.run("--cut-over --force"))
+          .startsWith("0 ")
+          .contains("cairn watch --from ", "cairn ctl gc remove-barrier " + hold);
+      assertThat(pair.exit.join()).isZero();
+      assertThat(cairn("ctl gc --pd " + from.pdAddresses())).contains(hold);
+    }
+  }
+
+  @Test
+  void aDifferenceIsRememberedUntilAComparisonFindsNone() {
+    try (var pair = new Pair(from, to, "differs")) {
+      pair.put("order", "open");
+      pair.replicate("");
+      pair.standby.txn().execute(txn -> txn.put("order", "paid"));
+      var verified = pair.run("--verify");
+      pair.put("later", "1");
+      await(() -> pair.standby.txn().snapshot().get("later").isPresent());
+      assertThat(pair.run("--status"))
+          .startsWith("1 differs from the primary: the standby has another value for the key order")
+          .doesNotContain("consistent");
+      assertThat(verified).startsWith("1 ").contains("may have the only copy");
+      assertThat(pair.run("--cut-over --skip-verify")).startsWith("1 ").contains("not cut over");
+      pair.standby.txn().execute(txn -> txn.put("order", "open"));
+      assertThat(pair.run("--verify")).startsWith("0 2 keys are equal");
+      await(() -> pair.run("--status").startsWith("0 consistent at "));
+    }
+  }
+
+  @Test
+  void aCheckpointThatGcHasPassedCannotResume() {
+    try (var pair = new Pair(from, to, "collected");
+        var connection = flags(from).connect(1)) {
+      long now = pair.primary.txn().timestamp();
+      long safePoint = now - Timestamps.ofMillis(3_600_000);
+      var request = UpdateGCSafePointRequest.newBuilder().setSafePoint(safePoint);
+      var call =
+          new PdCall<>(
+              PDGrpc.getUpdateGCSafePointMethod(),
+              header -> request.setHeader(header).build(),
+              UpdateGCSafePointResponse::getHeader);
+      await(() -> connection.pd().call(call).join().getNewSafePoint() >= safePoint);
+      pair.storeVersion1(now - Timestamps.ofMillis(7_200_000));
+      assertThat(pair.run("--status")).startsWith("1 ").contains("cannot resume", "GC has passed");
+      assertThat(pair.run("")).startsWith("1 ").contains("GC has passed", "the only copy");
+      assertThat(cairn("replicate --status --keyspace collected --to " + to.pdAddresses()))
+          .startsWith("1 cannot resume after ");
+    }
+  }
+
+  @Test
+  void aCheckpointThatThePrimaryHasNotReachedCannotResume() {
+    try (var pair = new Pair(from, to, "future")) {
+      pair.storeVersion1(pair.primary.txn().timestamp() + Timestamps.ofMillis(3_600_000));
+      assertThat(pair.run("")).startsWith("1 ").contains("timestamps have gone back");
+      assertThat(pair.run("--status")).startsWith("1 cannot resume after ");
+    }
+  }
+
+  @Test
+  void aTransactionLargerThanTheBufferAndTheStandbysEntriesArrivesAtomically() {
+    try (var pair = new Pair(from, to, "large");
+        var applied = pair.standby.watch(Range.prefix("k"))) {
+      to.txnRegions("large").splitAt("k3");
+      pair.replicate("--buffer 64KiB");
+      pair.put("k1", "old");
+      pair.awaitCurrent();
+      pair.primary
+          .txn()
+          .execute(txn -> {
+            IntStream.range(0, 600).forEach(i -> txn.put("k" + i, "x".repeat(2_000)));
+            txn.delete("k1");
+            txn.put(STATE_KEY, "mine".getBytes(UTF_8));
+          });
+      assertThat(pair.run("--buffer 64KiB --cut-over")).startsWith("0 ");
+      assertThat(applied.next().changes()).hasSize(1);
+      assertThat(applied.next().changes()).hasSize(600);
+      pair.assertEqual();
+    }
+  }
+
+  @Test
+  void aBatchIsSplitForTheStandbysLimitsAndAKeyBeyondThemIsNamed() {
+    try (var pair = new Pair(from, to, "limits")) {
+      IntStream.range(0, 10).forEach(i -> pair.put("k" + i, "x".repeat(100_000)));
+      pair.replicate("");
+      assertThat(pair.run("--verify")).startsWith("0 10 keys are equal");
+      pair.put("z".repeat(2_000), "1");
+      assertThat(pair.exit.join()).isOne();
+      assertThat(pair.run("--status"))
+          .startsWith("1 the replicator has failed: the standby cannot write the key zzz")
+          .contains("storage.max-key-size");
+    }
+  }
+
+  @Test
+  void aUsersValueOfTheProgressKeySurvivesTheCutOver() {
+    try (var pair = new Pair(from, to, "reserved")) {
+      pair.primary.txn().execute(txn -> txn.put(STATE_KEY, new byte[] {-1, '\n', 0}));
+      pair.storeVersion1(pair.primary.txn().timestamp());
+      pair.replicate("");
+      assertThat(pair.run("--verify")).startsWith("0 1 keys are equal");
+      pair.primary.txn().execute(txn -> txn.put(STATE_KEY, new byte[0]));
+      pair.awaitCurrent();
+      assertThat(pair.run("--cut-over")).startsWith("0 ");
+      pair.assertEqual();
+      assertThat(pair.exit.join()).isZero();
+    }
+  }
+
+  private static String cairn(String line) {
+    var text = new StringWriter();
+    return cairn(line, text) + " " + text;
+  }
+
+  private static int cairn(String line, StringWriter text) {
+    return Main.run(new Console(new PrintWriter(text), new PrintWriter(text)), line.split(" "));
+  }
+
+  private static void await(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      try {
+        Thread.sleep(200);
+      } catch (InterruptedException e) {
+        throw new AssertionError("the condition did not come true", e);
+      }
+    }
+  }
+
+  private static ClusterFlags flags(EmbeddedCluster cluster) {
+    return new ClusterFlags(
+        List.of(cluster.pdAddresses()), TIMEOUT, new TlsConfig("", "", "", List.of()));
+  }
+
+  private static void advance(EmbeddedCluster cluster, CairnClient client, Duration lead) {
+    long target = client.txn().timestamp() + Timestamps.ofMillis(lead.toMillis());
+    var body = JsonNodeFactory.instance.objectNode();
+    body.put("tso", Long.toString(target)).put("force-use-larger", true);
+    try (var http = new JsonHttpClient(TIMEOUT, flags(cluster).tls())) {
+      new PdHttpClient(flags(cluster).pd(), http).send("POST", "/admin/reset-ts", body);
+    }
+  }
+
+  private static String metrics(EmbeddedCluster cluster) throws IOException {
+    try (var http = new JsonHttpClient(TIMEOUT, flags(cluster).tls())) {
+      return http.send("GET", URI.create("http://" + cluster.pdAddresses() + "/metrics"), null)
+          .body();
+    }
+  }
+
+  private static String identity(CairnClient client) {
+    var codec = client.txn().context().codec();
+    return Long.toUnsignedString(codec.clusterId())
+        + "-"
+        + HexFormat.of().formatHex(codec.prefix().toByteArray());
+  }
+
+  /// A primary and its standby, in new keyspaces unless the name is null.
+  private static final class Pair implements AutoCloseable {
+    private static final Pattern CHECKPOINT = Pattern.compile("consistent at (\\d+)");
+
+    final CairnClient primary;
+    final CairnClient standby;
+    CompletableFuture<Integer> exit;
+    private final String command;
+    private final StringWriter output = new StringWriter();
+    private Thread replicator;
+
+    Pair(EmbeddedCluster source, EmbeddedCluster target, String keyspace) {
+      primary = connect(source, keyspace);
+      standby = connect(target, keyspace);
+      command =
+          "replicate --from %s --to %s %s"
+              .formatted(
+                  source.pdAddresses(),
+                  target.pdAddresses(),
+                  keyspace == null ? "" : "--keyspace " + keyspace + " ");
+    }
+
+    private static CairnClient connect(EmbeddedCluster cluster, String keyspace) {
+      var builder = flags(cluster).clientBuilder();
+      if (keyspace == null) {
+        return builder.connect();
+      }
+      cluster.createKeyspace(keyspace);
+      return builder.keyspace(keyspace).connect();
+    }
+
+    String run(String flags) {
+      return cairn(command + flags);
+    }
+
+    void put(String key, String value) {
+      primary.txn().execute(txn -> txn.put(key, value));
+    }
+
+    /// Writes the state as release 0.3 did.
+    void storeVersion1(long checkpoint) {
+      var state = "cairn-replication 1 " + identity(primary) + " " + checkpoint + " complete";
+      standby.txn().execute(txn -> txn.put(STATE_KEY, state.getBytes(UTF_8)));
+    }
+
+    /// Starts a replicator, and waits for its first copy.
+    void replicate(String flags) {
+      exit =
+          CompletableFuture.supplyAsync(
+              () -> cairn(command + flags, output), task -> replicator = new Thread(task));
+      replicator.start();
+      awaitReport(0);
+    }
+
+    /// Waits until the replicator has reported everything committed so far.
+    void awaitCurrent() {
+      awaitReport(primary.txn().timestamp());
+    }
+
+    private void awaitReport(long timestamp) {
+      await(() -> {
+        assertThat(exit.isDone()).as(output.toString()).isFalse();
+        return CHECKPOINT
+            .matcher(output.toString())
+            .results()
+            .anyMatch(found -> Long.parseLong(found.group(1)) >= timestamp);
+      });
+    }
+
+    void stopReplicator() {
+      await(() -> {
+        replicator.interrupt();
+        return exit.isDone();
+      });
+    }
+
+    void assertEqual() {
+      assertThat(standby.txn().snapshot().scan(Range.all()).toList())
+          .isEqualTo(primary.txn().snapshot().scan(Range.all()).toList());
+    }
+
+    @Override
+    public void close() {
+      if (replicator != null) {
+        stopReplicator();
+      }
+      primary.close();
+      standby.close();
+    }
+  }
+}

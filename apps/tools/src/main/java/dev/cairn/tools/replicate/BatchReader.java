@@ -1,0 +1,162 @@
+package dev.cairn.tools.replicate;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.ChangeSet;
+import dev.cairn.client.Range;
+import dev.cairn.client.Watch;
+import dev.cairn.client.WatchOptions;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the primary, and cuts what it reads into the standby's transactions. Not thread-safe.
+///
+/// The watch runs during the first copy too, and each part is read at its current checkpoint. So no
+/// changes pile up, and GC is held for seconds, however long the copy takes.
+final class BatchReader implements AutoCloseable {
+  private static final int BATCH_KEYS = 4_096;
+  private static final int BATCH_BYTES = 2 << 20;
+  private static final Duration WAIT = Duration.ofSeconds(1);
+
+  private final CairnClient primary;
+  private final Watch watch;
+  private ReplicationState position;
+  private Map<Key, Optional<byte[]>> changes = new HashMap<>();
+  private long changeBytes;
+  private @Nullable ByteString userValue;
+
+  /// The next part of a large commit, once it has been read.
+  private @Nullable ChangeSet part;
+
+  /// One transaction for the standby. Its changes, where empty is a deletion, must all be taken
+  /// before the next batch.
+  ///
+  /// @param position where the standby is afterwards
+  /// @param isLarge whether there is more than one part
+  record Batch(
+      ReplicationState position, boolean isLarge, Iterator<Map<Key, Optional<byte[]>>> parts) {}
+
+  BatchReader(CairnClient primary, ReplicationState start, long bufferBytes) {
+    this.primary = primary;
+    this.position = start;
+    // Release 0.3 did not keep it.
+    this.userValue =
+        start.heartbeat() == null ? userValueAt(start.checkpoint()) : start.userValue();
+    this.watch =
+        primary.watch(
+            Range.all(),
+            WatchOptions.from(start.checkpoint())
+                .withBufferBytes(bufferBytes)
+                .withLargeCommitsInParts());
+  }
+
+  /// Why the checkpoint does not advance; empty if it does.
+  String obstacle() {
+    return watch.obstacle().orElse("");
+  }
+
+  /// Returns within about a second while nothing changes.
+  Batch next() {
+    if (part == null) {
+      return nextCommits();
+    }
+    userValue = userValueAt(part.timestamp());
+    position = position.at(part.timestamp(), position.nextKey(), userValue);
+    return new Batch(position, true, new Parts());
+  }
+
+  /// Takes whole commits, and in the room that they leave the next part of the first copy.
+  private Batch nextCommits() {
+    startChanges();
+    var nextKey = position.nextKey();
+    var set = watch.poll(nextKey == null ? WAIT : Duration.ZERO);
+    for (int sets = 1; set.isPresent(); sets++) {
+      if (set.get().checkpoint().isEmpty()) {
+        part = set.get();
+        break;
+      }
+      add(set.get());
+      set = isFull() || sets == BATCH_KEYS ? Optional.empty() : watch.poll(Duration.ZERO);
+    }
+    long checkpoint = watch.checkpoint().orElseThrow();
+    var copiedUntil = nextKey == null ? null : copy(nextKey, checkpoint);
+    position = position.at(checkpoint, copiedUntil, userValue);
+    return new Batch(position, false, List.of(changes).iterator());
+  }
+
+  /// Returns the first key that did not fit, or null.
+  private @Nullable Key copy(Key from, long timestamp) {
+    for (var pair : primary.txn().snapshotAt(timestamp).scan(Range.from(from.bytes()))) {
+      var key = Key.of(pair.key());
+      if (isFull()) {
+        return key;
+      }
+      add(key, Optional.of(pair.value()));
+    }
+    return null;
+  }
+
+  private void startChanges() {
+    changes = new HashMap<>();
+    changeBytes = 0;
+  }
+
+  private void add(ChangeSet set) {
+    for (var change : set.changes()) {
+      var key = Key.of(change.key());
+      if (position.isCopied(key)) {
+        add(key, change.value());
+      }
+    }
+  }
+
+  private void add(Key key, Optional<byte[]> value) {
+    if (key.equals(Standby.STATE_KEY)) {
+      userValue = ReplicationState.userValueOf(value);
+    } else {
+      changes.put(key, value);
+      changeBytes += (long) key.length() + value.map(bytes -> bytes.length).orElse(0);
+    }
+  }
+
+  private boolean isFull() {
+    return changes.size() >= BATCH_KEYS || changeBytes >= BATCH_BYTES;
+  }
+
+  private @Nullable ByteString userValueAt(long timestamp) {
+    return position.isCopied(Standby.STATE_KEY)
+        ? Standby.userValue(primary.txn().snapshotAt(timestamp))
+        : null;
+  }
+
+  @Override
+  public void close() {
+    watch.close();
+  }
+
+  /// The watch has received the whole commit, so this does not wait for the primary.
+  private final class Parts implements Iterator<Map<Key, Optional<byte[]>>> {
+    @Override
+    public boolean hasNext() {
+      return part != null;
+    }
+
+    @Override
+    public Map<Key, Optional<byte[]>> next() {
+      if (part == null) {
+        throw new NoSuchElementException("the commit has ended");
+      }
+      startChanges();
+      add(part);
+      part = part.checkpoint().isPresent() ? null : watch.next();
+      return changes;
+    }
+  }
+}

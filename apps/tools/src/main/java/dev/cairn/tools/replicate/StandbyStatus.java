@@ -1,0 +1,85 @@
+package dev.cairn.tools.replicate;
+
+import dev.cairn.base.tso.Timestamps;
+import java.util.Locale;
+import java.util.Optional;
+
+/// What an operator is told about a standby. It uses no clock but the standby's timestamps.
+public final class StandbyStatus {
+  static final String KEEP_ADVICE =
+      "replicate to a new, empty cluster or keyspace. Do not empty this standby before you have saved it with 'cairn export': if the primary has lost data, it has the only copy";
+
+  /// A replicator writes about once a second, even while it waits.
+  private static final long SILENCE_MILLIS_MAX = 10_000;
+
+  /// As in the alert StandbyLagging.
+  private static final long LAG_MILLIS_MAX = 60_000;
+
+  private final ReplicationState state;
+  private final long now;
+
+  /// @param now a timestamp of the standby
+  StandbyStatus(ReplicationState state, long now) {
+    this.state = state;
+    this.now = now;
+  }
+
+  /// Whether the standby is consistent and current, and a replicator keeps it so.
+  public boolean isHealthy() {
+    return state.nextKey() == null && !state.isBroken() && problem().isEmpty();
+  }
+
+  /// Whether replication may have ended for a reason that only the primary knows.
+  public boolean needsPrimaryCheck() {
+    var beat = state.heartbeat();
+    return state.gap() == null
+        && (beat == null || beat.hasFailed() || beat.ageMillis(now) >= SILENCE_MILLIS_MAX);
+  }
+
+  /// One line.
+  public String describe() {
+    var beat = state.heartbeat();
+    return problem().map(problem -> problem + "; ").orElse("")
+        + state.describe()
+        + ", lag "
+        + (beat == null ? "unknown" : seconds(lagMillis(beat)))
+        + (beat == null || beat.hasFailed() || beat.obstacle().isEmpty()
+            ? ""
+            : "; waiting: " + beat.obstacle());
+  }
+
+  /// What to do about a standby that no replicator can repair.
+  public Optional<String> advice() {
+    if (state.gap() != null) {
+      return Optional.of(KEEP_ADVICE);
+    }
+    return state.difference() == null ? Optional.empty() : Optional.of(Verification.ADVICE);
+  }
+
+  /// What is wrong with the replicator.
+  private Optional<String> problem() {
+    var beat = state.heartbeat();
+    if (state.gap() != null) {
+      return Optional.empty();
+    }
+    if (beat == null) {
+      return Optional.of("no replicator is known to run, since one of release 0.3 does not report");
+    }
+    if (beat.hasFailed()) {
+      return Optional.of("the replicator has failed: " + beat.obstacle());
+    }
+    if (beat.ageMillis(now) >= SILENCE_MILLIS_MAX) {
+      return Optional.of("no replicator has reported for " + seconds(beat.ageMillis(now)));
+    }
+    return lagMillis(beat) > LAG_MILLIS_MAX ? Optional.of("lagging") : Optional.empty();
+  }
+
+  private long lagMillis(Heartbeat beat) {
+    return Timestamps.physicalMillis(beat.primaryNow(now))
+        - Timestamps.physicalMillis(state.checkpoint());
+  }
+
+  private static String seconds(long millis) {
+    return String.format(Locale.ROOT, "%.1f s", millis / 1e3);
+  }
+}
