@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.backup.format.FileRef;
+import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.full.ProgressFile;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.backup.storage.Storages;
 import dev.cairn.engine.replicated.RawFormat;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,11 +18,10 @@ import kvproto.backup.BackupGrpc;
 import kvproto.backup.BackupMode;
 import kvproto.backup.BackupRequest;
 import kvproto.backup.BackupResponse;
+import kvproto.backup.CairnBackupOptions;
 import kvproto.backup.CipherInfo;
 import kvproto.backup.CompressionType;
 import kvproto.backup.Local;
-import kvproto.backup.Noop;
-import kvproto.backup.S3;
 import kvproto.backup.StorageBackend;
 import kvproto.encryptionpb.EncryptionMethod;
 import kvproto.kvrpcpb.APIVersion;
@@ -30,10 +33,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `backup.Backup/backup` with the fields of TiKV's protocol alone.
+/// `backup.Backup/backup`, as `cairn backup full` and BR call it.
 @Tag("full")
 @Timeout(120)
 final class BackupRpcTest {
+  private static final long RUN = 5;
+
   @TempDir private Path dir;
   private FullBackupFixture cluster;
 
@@ -48,18 +53,26 @@ final class BackupRpcTest {
     cluster.close();
   }
 
+  /// A request of `cairn backup full`, whose progress file it writes.
   private BackupRequest.Builder request() {
-    var local = Local.newBuilder().setPath(dir.resolve("out").toString());
+    var location = dir.resolve("out").toString();
+    long now = cluster.now();
+    try (var storage = Storages.open(new StorageConfig(location, ""), cluster.env())) {
+      JsonFile.write(
+          storage, ProgressFile.NAME, new ProgressFile(1, RUN, now, RawFormat.V1, List.of()));
+    }
     return BackupRequest.newBuilder()
-        .setEndVersion(cluster.now())
-        .setStorageBackend(StorageBackend.newBuilder().setLocal(local));
+        .setEndVersion(now)
+        .setCairn(CairnBackupOptions.newBuilder().setStorageUrl(location).setRun(RUN));
   }
 
+  /// The only response besides reports of progress.
   private BackupResponse send(BackupRequest.Builder request) {
     var channel =
         cluster.connection().channels().channel(cluster.firstStore().address().toString());
     var responses = new ArrayList<BackupResponse>();
     BackupGrpc.newBlockingStub(channel).backup(request.build()).forEachRemaining(responses::add);
+    responses.removeIf(response -> !response.hasError() && !response.hasCairnSegment());
     assertThat(responses).hasSize(1);
     return responses.getFirst();
   }
@@ -74,7 +87,7 @@ final class BackupRpcTest {
   }
 
   @Test
-  void honoursTheRangeTheTimestampAndTheKindOfData() {
+  void honoursTheRangeAndTheTimestamp() {
     cluster.put("a", "1");
     long commitTs = cluster.put("b", "2");
     cluster.put("s", "3");
@@ -84,10 +97,7 @@ final class BackupRpcTest {
     var response = send(request);
     assertThat(List.of(response.getStartKey(), response.getEndKey()))
         .containsExactly(bytes("b"), bytes("s"));
-    assertThat(records(response)).containsExactly("b=2@" + commitTs);
-    assertThat(records(send(request().setEndVersion(0).setIsRawKv(true))))
-        .containsExactly("raw raw=1");
-    assertThat(records(send(request().setEndVersion(0).setIsRawKv(true).setCf("write")))).isEmpty();
+    assertThat(records(response)).containsExactly("b=2@" + commitTs, "raw raw=1");
   }
 
   @Test
@@ -98,19 +108,12 @@ final class BackupRpcTest {
             send(request().setEndVersion(cluster.now() + (3_600_000L << 18))).getError().getMsg())
         .contains("ahead of PD");
     assertThat(send(request().setClusterId(7)).getError().hasClusterIdError()).isTrue();
-    assertThat(dir.resolve("out")).doesNotExist();
+    assertThat(dir.resolve("out/data")).doesNotExist();
   }
 
   @Test
   void refusesFieldsThatItCannotHonour() {
     var cipher = CipherInfo.newBuilder().setCipherType(EncryptionMethod.AES256_CTR);
-    var s3 =
-        S3.newBuilder()
-            .setBucket("bucket")
-            .setEndpoint("http://" + cluster.pdAddress())
-            .setAccessKey("test")
-            .setSecretAccessKey("test")
-            .setSse("AES256");
     Map.of(
             "start_version", request().setStartVersion(1),
             "end_version", request().setEndVersion(-1),
@@ -120,22 +123,33 @@ final class BackupRpcTest {
             "mode", request().setMode(BackupMode.FILE),
             "context.stale_read", request().setContext(Context.newBuilder().setStaleRead(true)),
             "start_key", request().setStartKey(bytes("b")).setEndKey(bytes("a")),
-            "local or s3",
-                request()
-                    .setStorageBackend(
-                        StorageBackend.newBuilder().setNoop(Noop.getDefaultInstance())),
-            "s3.sse", request().setStorageBackend(StorageBackend.newBuilder().setS3(s3)))
+            "is_raw_kv", request().setIsRawKv(true),
+            "storage_backend", request().setStorageBackend(StorageBackend.getDefaultInstance()))
         .forEach((field, request) ->
             assertThatThrownBy(() -> send(request))
                 .hasMessageContainingAll("INVALID_ARGUMENT", field));
-    assertThat(dir.resolve("out")).doesNotExist();
+    assertThat(dir.resolve("out/data")).doesNotExist();
   }
 
+  /// BR gives up, and prints the message, only for an error in a response that has these words.
   @Test
-  void refusesBrWhoseBackupNothingCouldRestore() {
-    var request = request();
-    request.getContextBuilder().setRequestSource("internal_br");
-    assertThat(send(request).getError().getMsg()).contains("cairn backup full");
-    assertThat(dir.resolve("out")).doesNotExist();
+  void refusesEveryKindOfBackupByBrInAFormThatItShows() {
+    var local = Local.newBuilder().setPath(dir.resolve("br").toString());
+    var txn =
+        BackupRequest.newBuilder()
+            .setEndVersion(cluster.now())
+            .setCompressionType(CompressionType.ZSTD)
+            .setStorageBackend(StorageBackend.newBuilder().setLocal(local))
+            .build();
+    for (var request :
+        List.of(
+            txn.toBuilder(),
+            txn.toBuilder().setCompressionType(CompressionType.LZ4),
+            txn.toBuilder().setEndVersion(0).setIsRawKv(true).setCf("default"),
+            txn.toBuilder().setContext(Context.newBuilder().setRequestSource("internal_br")))) {
+      assertThat(send(request).getError().getMsg())
+          .contains("cairn backup full", "context canceled");
+    }
+    assertThat(dir.resolve("br")).doesNotExist();
   }
 }

@@ -56,7 +56,7 @@ final class BackupJob {
   /// Checks the timestamp first, because one that is ahead of PD must not raise max_ts.
   void start(Supplier<ExternalStorage> opener) {
     var limit = dependencies.maxTsLimit();
-    if (!spec.content().transactional() || limit.allows(spec.backupTs())) {
+    if (limit.allows(spec.backupTs())) {
       open(opener);
       return;
     }

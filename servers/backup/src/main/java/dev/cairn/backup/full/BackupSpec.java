@@ -1,7 +1,6 @@
 package dev.cairn.backup.full;
 
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.engine.ColumnFamily;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,17 +14,9 @@ import java.util.Set;
 public record BackupSpec(
     List<KeyRange> ranges,
     long backupTs,
-    Content content,
     KnownLocks knownLocks,
     long bytesPerSecond,
     int concurrency) {
-  /// The kinds of data to include.
-  public record Content(boolean transactional, Set<ColumnFamily> rawFamilies) {
-    /// Everything.
-    public static final Content ALL =
-        new Content(true, Set.of(ColumnFamily.DEFAULT, ColumnFamily.LOCK, ColumnFamily.WRITE));
-  }
-
   /// The transactions whose locks need not be waited for, by start ts.
   ///
   /// @param invisible those that commit after the backup ts or never
@@ -37,6 +28,6 @@ public record BackupSpec(
 
   /// All data at `backupTs`, one Region at a time and without a rate limit.
   public static BackupSpec of(List<KeyRange> ranges, long backupTs) {
-    return new BackupSpec(ranges, backupTs, Content.ALL, KnownLocks.NONE, 0, 1);
+    return new BackupSpec(ranges, backupTs, KnownLocks.NONE, 0, 1);
   }
 }

@@ -38,7 +38,7 @@ final class SegmentWriter {
     this.spec = spec;
     this.format = format;
     this.meter = throttle.newMeter();
-    this.transactional = spec.content().transactional() && format != RawFormat.V1TTL;
+    this.transactional = format != RawFormat.V1TTL;
     var known = spec.knownLocks();
     this.options =
         new MvccReadOptions(
@@ -70,9 +70,7 @@ final class SegmentWriter {
     if (transactional) {
       scanVersions(sink);
     }
-    if (!spec.content().rawFamilies().isEmpty()) {
-      scanRawPairs(sink);
-    }
+    scanRawPairs(sink);
     meter.flush();
     var written = files.finish();
     invalid = validate();
@@ -139,16 +137,13 @@ final class SegmentWriter {
   }
 
   private void scanRawPairs(Consumer<BackupRecord> sink) {
-    var families = spec.content().rawFamilies();
     RawScanner.scan(
         snapshot.data(),
         snapshot.range(),
         format,
         record -> {
-          if (record instanceof BackupRecord.Raw raw && families.contains(raw.family())) {
-            rawPairs++;
-            sink.accept(record);
-          }
+          rawPairs++;
+          sink.accept(record);
         });
   }
 }

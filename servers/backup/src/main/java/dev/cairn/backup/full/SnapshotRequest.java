@@ -50,7 +50,7 @@ final class SnapshotRequest {
     this.store = store;
     this.locks = locks;
     this.loop = loop;
-    this.readTs = spec.content().transactional() ? spec.backupTs() : 0;
+    this.readTs = spec.backupTs();
     this.range = range;
     this.onSnapshot = onSnapshot;
     this.onError = onError;

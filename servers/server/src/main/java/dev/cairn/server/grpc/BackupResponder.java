@@ -6,7 +6,6 @@ import dev.cairn.backup.full.BackupListener;
 import dev.cairn.backup.full.RangeOutcome;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.record.Lock;
@@ -25,22 +24,16 @@ import kvproto.kvrpcpb.KeyError;
 /// and the duration of the job, and they are small, so it applies no flow control.
 final class BackupResponder implements BackupListener {
   private final StreamObserver<BackupResponse> out;
-  private final BackupRequestParser.Parsed request;
+  private final long backupTs;
   private final RawFormat format;
-  private final boolean reportsProgress;
 
-  BackupResponder(
-      StreamObserver<BackupResponse> out,
-      BackupRequestParser.Parsed request,
-      RawFormat format,
-      boolean reportsProgress) {
+  BackupResponder(StreamObserver<BackupResponse> out, long backupTs, RawFormat format) {
     this.out = out;
-    this.request = request;
+    this.backupTs = backupTs;
     this.format = format;
-    this.reportsProgress = reportsProgress;
   }
 
-  static APIVersion apiVersion(RawFormat format) {
+  private static APIVersion apiVersion(RawFormat format) {
     return switch (format) {
       case V1 -> APIVersion.V1;
       case V1TTL -> APIVersion.V1TTL;
@@ -91,7 +84,7 @@ final class BackupResponder implements BackupListener {
               .setName(file.name())
               .setStartKey(response.getStartKey())
               .setEndKey(response.getEndKey())
-              .setEndVersion(request.spec().backupTs())
+              .setEndVersion(backupTs)
               .setTotalKvs(file.records())
               .setTotalBytes(file.dataBytes())
               .setSize(file.size())
@@ -112,24 +105,15 @@ final class BackupResponder implements BackupListener {
             .setKvError(KeyError.newBuilder().setLocked(response.getCairnLocks(0))));
   }
 
-  private BackupResponse.Builder response(KeyRange range) {
+  private static BackupResponse.Builder response(KeyRange range) {
     return BackupResponse.newBuilder()
-        .setStartKey(bound(range.start()))
-        .setEndKey(bound(range.end()));
-  }
-
-  private ByteString bound(Key stored) {
-    return ByteString.copyFrom(
-        request.encodedKeys() && !stored.isEmpty()
-            ? MemComparable.firstKeyFrom(stored.bytes())
-            : stored.bytes());
+        .setStartKey(ByteString.copyFrom(range.start().bytes()))
+        .setEndKey(ByteString.copyFrom(range.end().bytes()));
   }
 
   @Override
   public void onProgress(long bytes) {
-    if (reportsProgress) {
-      out.onNext(BackupResponse.newBuilder().setCairnReadBytes(bytes).build());
-    }
+    out.onNext(BackupResponse.newBuilder().setCairnReadBytes(bytes).build());
   }
 
   @Override

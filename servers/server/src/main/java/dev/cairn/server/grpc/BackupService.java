@@ -18,10 +18,9 @@ import kvproto.backup.BackupResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Serves `backup.Backup/backup`. The response stream has one message for each part of the range
-/// that this store leads; the caller retries the rest elsewhere. The files are in Cairn's format.
+/// that this store leads; the caller retries the rest elsewhere. The files are in Cairn's format
+/// and need the manifest that `cairn backup full` writes, so every other caller is refused.
 public final class BackupService extends BackupGrpc.BackupImplBase {
-  private static final String BR_SOURCE = "internal_br";
-
   /// BR retries without end unless the error is in a response and has the words "context canceled".
   private static final String BR_REFUSAL =
       "Cairn does not support SQL's BACKUP or BR, because nothing could restore the result; use 'cairn backup full' and 'cairn restore' (context canceled)";
@@ -55,8 +54,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
         return;
       }
     }
-    if (request.getContext().getRequestSource().startsWith(BR_SOURCE)) {
-
+    if (!request.hasCairn()) {
       var response = BackupResponse.newBuilder();
       response.getErrorBuilder().setMsg(BR_REFUSAL);
       out.onNext(response.build());
@@ -65,7 +63,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
     }
     BackupRequestParser.Parsed parsed;
     try {
-      parsed = BackupRequestParser.parse(request, format);
+      parsed = BackupRequestParser.parse(request);
     } catch (IllegalArgumentException e) {
       out.onError(
           Status.INVALID_ARGUMENT
@@ -89,7 +87,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
             action.run();
           }
         });
-    var responder = new BackupResponder(out, parsed, format, request.hasCairn());
+    var responder = new BackupResponder(out, parsed.spec().backupTs(), format);
     cancel.set(worker.start(store, parsed.spec(), opener(request, parsed.storage()), responder));
     if (cancel.get() == null) {
       out.onError(
@@ -102,6 +100,6 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
   private Supplier<ExternalStorage> opener(BackupRequest request, StorageConfig config) {
     Supplier<ExternalStorage> plain = () -> storages.apply(config);
     long run = request.getCairn().getRun();
-    return request.hasCairn() ? () -> ProgressFile.openShared(plain, run) : plain;
+    return () -> ProgressFile.openShared(plain, run);
   }
 }
