@@ -54,6 +54,12 @@ final class RestoreFlags {
           "Advance PD's timestamp past the backup even if that is more than a day ahead. This cannot be undone.")
   private boolean forceTimestamp;
 
+  @Option(
+      names = "--overwrite",
+      description =
+          "When continuing an interrupted restore, discard what clients have written to the target since it began.")
+  private boolean overwrite;
+
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
@@ -78,7 +84,8 @@ final class RestoreFlags {
     }
     var timeout = cluster.timeout();
     var retryTimeout = timeout.compareTo(RETRY_TIMEOUT_MIN) > 0 ? timeout : RETRY_TIMEOUT_MIN;
-    return new RestoreJob.Options(prefix(), concurrency, retryTimeout, forceTimestamp);
+    return new RestoreJob.Options(prefix(), concurrency, retryTimeout, forceTimestamp)
+        .withOverwrite(overwrite);
   }
 
   /// Connects, restores the source that `openSource` returns, and prints the result.

@@ -37,6 +37,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Function;
+import kvproto.etcdserverpb.DeleteRangeRequest;
+import kvproto.etcdserverpb.KVGrpc;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetRequest;
@@ -117,6 +119,19 @@ final class RestoreCluster implements AutoCloseable {
       return new RestoreJob(connection, admin, env, options, progress)
           .run(RestoreSource.full(storage));
     }
+  }
+
+  /// Makes the unfinished restore look as if it was killed before it recorded any part.
+  void forgetFinishedParts() {
+    var request =
+        DeleteRangeRequest.newBuilder()
+            .setKey(wire("/cairn/restore/part/"))
+            .setRangeEnd(wire("/cairn/restore/part0"));
+    var response =
+        Futures.getUnchecked(
+            connection.call(
+                pd.clientAddress(), KVGrpc.getDeleteRangeMethod(), request.build(), TIMEOUT));
+    assertThat(response.getDeleted()).isPositive();
   }
 
   long timestamp() {

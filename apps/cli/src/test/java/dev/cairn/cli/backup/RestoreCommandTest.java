@@ -260,6 +260,7 @@ final class RestoreCommandTest {
       assertThat(cluster.rawGet("aa")).isEqualTo("mine");
 
       cluster.run(Exit.OK, "raw", "delete", "aa");
+      cluster.run(Exit.OK, "restore", "abort");
       Files.write(lastFile, intact);
       assertThat(cluster.restoreInOnePass(backup, "check", never).keys()).isEqualTo(4);
       isLoaded.run();
@@ -326,13 +327,16 @@ final class RestoreCommandTest {
   }
 
   @Test
-  void verificationNoticesAChangedValueAndARerunRepairsIt() {
+  void verificationNoticesAChangedValueAndARerunRepairsItOnlyWithOverwrite() {
     var backup = backup(raw("a", "1"), raw("z", "2"));
     try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
       assertThatThrownBy(
               () -> cluster.restore(Path.of(backup), "verify", () -> cluster.rawPut("a", "9", 0)))
           .hasMessageContaining("verification failed");
-      assertThat(restore(cluster, Exit.OK, backup)).contains("had written 0 of 2 parts");
+      assertThat(restore(cluster, Exit.FAILED, backup)).contains("--overwrite");
+      assertThat(cluster.rawGet("a")).isEqualTo("9");
+      assertThat(restore(cluster, Exit.OK, backup, "--overwrite"))
+          .contains("had written 0 of 2 parts");
       assertThat(cluster.rawGet("a")).isEqualTo("1");
     }
   }
@@ -424,7 +428,7 @@ final class RestoreCommandTest {
   }
 
   @Test
-  void aResumedRestoreRemovesWhatClientsHaveWrittenToItsTargetAndNothingElse() {
+  void overwriteRemovesWhatClientsHaveWrittenToItsTargetAndNothingElse() {
     var backup = Path.of(backup(version("a", "1"), raw("z", "2")));
     try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
       cluster.run(Exit.OK, "ctl", "split", "--txn", "c", "p/c");
@@ -436,15 +440,100 @@ final class RestoreCommandTest {
               cluster.rawPut(prefix + "extra", "3", 0);
             };
         assertThatThrownBy(() -> cluster.restore(backup, options, "verify", writes))
-            .hasMessageContainingAll("verification failed", "the next run deletes");
+            .hasMessageContainingAll("verification failed", "--overwrite");
+        assertThatThrownBy(() -> cluster.restore(backup, options, "", () -> {}))
+            .hasMessageContainingAll("clients have written", "nothing was changed");
+        assertThat(cluster.txnGet(prefix + "a") + cluster.rawGet(prefix + "extra"))
+            .isEqualTo("newer3");
 
-        var result = cluster.restore(backup, options, "", () -> {});
+        var result = cluster.restore(backup, options.withOverwrite(true), "", () -> {});
         assertThat(result.warnings()).singleElement().asString().contains("changes were deleted");
         assertThat(result.keys()).isEqualTo(2);
         assertThat(cluster.txnGet(prefix + "a")).isEqualTo("1");
         assertThat(cluster.rawGet(prefix + "extra")).isEmpty();
         assertThat(cluster.txnGet("a") + cluster.rawGet("z")).isEqualTo("12");
       }
+    }
+  }
+
+  /// Leaves a restore of which the part with `data/1` is unfinished.
+  private void interrupt(RestoreCluster cluster, String backup, String prefix) {
+    var lastFile = Path.of(backup, "data", "1");
+    var away = dir.resolve("away");
+    var options = new RestoreJob.Options(Key.of(prefix), 1, Duration.ofSeconds(30), false);
+    assertThatThrownBy(
+            () -> cluster.restore(Path.of(backup), options, "restore", () -> move(lastFile, away)))
+        .hasMessageContaining("repeat the command");
+    move(away, lastFile);
+  }
+
+  @Test
+  void aResumedRestoreIsRefusedBeforeItChangesAnyWriteOfAClient() {
+    var backup = backup(raw("a", "1"), version("x", "2"), raw("y", "3"), raw("z", "4"));
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      interrupt(cluster, backup, "");
+      Runnable isRefused =
+          () -> {
+            assertThat(restore(cluster, Exit.FAILED, backup))
+                .contains("clients have written", "--overwrite");
+            assertThat(cluster.rawGet("y")).isEmpty();
+          };
+
+      cluster.rawPut("z", "mine", 0);
+      isRefused.run();
+      assertThat(cluster.rawGet("z")).isEqualTo("mine");
+      cluster.run(Exit.OK, "raw", "delete", "z");
+
+      cluster.run(Exit.OK, "raw", "delete", "a");
+      isRefused.run();
+      assertThat(cluster.rawGet("a")).isEmpty();
+      cluster.rawPut("a", "1", 0);
+
+      cluster.run(Exit.OK, "txn", "put", "x", "mine");
+      isRefused.run();
+      assertThat(cluster.txnGet("x")).isEqualTo("mine");
+
+      restore(cluster, Exit.OK, backup, "--overwrite");
+      assertThat(cluster.txnGet("x") + cluster.rawGet("y")).isEqualTo("23");
+    }
+  }
+
+  @Test
+  void aResumedRestoreDoesNotOverwriteARawKeyThatIsAboutToExpire() {
+    var records = List.of(raw(RawFormat.V2, "r\0\0\0k", "backup", RawFormat.NEVER));
+    var backup = backup("full", RawFormat.V2, BACKUP_TS, List.of(), records);
+    try (var cluster = new RestoreCluster(dir, RawFormat.V2)) {
+      interrupt(cluster, backup, "p/");
+      cluster.rawPut("r\0\0\0p/k", "mine", 240);
+
+      assertThat(restore(cluster, Exit.FAILED, backup, "--prefix", "p/"))
+          .contains("has another value");
+      assertThat(cluster.rawGet("r\0\0\0p/k")).isEqualTo("mine");
+    }
+  }
+
+  @Test
+  void aPartThatIsPartlyLoadedIsNotTakenForWritesOfClients() {
+    var records = new ArrayList<>(List.of(version("a", "1"), raw("z", "2")));
+    for (int i = 1000; i < 4000; i++) {
+      records.add(i % 2 == 0 ? raw("n" + i, LONG_VALUE) : version("n" + i, LONG_VALUE));
+    }
+    var backup = backup("full", RawFormat.V1, BACKUP_TS, List.of(), records);
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      cluster.rawPut("outside the prefix", "live", 0);
+      var options =
+          new RestoreJob.Options(Key.of("a/long/prefix/"), 1, Duration.ofSeconds(30), false);
+      assertThatThrownBy(
+              () -> cluster.restore(Path.of(backup), options, "verify", () -> fail("interrupted")))
+          .hasMessage("interrupted");
+      cluster.forgetFinishedParts();
+      cluster.run(Exit.OK, "raw", "delete", "a/long/prefix/z");
+
+      var result = cluster.restore(Path.of(backup), options, "", () -> {});
+
+      assertThat(result.skippedParts()).isZero();
+      assertThat(result.warnings()).singleElement().asString().contains("only some raw keys");
+      assertThat(cluster.rawGet("a/long/prefix/z")).isEqualTo("2");
     }
   }
 

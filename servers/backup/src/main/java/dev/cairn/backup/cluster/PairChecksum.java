@@ -13,8 +13,8 @@ public final class PairChecksum {
   /// Creates the checksum of no pairs.
   public PairChecksum() {}
 
-  /// Adds one pair.
-  public void add(ColumnFamily family, byte[] key, byte[] storedValue) {
+  /// Adds one pair, and returns the checksum of that pair alone.
+  public long add(ColumnFamily family, byte[] key, byte[] storedValue) {
     crc.reset();
     crc.update(family.familyName().charAt(0));
     crc.update(key);
@@ -22,7 +22,9 @@ public final class PairChecksum {
     crc.update(storedValue);
     // CRCs are linear. Without mixing, two keys could swap their values unnoticed.
     long mixed = (ofKey << Integer.SIZE | crc.getValue()) * 0x9E3779B97F4A7C15L;
-    add(mixed ^ (mixed >>> Integer.SIZE), 1, (long) key.length + storedValue.length);
+    long ofPair = mixed ^ (mixed >>> Integer.SIZE);
+    add(ofPair, 1, (long) key.length + storedValue.length);
+    return ofPair;
   }
 
   void add(PairChecksum other) {

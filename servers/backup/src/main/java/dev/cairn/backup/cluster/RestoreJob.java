@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Before it changes the cluster, it makes every check that needs no data file's content. A large
 /// source is then read once: each file is verified as it is loaded, and a bad one undoes the load.
 /// Otherwise a first pass verifies all files. PD holds the restore's state, so that a rerun
-/// continues after a failure.
+/// continues after a failure, once a [ResumeCheck] has found no writes of clients.
 public final class RestoreJob {
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(30);
 
@@ -52,15 +52,32 @@ public final class RestoreJob {
   /// @param retryTimeout how long one request is retried
   /// @param forceTimestamp whether PD's timestamp may advance by more than a day
   /// @param checkFirstBytes a source up to this size is verified before anything is written
+  /// @param overwrite whether a resumed restore may discard what clients have written
   public record Options(
       Key prefix,
       int concurrency,
       Duration retryTimeout,
       boolean forceTimestamp,
-      long checkFirstBytes) {
+      long checkFirstBytes,
+      boolean overwrite) {
     /// With a size whose first pass takes a few seconds.
     public Options(Key prefix, int concurrency, Duration retryTimeout, boolean forceTimestamp) {
       this(prefix, concurrency, retryTimeout, forceTimestamp, 256 << 20);
+    }
+
+    /// Without `overwrite`.
+    public Options(
+        Key prefix,
+        int concurrency,
+        Duration retryTimeout,
+        boolean forceTimestamp,
+        long checkFirstBytes) {
+      this(prefix, concurrency, retryTimeout, forceTimestamp, checkFirstBytes, false);
+    }
+
+    public Options withOverwrite(boolean allowed) {
+      return new Options(
+          prefix, concurrency, retryTimeout, forceTimestamp, checkFirstBytes, allowed);
     }
   }
 
@@ -130,6 +147,7 @@ public final class RestoreJob {
     private final RestoreSurvey survey;
     private final RestoreLoader loader;
     private final List<String> warnings;
+    private boolean isReloaded;
 
     Run(RestoreSource source) {
       var manifest = source.manifest();
@@ -142,13 +160,16 @@ public final class RestoreJob {
       isResumed = earlier != null;
       task = identify(source, Math.max(source.timestamp(), manifest.finishedTs()), earlier);
       keyspaces = new RestoreKeyspaces(admin, source.definitions().keyspaces());
-      survey =
-          new RestoreSurvey(keys, task.commitTs(), stores.getMaxKeySize(), nowSeconds(), bytes);
+      survey = newSurvey();
       var input =
           new RestoreLoader.Input(
               source, keys, task.commitTs(), options.concurrency(), RestoreJob.this::nowSeconds);
       loader = new RestoreLoader(input, target, survey, progress);
       warnings = new ArrayList<>(source.warnings());
+    }
+
+    private RestoreSurvey newSurvey() {
+      return new RestoreSurvey(keys, task.commitTs(), stores.getMaxKeySize(), startSeconds, bytes);
     }
 
     Result complete() {
@@ -159,12 +180,21 @@ public final class RestoreJob {
       }
       var verified = journal.verifiedChecksum();
       var remaining = isResumed ? journal.unfinished(parts) : parts;
+      boolean protectsWrites = isResumed && verified.isEmpty() && !options.overwrite();
       boolean checksFirst =
-          bytes <= options.checkFirstBytes() || !canUndo(stores) || !source.checkFilesExist();
-      loader.check(
-          checksFirst
-              ? parts
-              : parts.stream().filter(Predicate.not(Set.copyOf(remaining)::contains)).toList());
+          protectsWrites
+              || bytes <= options.checkFirstBytes()
+              || !canUndo(stores)
+              || !source.checkFilesExist();
+      if (protectsWrites) {
+        checkSourceAndTarget(Set.copyOf(remaining));
+      } else {
+        loader.check(
+            checksFirst
+                ? parts
+                : parts.stream().filter(Predicate.not(Set.copyOf(remaining)::contains)).toList(),
+            (_, _) -> {});
+      }
       var ranges = keys.targetRanges(survey.heads());
       if (!isResumed) {
         requireEmpty(ranges);
@@ -175,7 +205,8 @@ public final class RestoreJob {
         if (verified.isEmpty()) {
           load(remaining, checksFirst);
         }
-        long checksum = verified.orElseGet(() -> verify(ranges, isResumed).value());
+        long checksum =
+            verified.orElseGet(() -> verify(ranges, isResumed && options.overwrite()).value());
         journal.markVerified(task, checksum);
         var definitions = finish();
         return new Result(
@@ -185,7 +216,7 @@ public final class RestoreJob {
             checksum,
             isResumed,
             parts.size(),
-            parts.size() - remaining.size(),
+            isReloaded ? 0 : parts.size() - remaining.size(),
             warnings,
             definitions);
       } catch (UnusableDataException unusable) {
@@ -195,6 +226,33 @@ public final class RestoreJob {
       } catch (CairnException failed) {
         throw unfinishedError(failed.getMessage(), failed);
       }
+    }
+
+    /// Reads all parts, and throws if clients have written to the target.
+    private void checkSourceAndTarget(Set<RestoreSource.Part> unfinished) {
+      var check =
+          new ResumeCheck(target, task.commitTs(), newSurvey(), RestoreJob.this::nowSeconds);
+      loader.check(
+          parts,
+          (part, pairs) -> {
+            if (unfinished.contains(part)) {
+              check.lookUp(pairs);
+            }
+          });
+      long liveAt = checksumTime();
+      var expected = survey.checksum(liveAt);
+      progress.begin("compare", expected.bytes());
+      var ranges = cut(keys.targetRanges(survey.heads()), survey.splitKeys());
+      check.requireNoOtherChanges(checksum(ranges, liveAt), expected, liveAt);
+      if (check.mayMissRawDeletions()) {
+        warnings.add(
+            "the earlier run had loaded only some raw keys of a part; if a client has deleted one of them since, it is restored again");
+      }
+    }
+
+    private long checksumTime() {
+      long now = nowSeconds();
+      return RestoreSurvey.checksumTime(now + (now - startSeconds) + EXPIRY_MARGIN.toSeconds());
     }
 
     private void load(List<RestoreSource.Part> remaining, boolean isChecked) {
@@ -221,22 +279,21 @@ public final class RestoreJob {
     /// @param overwrites whether to start over if the target differs. Writing the keys again would
     ///   remove neither the other keys nor the newer versions that clients have written.
     private PairChecksum verify(List<KeyRange> ranges, boolean overwrites) {
-      long now = nowSeconds();
-      long liveAt =
-          RestoreSurvey.checksumTime(now + (now - startSeconds) + EXPIRY_MARGIN.toSeconds());
+      long liveAt = checksumTime();
       var expected = survey.checksum(liveAt);
       progress.begin("verify", expected.bytes());
       var actual = checksum(cut(ranges, survey.splitKeys()), liveAt);
       if (actual.matches(expected)) {
         return actual;
       }
-      journal.forgetParts(task);
       if (!overwrites) {
         throw new CairnException(
             ErrorCode.REQUEST_FAILED,
-            "verification failed: the target has %s, but the backup has %s; stop the clients of the target, since the next run deletes what they have written"
+            "verification failed: the target has %s, but the backup has %s; stop the clients of the target, and add --overwrite to discard what they have written"
                 .formatted(actual, expected));
       }
+      journal.forgetParts(task);
+      isReloaded = true;
       progress.begin("clear", ranges.size());
       warnings.add(
           "clients had written to the target since the restore began; their changes were deleted");

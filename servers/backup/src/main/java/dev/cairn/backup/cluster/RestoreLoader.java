@@ -49,9 +49,20 @@ final class RestoreLoader {
   }
 
   /// Reads parts without writing them.
-  void check(List<RestoreSource.Part> parts) {
+  ///
+  /// @param onPairs gets the pairs in chunks, on several threads
+  void check(
+      List<RestoreSource.Part> parts, BiConsumer<RestoreSource.Part, List<RestorePair>> onPairs) {
     forEachPart(
-        "check", parts, (part, meter) -> read(part, pairs -> meter.advance(survey.add(pairs))));
+        "check",
+        parts,
+        (part, meter) ->
+            read(
+                part,
+                pairs -> {
+                  meter.advance(survey.add(pairs));
+                  onPairs.accept(part, pairs);
+                }));
     checked.addAll(parts);
   }
 

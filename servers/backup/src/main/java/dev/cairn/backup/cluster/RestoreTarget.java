@@ -24,8 +24,10 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import kvproto.cairnpb.RestoreChecksumRequest;
 import kvproto.cairnpb.RestoreChecksumResponse;
 import kvproto.cairnpb.RestoreClearRequest;
@@ -205,6 +207,21 @@ final class RestoreTarget {
           });
     }
     return sum;
+  }
+
+  /// Passes the key and the checksum of each pair in `range` that is live at `liveAt` to `sink`.
+  /// Returns false if a store is of a release that cannot list them.
+  boolean list(ColumnFamily family, KeyRange range, long liveAt, ObjLongConsumer<Key> sink) {
+    var unlisted = new LongAdder();
+    scan(
+        request(family, range, liveAt).setList(true),
+        page -> {
+          unlisted.add(page.getPairs() - page.getListedCount());
+          page.getListedList()
+              .forEach(
+                  pair -> sink.accept(Key.of(pair.getKey().toByteArray()), pair.getChecksum()));
+        });
+    return unlisted.sum() == 0;
   }
 
   private static RestoreChecksumRequest.Builder request(

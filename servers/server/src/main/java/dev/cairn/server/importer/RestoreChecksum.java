@@ -25,6 +25,9 @@ public record RestoreChecksum(ReadExecutor reads, RawFormat format) {
   /// A page ends after this many bytes, so that it does not occupy a read thread for long.
   private static final long PAGE_BYTES = 16 << 20;
 
+  /// A page that lists its pairs ends earlier, which bounds the size of the response.
+  private static final long LISTED_PAGE_BYTES = 256 << 10;
+
   /// `callback` may be called on a read thread.
   public void handle(
       RestoreChecksumRequest request, ResponseCallback<RestoreChecksumResponse> callback) {
@@ -78,10 +81,11 @@ public record RestoreChecksum(ReadExecutor reads, RawFormat format) {
     private RestoreChecksumResponse scan(Cursor cursor, RestoreChecksumResponse.Builder response) {
       var classifier = new PairClassifier(format);
       var sum = new PairChecksum();
+      long pageBytes = request.getList() ? LISTED_PAGE_BYTES : PAGE_BYTES;
       long scanned = 0;
       for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
         byte[] key = cursor.key();
-        if (scanned >= PAGE_BYTES || (request.getFirstOnly() && sum.pairs() > 0)) {
+        if (scanned >= pageBytes || (request.getFirstOnly() && sum.pairs() > 0)) {
           response.setNextKey(ByteString.copyFrom(key));
           break;
         }
@@ -92,7 +96,10 @@ public record RestoreChecksum(ReadExecutor reads, RawFormat format) {
           if (sum.pairs() == 0) {
             response.setFirstKey(ByteString.copyFrom(key));
           }
-          sum.add(family, key, value);
+          long ofPair = sum.add(family, key, value);
+          if (request.getList()) {
+            response.addListedBuilder().setKey(ByteString.copyFrom(key)).setChecksum(ofPair);
+          }
         }
       }
       return response
