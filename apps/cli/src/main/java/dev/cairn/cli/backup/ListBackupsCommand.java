@@ -23,8 +23,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     mixinStandardHelpOptions = true,
-    description =
-        "Lists the full backups in a location and up to two directories below it. Needs no cluster.")
+    description = {
+      "Lists the full backups in a location and up to two directories below it. Needs no cluster.",
+      "Exits with 1 if one is unreadable or lacks a file."
+    })
 final class ListBackupsCommand implements Callable<Integer> {
   private final Console console;
 
@@ -48,6 +50,7 @@ final class ListBackupsCommand implements Callable<Integer> {
   public Integer call() {
     var root = storage.config(url);
     var env = SystemEnv.create();
+    Storages.requireDirectoryExists(root, env);
     var entries = BackupCatalog.list(path -> Storages.open(below(root, path), env));
     if (json) {
       var report = JsonNodeFactory.instance.objectNode();
@@ -59,7 +62,10 @@ final class ListBackupsCommand implements Callable<Integer> {
     } else {
       print(entries);
     }
-    return Exit.OK;
+    var errors =
+        entries.stream().map(BackupCatalog.Entry::error).filter(error -> !error.isEmpty()).toList();
+    errors.forEach(error -> console.note("cairn: " + error));
+    return errors.isEmpty() ? Exit.OK : Exit.FAILED;
   }
 
   private static StorageConfig below(StorageConfig root, String path) {
@@ -76,12 +82,12 @@ final class ListBackupsCommand implements Callable<Integer> {
   private static ObjectNode json(StorageConfig location, BackupCatalog.Entry entry) {
     var node =
         entry.state() == BackupCatalog.State.UNREADABLE
-            ? JsonNodeFactory.instance
-                .objectNode()
-                .put("storage", location.redactedUrl())
-                .put("error", entry.error())
+            ? JsonNodeFactory.instance.objectNode().put("storage", location.redactedUrl())
             : BackupReport.json(
                 location.redactedUrl(), entry.clusterId(), entry.backupTs(), entry.totals());
+    if (!entry.error().isEmpty()) {
+      node.put("error", entry.error());
+    }
     if (entry.earliestPoint() != 0) {
       node.put("earliest_point", earliestPoint(entry));
     }
@@ -95,7 +101,6 @@ final class ListBackupsCommand implements Callable<Integer> {
       var totals = entry.totals();
       if (entry.state() == BackupCatalog.State.UNREADABLE) {
         table.row(path(entry), state(entry), "-", "-", "-", "-", "-");
-        console.note("warning: " + entry.error());
       } else {
         table.row(
             path(entry),

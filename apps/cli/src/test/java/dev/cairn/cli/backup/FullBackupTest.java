@@ -257,9 +257,24 @@ final class FullBackupTest {
         .contains("intact");
     assertThat(offline(Exit.FAILED, "backup", "verify", "--storage", url)).contains("--key-file");
     var parent = dir.resolve("backups").toString();
-    assertThat(offline(Exit.OK, "backup", "list", "--storage", parent)).contains("unreadable");
+    assertThat(offline(Exit.FAILED, "backup", "list", "--storage", parent)).contains("unreadable");
     assertThat(offline(Exit.OK, "backup", "list", "--storage", parent, "--key-file", key, "--json"))
         .contains("\"complete\"");
+  }
+
+  @Test
+  void aListingFailsForAMissingDirectoryOrDataFile() throws IOException {
+    start(RawFormat.V1);
+    var url = location.toString();
+    assertThat(offline(Exit.FAILED, "backup", "list", "--storage", url)).contains("does not exist");
+    cluster.rawPut("k", "v");
+    backup(Exit.OK);
+    var file = cluster.manifest(location).segments().getFirst().files().getFirst().name();
+    Files.delete(location.resolve(file));
+
+    assertThat(offline(Exit.FAILED, "backup", "list", "--storage", url, "--json"))
+        .contains("\"damaged\"", file)
+        .doesNotContain("earliest_point");
   }
 
   @Test

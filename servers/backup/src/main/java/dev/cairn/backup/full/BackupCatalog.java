@@ -1,10 +1,13 @@
 package dev.cairn.backup.full;
 
+import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 
@@ -16,6 +19,8 @@ public final class BackupCatalog {
   public enum State {
     COMPLETE,
     UNFINISHED,
+    /// The manifest lists a file that is missing.
+    DAMAGED,
     /// The manifest is damaged, or needs another key.
     UNREADABLE
   }
@@ -24,7 +29,7 @@ public final class BackupCatalog {
   ///
   /// @param path its directory, relative to the location; empty for the location itself
   /// @param earliestPoint see [FullManifest#earliestPoint]; 0 unless the backup is complete
-  /// @param error why it is unreadable, otherwise empty
+  /// @param error why it is damaged or unreadable, otherwise empty
   public record Entry(
       String path,
       State state,
@@ -58,14 +63,15 @@ public final class BackupCatalog {
     try (var storage = opener.apply(path)) {
       var manifest = JsonFile.read(storage, FullManifest.NAME, FullManifest.class);
       if (manifest != null) {
+        var missing = firstMissingFile(storage, manifest);
         return new Entry(
             path,
-            State.COMPLETE,
+            missing.isEmpty() ? State.COMPLETE : State.DAMAGED,
             manifest.clusterId(),
             manifest.backupTs(),
-            manifest.earliestPoint(),
+            missing.isEmpty() ? manifest.earliestPoint() : 0,
             BackupTotals.of(manifest.segments()),
-            "");
+            missing.map(name -> name + " in " + storage.location() + " is missing").orElse(""));
       }
       var progress = ProgressFile.read(storage);
       return progress == null
@@ -81,6 +87,15 @@ public final class BackupCatalog {
     } catch (StorageException e) {
       return unreadable(path, String.valueOf(e.getMessage()));
     }
+  }
+
+  private static Optional<String> firstMissingFile(ExternalStorage storage, FullManifest manifest) {
+    var listed = Set.copyOf(storage.list("data/"));
+    return manifest.segments().stream()
+        .flatMap(segment -> segment.files().stream())
+        .map(FileRef::name)
+        .filter(name -> !listed.contains(name))
+        .findFirst();
   }
 
   private static Entry unreadable(String path, String error) {

@@ -16,6 +16,15 @@ public final class Storages {
     return new EncryptionLayer(backend(config, env), cipher);
   }
 
+  /// Throws [StorageException] if `config` names a directory that does not exist, which a listing
+  /// would show as empty.
+  public static void requireDirectoryExists(StorageConfig config, Env env) {
+    if (config.isLocal() && !env.disk().exists(path(config.localPath()))) {
+      throw new StorageException(
+          "the directory " + config.localPath() + " does not exist, or is not accessible");
+    }
+  }
+
   private static ExternalStorage backend(StorageConfig config, Env env) {
     if (config.url().startsWith(S3Url.SCHEME)) {
       return new S3Storage(S3Url.parse(config.url()), S3Limits.DEFAULT);
