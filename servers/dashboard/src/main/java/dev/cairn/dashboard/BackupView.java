@@ -17,9 +17,6 @@ final class BackupView implements DashboardView {
   /// A full backup is known to PD only by its GC barrier, whose id starts with this.
   private static final String FULL_BACKUP_PREFIX = "full-backup-";
 
-  /// How far beyond its flush interval a task may be behind, as in the LogBackupLagging alert.
-  private static final Duration LAG_ALLOWANCE = Duration.ofMinutes(5);
-
   private static final String WINDOW_NOTE =
       "A restore also needs a full backup taken in this window, before the target time. PD does"
           + " not know the full backups in storage, or whether the log was truncated.";
@@ -91,7 +88,7 @@ final class BackupView implements DashboardView {
         start,
         checkpoint,
         lag,
-        lag > task.getFlushIntervalMs() + LAG_ALLOWANCE.toMillis(),
+        LogTaskState.isLagging(task, lag),
         error(task.getError(), request),
         task.getCheckpoint() > task.getStartTs()
             ? new Window(start, checkpoint, WINDOW_NOTE)
@@ -105,7 +102,7 @@ final class BackupView implements DashboardView {
         Long.toUnsignedString(store.getStoreId()),
         checkpoint,
         checkpoint == null ? null : Math.max(0, nowMillis - checkpoint),
-        error(store.getError(), request));
+        error(LogTaskState.problem(store), request));
   }
 
   private static @Nullable String error(String text, ViewRequest request) {

@@ -200,13 +200,16 @@ final class Verdict {
     var name = "Log backup task " + task.name();
     if (task.error() != null) {
       add(WARNING, "backup", name + " has failed: " + task.error());
-    } else if (task.state().equals(LogTaskState.FAILING)) {
+    } else if (task.state().equals(LogTaskState.FAILING)
+        || task.state().equals(LogTaskState.STALLED)) {
       var stores = task.stores().stream().filter(store -> store.error() != null).toList();
       add(
           WARNING,
           "backup",
           name
-              + " is failing on "
+              + " is "
+              + task.state()
+              + " on "
               + Wording.count(stores.size(), "store")
               + ": "
               + stores.getFirst().error());

@@ -128,4 +128,12 @@ final class BackupViewTest {
     cluster.logTasks.heartbeat(report.clearError().build());
     assertThat(cluster.verdict()).containsExactly("healthy");
   }
+
+  @Test
+  void aTaskIsStalledWhileAStoreCannotAdvanceItsCheckpoint() {
+    cluster.logTasks.heartbeat(startTask().setBlocker("region 2 is in a flashback").build());
+    assertThat(cluster.verdict())
+        .containsExactly(
+            "degraded", "Log backup task log is stalled on 1 store: region 2 is in a flashback");
+  }
 }

@@ -1,11 +1,15 @@
 package dev.cairn.cli.backup;
 
 import dev.cairn.backup.cluster.LogTaskAdmin;
+import dev.cairn.backup.cluster.LogTaskConfirmation;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
+import dev.cairn.client.internal.ClusterConnection;
 import java.util.List;
 import java.util.concurrent.Callable;
 import kvproto.cairnpb.ChangeLogTaskRequest.Change;
@@ -36,11 +40,13 @@ abstract class LogChangeCommand implements Callable<Integer> {
       var before = admin.task();
       prepare(admin, before);
       var status = admin.change(before.getStartTs(), change);
+      var stores = confirm(connection, before.getStartTs());
       var task = change == Change.STOP ? before : status.getTask();
       var result = LogOutput.toJson(task);
       if (change == Change.STOP) {
         result.put("state", "stopped");
       }
+      LogOutput.warn(console, result, stores.warnings());
       return output.show(
           console,
           result,
@@ -48,6 +54,20 @@ abstract class LogChangeCommand implements Callable<Integer> {
               "log backup task '" + task.getName() + "' " + outcome,
               "checkpoint: " + LogOutput.time(task.getCheckpoint())));
     }
+  }
+
+  /// Throws unless the stores follow the change.
+  private LogTaskConfirmation.Result confirm(ClusterConnection connection, long startTs) {
+    var confirmation = new LogTaskConfirmation(connection, SystemEnv.create().clock());
+    var stores =
+        change == Change.RESUME ? confirmation.awaitWriting(startTs) : confirmation.awaitIdle();
+    if (!stores.problem().isEmpty()) {
+      var missing = change == Change.RESUME ? "not every store writes" : "a store may still write";
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "PD has accepted the change, but %s to the log: %s".formatted(missing, stores.problem()));
+    }
+    return stores;
   }
 
   /// Runs before the change.

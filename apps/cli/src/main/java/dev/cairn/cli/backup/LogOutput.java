@@ -31,6 +31,22 @@ final class LogOutput {
     return Exit.OK;
   }
 
+  /// Prints the same, then `problem` unless it is empty, and returns the exit code.
+  int show(Console console, ObjectNode result, List<String> lines, String problem) {
+    show(console, result, lines);
+    if (problem.isEmpty()) {
+      return Exit.OK;
+    }
+    console.note("cairn: " + problem);
+    return Exit.FAILED;
+  }
+
+  /// Prints warnings, and adds them to `result`.
+  static void warn(Console console, ObjectNode result, List<String> warnings) {
+    warnings.forEach(result.putArray("warnings")::add);
+    warnings.forEach(warning -> console.note("warning: " + warning));
+  }
+
   static ObjectNode object() {
     return JsonNodeFactory.instance.objectNode();
   }

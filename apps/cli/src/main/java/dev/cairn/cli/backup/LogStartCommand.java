@@ -19,6 +19,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Starts the cluster's log backup task, which copies all changes from now on.",
+      "It fails, and leaves no task, unless the stores can write to the location.",
       "Take a full backup afterwards: a point-in-time restore needs both."
     })
 final class LogStartCommand implements Callable<Integer> {
@@ -58,10 +59,7 @@ final class LogStartCommand implements Callable<Integer> {
           new LogTaskStarter(connection, env.clock(), config, storage).start(name, flushInterval);
       var task = started.task();
       var result = LogOutput.toJson(task);
-      started.warnings().forEach(result.putArray("warnings")::add);
-      started
-          .warnings()
-          .forEach(warning -> console.note("warning: " + warning + "; see `cairn log status`"));
+      LogOutput.warn(console, result, started.warnings());
       return output.show(
           console,
           result,

@@ -2,24 +2,23 @@ package dev.cairn.cli.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.backup.cluster.LogIndexReader;
-import dev.cairn.backup.cluster.LogTaskAdmin;
+import dev.cairn.backup.cluster.LogTaskHealth;
 import dev.cairn.backup.restore.LogBackupIndex;
+import dev.cairn.backup.restore.LogInspection;
+import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.net.placement.LogTaskState;
-import dev.cairn.net.placement.PdClient;
 import dev.cairn.tools.io.TextTable;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.Callable;
 import kvproto.cairnpb.LogStoreStatus;
-import kvproto.cairnpb.LogTaskStatusResponse;
 import kvproto.metapb.Store;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,8 +29,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     mixinStandardHelpOptions = true,
-    description =
-        "Shows the task and each store's progress, or with --storage what a log contains.")
+    description = {
+      "Shows the task and each store's progress, or with --storage what a log contains.",
+      "Exits with 1 if the task is paused, stalled, failing or failed, or if the log has lost a file."
+    })
 final class LogStatusCommand implements Callable<Integer> {
 
   private final Console console;
@@ -53,26 +54,28 @@ final class LogStatusCommand implements Callable<Integer> {
   public Integer call() {
     if (url != null) {
       try (var storage = Storages.open(storageFlags.config(url), SystemEnv.create())) {
-        return showLog(LogIndexReader.read(storage), storage.location());
+        return showLog(storage);
       }
     }
     try (var connection = cluster.connect(1)) {
-      var pd = connection.pd();
-      var status = new LogTaskAdmin(pd).status();
-      return status.hasTask()
-          ? showTask(status, PdClient.await(pd.stores(false)), PdClient.await(pd.timestamp()))
-          : output.show(
-              console,
-              LogOutput.object().put("state", "none"),
-              List.of("the cluster has no log backup task"));
+      return LogTaskHealth.read(connection, SystemEnv.create().clock())
+          .map(this::showTask)
+          .orElseGet(() ->
+              output.show(
+                  console,
+                  LogOutput.object().put("state", "none"),
+                  List.of("the cluster has no log backup task")));
     }
   }
 
-  private int showTask(LogTaskStatusResponse status, List<Store> stores, long now) {
+  private int showTask(LogTaskHealth health) {
+    var status = health.status();
     var task = status.getTask();
+    long now = health.now();
     long lag = LogOutput.millisBetween(task.getCheckpoint(), now);
-    var state = LogTaskState.of(task, status.getStoresList());
+    var state = health.state();
     var result = LogOutput.toJson(task).put("state", state).put("lag_seconds", lag / 1000.0);
+    health.problems().forEach(result.putArray("problems")::add);
     var lines = new ArrayList<String>();
     lines.add(field("task", task.getName()));
     lines.add(field("state", state));
@@ -94,11 +97,18 @@ final class LogStatusCommand implements Callable<Integer> {
     status.getStoresList().forEach(report -> reports.put(report.getStoreId(), report));
     var table = new TextTable("STORE", "ADDRESS", "STATE", "LAG", "LAST REPORT", "ERROR");
     var rows = result.putArray("stores");
-    stores.stream()
-        .sorted(Comparator.comparingLong(Store::getId))
+    health
+        .stores()
         .forEach(store -> rows.add(addStore(table, store, reports.get(store.getId()), now)));
     lines.addAll(table.lines());
-    return output.show(console, result, lines);
+    var verdict = task.getError().isEmpty() ? "is " + state : "has failed";
+    return output.show(
+        console,
+        result,
+        lines,
+        health.problems().isEmpty()
+            ? ""
+            : "the log backup task " + verdict + ": " + String.join("; ", health.problems()));
   }
 
   /// Adds a store's row to `table` and returns it as JSON.
@@ -115,14 +125,14 @@ final class LogStatusCommand implements Callable<Integer> {
       return row;
     }
     row.put("last_report_seconds", report.getReportAgeMs() / 1000.0)
-        .put("error", report.getError());
+        .put("error", LogTaskState.problem(report));
     var lag = "-";
     if (report.getCheckpoint() != 0) {
       LogOutput.putTime(row, "checkpoint", report.getCheckpoint());
       lag = LogOutput.duration(LogOutput.millisBetween(report.getCheckpoint(), now));
     }
     var age = LogOutput.duration(report.getReportAgeMs()) + " ago";
-    table.row(store.getId(), store.getAddress(), state, lag, age, report.getError());
+    table.row(store.getId(), store.getAddress(), state, lag, age, LogTaskState.problem(report));
     return row;
   }
 
@@ -130,10 +140,15 @@ final class LogStatusCommand implements Callable<Integer> {
     if (report == null || LogTaskState.isSilent(report)) {
       return "not reporting";
     }
-    return report.getError().isEmpty() ? "ok" : "error";
+    if (!report.getError().isEmpty()) {
+      return "error";
+    }
+    return report.getBlocker().isEmpty() ? "ok" : LogTaskState.STALLED;
   }
 
-  private int showLog(LogBackupIndex index, String location) {
+  private int showLog(ExternalStorage storage) {
+    var index = LogIndexReader.read(storage);
+    var location = storage.location();
     var header = index.header();
     var sizes = new HashMap<String, Long>();
     index
@@ -167,12 +182,32 @@ final class LogStatusCommand implements Callable<Integer> {
             "contents",
             "%d flushes, %d data files, %d bytes"
                 .formatted(index.flushes().size(), sizes.size(), bytes)));
+    return showLosses(index, LogInspection.of(storage, index), result, lines);
+  }
+
+  private int showLosses(
+      LogBackupIndex index, LogInspection found, ObjectNode result, List<String> lines) {
     var missing = result.putArray("missing_manifests");
     for (var gap : index.gaps()) {
       missing.add(gap.name());
       lines.add(field("missing", gap.name() + " of " + LogOutput.time(gap.flushTs())));
     }
-    return output.show(console, result, lines);
+    found.missingFiles().forEach(result.putArray("missing_files")::add);
+    found.missingFiles().forEach(name -> lines.add(field("missing", name)));
+    result.put("intact", found.isIntact());
+    LogOutput.warn(console, result, found.warnings());
+    var window = found.window();
+    var problem = "";
+    if (!found.missingFiles().isEmpty()) {
+      problem = "the log has lost files, such as " + found.missingFiles().getFirst();
+    } else if (!found.isIntact()) {
+      LogOutput.putTime(result, "complete", window.to());
+      problem =
+          "the log is complete only up to %s, because the flush manifest %s is missing"
+              .formatted(LogOutput.time(window.to()), window.lostManifest());
+    }
+    return output.show(
+        console, result, lines, problem.isEmpty() ? "" : problem + "; take a new full backup");
   }
 
   private static String field(String name, String value) {

@@ -4,6 +4,8 @@ import dev.cairn.backup.cluster.LogIndexReader;
 import dev.cairn.backup.cluster.RestoreJob;
 import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.backup.restore.RestoreSource;
+import dev.cairn.backup.restore.RestoreWindow;
+import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CommandGroup;
@@ -130,7 +132,7 @@ public final class RestoreCommand extends CommandGroup {
             zone,
             job -> {
               var index = LogIndexReader.read(log);
-              var time = given == null ? new TimeArgument(latest(job, index), zone) : given;
+              var time = given == null ? new TimeArgument(latest(job, full, index), zone) : given;
               console.note("Reading the log up to " + time.describe());
               return RestoreSource.point(
                   full, log, index, time.tso(), scratch.engine(), LogIndexReader::fetchAll);
@@ -139,11 +141,11 @@ public final class RestoreCommand extends CommandGroup {
     }
 
     /// A rerun keeps the time of the first run, although the checkpoint may have advanced since.
-    private static long latest(RestoreJob job, LogBackupIndex index) {
+    private static long latest(RestoreJob job, ExternalStorage full, LogBackupIndex index) {
       var unfinished = job.unfinished();
       return unfinished != null && unfinished.restoredTs() != unfinished.backupTs()
           ? unfinished.restoredTs()
-          : index.checkpoint();
+          : RestoreWindow.of(RestoreSource.full(full).manifest(), index).latest();
     }
   }
 
@@ -167,7 +169,7 @@ public final class RestoreCommand extends CommandGroup {
       try (var connection = cluster.connect(1)) {
         console.say(
             RestoreJob.abort(connection, cluster.timeout())
-                ? "The restore is aborted; the keys that it has written are still in the cluster"
+                ? "The restore is aborted; the keys that it has written are still in the cluster, and a restore command that still runs fails after its current parts"
                 : "There is no unfinished restore");
       }
       return Exit.OK;

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpServer;
+import dev.cairn.backup.cluster.LogTaskAdmin;
+import dev.cairn.backup.cluster.LogTaskConfirmation;
 import dev.cairn.backup.cluster.LogTaskStarter;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.restore.LogBackupIndex;
@@ -19,11 +22,13 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
 import dev.cairn.server.StoreServer;
 import dev.cairn.server.config.StoreServerConfig;
+import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -38,6 +43,10 @@ import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import kvproto.cairnpb.LogTaskHeartbeatRequest;
 import kvproto.cairnpb.StartLogTaskRequest;
+import kvproto.kvrpcpb.PrepareFlashbackToVersionRequest;
+import kvproto.logbackuppb.GetLastFlushTSOfRegionRequest;
+import kvproto.logbackuppb.LogBackupGrpc;
+import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 final class LogBackupCommandTest {
   private static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   private final Env env = SystemEnv.create();
   private final List<StoreServer> stores = new ArrayList<>();
@@ -85,7 +95,7 @@ final class LogBackupCommandTest {
     return dir.resolve("backup").toString();
   }
 
-  /// Returns standard output on success, and otherwise standard error.
+  /// Returns standard output on success or with `--json`, and otherwise both streams.
   private String cairn(int code, String group, String... arguments) {
     var line = new ArrayList<>(List.of(group, "--pd", pd.clientAddress()));
     line.addAll(List.of(arguments));
@@ -93,7 +103,7 @@ final class LogBackupCommandTest {
     var err = new StringWriter();
     var console = new Console(new PrintWriter(out, true), new PrintWriter(err, true));
     assertThat(Main.run(console, line.toArray(String[]::new))).as("%s%s", out, err).isEqualTo(code);
-    return (code == Exit.OK ? out : err).toString();
+    return code == Exit.OK || line.contains("--json") ? out.toString() : out + err.toString();
   }
 
   private String log(int code, String... arguments) {
@@ -101,9 +111,30 @@ final class LogBackupCommandTest {
   }
 
   private JsonNode json(String... arguments) throws IOException {
+    return json(Exit.OK, arguments);
+  }
+
+  private JsonNode json(int code, String... arguments) throws IOException {
     var line = new ArrayList<>(List.of(arguments));
     line.add("--json");
-    return new ObjectMapper().readTree(log(Exit.OK, line.toArray(String[]::new)));
+    return new ObjectMapper().readTree(log(code, line.toArray(String[]::new)));
+  }
+
+  /// Waits until `log status` prints `state`, whatever its exit code.
+  private void awaitStatus(String state) throws InterruptedException {
+    while (true) {
+      var out = new StringWriter();
+      var writer = new PrintWriter(out, true);
+      Main.run(new Console(writer, writer), "log", "status", "--pd", pd.clientAddress());
+      if (out.toString().matches("(?s).*state: +" + state + ".*")) {
+        return;
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
+  }
+
+  private ClusterConnection connect() {
+    return ClusterConnection.connect(List.of(pd.clientAddress()), Duration.ofMinutes(1), 1);
   }
 
   private List<String> files() {
@@ -146,13 +177,16 @@ final class LogBackupCommandTest {
       assertThat(Files.readString(saved, StandardCharsets.ISO_8859_1))
           .contains("s3://backups/log")
           .doesNotContain("hidden", "=first");
-      assertThat(json("status").toString()).doesNotContain("hidden", "first");
+      awaitStatus("failing");
+      assertThat(json(Exit.FAILED, "status").toString()).doesNotContain("hidden", "first");
 
       assertThat(log(Exit.FAILED, "resume", "--storage", url + "second")).contains("pause it");
       log(Exit.OK, "pause");
       assertThat(log(Exit.FAILED, "resume", "--storage", url.replace("/log", "/other") + "second"))
           .contains("writes to s3://backups/log");
-      assertThat(log(Exit.OK, "resume", "--storage", url + "second")).doesNotContain("hidden");
+      assertThat(log(Exit.FAILED, "resume", "--storage", url + "second"))
+          .contains("cannot flush")
+          .doesNotContain("hidden");
       var signature = signatures.take();
       while (signature.contains("=first/")) {
         signature = signatures.take();
@@ -184,6 +218,7 @@ final class LogBackupCommandTest {
         .containsPattern("127.0.0.1:\\d+ +ok");
 
     assertThat(json("pause").path("state").asText()).isEqualTo("paused");
+    assertThat(json(Exit.FAILED, "status").path("state").asText()).isEqualTo("paused");
     assertThat(log(Exit.FAILED, "flush")).contains("paused").contains("cairn log resume");
     assertThat(json("resume").path("state").asText()).isEqualTo("running");
     assertThat(log(Exit.OK, "flush", "--timeout", "1m")).contains("the log is complete up to");
@@ -238,7 +273,10 @@ final class LogBackupCommandTest {
     assertThat(log(Exit.FAILED, "flush"))
         .contains("paused after an error")
         .contains(LogHeader.NAME);
-    assertThat(log(Exit.OK, "status")).containsPattern("state: +failed").contains(LogHeader.NAME);
+    assertThat(log(Exit.FAILED, "status"))
+        .containsPattern("state: +failed")
+        .contains(LogHeader.NAME);
+    assertThat(log(Exit.FAILED, "resume")).contains(LogHeader.NAME);
     Files.move(moved, header);
     log(Exit.OK, "resume");
     log(Exit.OK, "flush");
@@ -257,5 +295,114 @@ final class LogBackupCommandTest {
         .contains("timed out after 2s")
         .contains("short of its target")
         .contains("is unavailable");
+  }
+
+  @Test
+  void aStartIsUndoneIfAStoreCannotWrite() throws IOException {
+    var obstacle =
+        Files.createFile(Files.createDirectories(Path.of(location(), "log")).resolve("meta"));
+
+    assertThat(log(Exit.FAILED, "start", "--storage", location()))
+        .contains("was not started", "cannot write log/meta/");
+
+    assertThat(log(Exit.OK, "status")).contains("no log backup task");
+    assertThat(files()).containsExactly("log/meta");
+    Files.delete(obstacle);
+    log(Exit.OK, "start", "--storage", location());
+  }
+
+  @Test
+  void theStatusFailsWhileAStoreCannotWrite() throws IOException, InterruptedException {
+    log(Exit.OK, "start", "--storage", location(), "--flush-interval", "1h");
+    var away = Files.move(Path.of(location()), dir.resolve("away"));
+    var obstacle = Files.createFile(Path.of(location()));
+    log(Exit.FAILED, "flush", "--timeout", "1s");
+    awaitStatus("failing");
+
+    assertThat(log(Exit.FAILED, "status")).contains("cairn: the log backup task is failing");
+    assertThat(json(Exit.FAILED, "status").path("problems").toString()).contains(LogHeader.NAME);
+
+    log(Exit.OK, "pause");
+    Files.delete(obstacle);
+    Files.move(away, obstacle);
+    log(Exit.OK, "resume");
+    log(Exit.OK, "status");
+  }
+
+  @Test
+  void theStatusNamesAPreparedFlashback() throws InterruptedException {
+    cairn(Exit.OK, "txn", "put", "k", "v");
+    log(Exit.OK, "start", "--storage", location());
+    try (var connection = connect()) {
+      var route = PdClient.await(connection.regions().locate(ByteString.EMPTY));
+      var request =
+          PrepareFlashbackToVersionRequest.newBuilder()
+              .setContext(route.context())
+              .setStartKey(ByteString.copyFromUtf8("a"))
+              .setEndKey(ByteString.copyFromUtf8("z"))
+              .setVersion(PdClient.await(connection.pd().timestamp()))
+              .setStartTs(PdClient.await(connection.pd().timestamp()))
+              .build();
+      var store = TikvGrpc.newBlockingStub(connection.channels().channel(route.address()));
+      assertThat(store.kvPrepareFlashbackToVersion(request).toString()).isEmpty();
+
+      awaitStatus("stalled");
+      assertThat(log(Exit.FAILED, "status"))
+          .contains("is in a flashback", "TSO " + request.getStartTs());
+    }
+  }
+
+  @Test
+  void theStatusFailsWhileTheCheckpointIsOverdue() {
+    log(Exit.OK, "start", "--storage", location(), "--flush-interval", "1h");
+    try (var connection = connect();
+        var http = JsonHttpClient.local(Duration.ofMinutes(1))) {
+      long later =
+          PdClient.await(connection.pd().timestamp()) + (Duration.ofHours(2).toMillis() << 18);
+      new HttpPdAdmin(new PdHttpClient(List.of(pd.clientAddress()), http))
+          .resetTimestamp(later, false);
+    }
+    assertThat(log(Exit.FAILED, "status")).contains("stalled", "overdue");
+    log(Exit.OK, "flush");
+    log(Exit.OK, "status");
+  }
+
+  @Test
+  void aStoreThatIsDownAndLeadsARegionIsNeitherConfirmedNorHealthy() throws InterruptedException {
+    log(Exit.OK, "start", "--storage", location());
+    stores.removeLast().close();
+    awaitStatus("stalled");
+    assertThat(log(Exit.FAILED, "status")).contains("does not report");
+    try (var connection = connect()) {
+      long startTs = new LogTaskAdmin(connection.pd()).task().getStartTs();
+      var confirmation = new LogTaskConfirmation(connection, env.clock(), Duration.ofSeconds(1));
+      assertThat(confirmation.awaitWriting(startTs).problem()).startsWith("after 1s, store ");
+    }
+  }
+
+  @Test
+  void aPauseReturnsOnlyOnceTheStoresHaveFollowedIt() {
+    log(Exit.OK, "start", "--storage", location());
+    log(Exit.OK, "pause");
+    try (var connection = connect()) {
+      var store =
+          LogBackupGrpc.newBlockingStub(
+              connection.channels().channel(stores.getFirst().address().toString()));
+      // A store has checkpoints only while it runs the task.
+      var region =
+          PdClient.await(connection.pd().region(ByteString.EMPTY)).orElseThrow().getRegion();
+      var request = GetLastFlushTSOfRegionRequest.newBuilder();
+      request
+          .addRegionsBuilder()
+          .setId(region.getId())
+          .setEpochVersion(region.getRegionEpoch().getVersion());
+      assertThat(
+              store
+                  .getLastFlushTSOfRegion(request.build())
+                  .getCheckpoints(0)
+                  .getErr()
+                  .hasNotLeader())
+          .isTrue();
+    }
   }
 }

@@ -1,12 +1,15 @@
 package dev.cairn.backup.cluster;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.placement.LogTaskClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRefusedException;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import kvproto.cairnpb.ChangeLogTaskRequest;
 import kvproto.cairnpb.LogTaskInfo;
 import kvproto.cairnpb.LogTaskStatusResponse;
@@ -34,6 +37,13 @@ public final class LogTaskAdmin {
           "the cluster has no log backup task; start one with `cairn log start`");
     }
     return status.getTask();
+  }
+
+  /// The stores that lead a Region as far as PD knows. The checkpoint needs the flushes of each.
+  Set<Long> leadingStores() {
+    return PdClient.await(pd.scanRegions(ByteString.EMPTY, ByteString.EMPTY, 0)).stream()
+        .map(region -> region.getLeader().getStoreId())
+        .collect(Collectors.toSet());
   }
 
   /// Pauses, resumes or stops the task that started at `startTs`, and returns the new status.

@@ -2,7 +2,9 @@ package dev.cairn.backup.cluster;
 
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.format.LogInventory;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
@@ -11,7 +13,6 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.channel.Deadline;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRefusedException;
 import java.time.Duration;
@@ -24,12 +25,20 @@ import kvproto.debugpb.DebugGrpc;
 import kvproto.debugpb.GetStoreInfoRequest;
 import kvproto.metapb.Store;
 
-/// Starts the log backup task: writes the header, creates the task in PD, and has every store flush
-/// once. If a step fails, the earlier ones are undone.
+/// Starts the log backup task: writes the header, creates the task in PD, and waits until the
+/// stores have tested a write. If a step fails, the earlier ones are undone.
 public final class LogTaskStarter {
   private static final String LOG_DIRECTORY = "log/";
 
-  /// How long stores get to respond. Their first scan may take much longer and is not awaited.
+  /// Where the stores write.
+  private static final List<String> STORE_DIRECTORIES =
+      List.of(
+          LogInventory.DIRECTORY,
+          FlushManifest.DIRECTORY,
+          LOG_DIRECTORY + "data/",
+          LogEvents.DEFINITIONS.directory(),
+          LogEvents.DESTROYED.directory());
+
   private static final Duration STORE_TIMEOUT = Duration.ofSeconds(5);
 
   private final ClusterConnection cluster;
@@ -40,7 +49,7 @@ public final class LogTaskStarter {
 
   /// A started task.
   ///
-  /// @param warnings about the stores that have not confirmed a first flush
+  /// @param warnings about the stores that are down and lead no Region
   public record Result(LogTaskInfo task, List<String> warnings) {}
 
   /// `storage` is the opened `config`; the caller closes it.
@@ -76,7 +85,7 @@ public final class LogTaskStarter {
             .setStartTs(startTs)
             .setFlushIntervalMs(flushInterval.toMillis())
             .build());
-    return confirm(stores, startTs);
+    return confirm(startTs);
   }
 
   private void checkLocationIsFree() {
@@ -137,42 +146,40 @@ public final class LogTaskStarter {
     }
   }
 
-  /// A flush makes a store fetch the task and read the header. A store that refuses may be about to
-  /// report a fatal error to PD.
-  private Result confirm(List<Store> stores, long startTs) {
-    var deadline = Deadline.in(STORE_TIMEOUT, clock);
-    var calls = flush(stores);
-    while (true) {
-      StoreFlushCall.pause();
-      boolean settled = calls.stream().allMatch(call -> call.isDone() && !call.isRefused());
-      var task = admin.task();
-      if (task.getStartTs() == startTs && !task.getError().isEmpty()) {
-        undo(stores, startTs);
-        throw new CairnException(
-            ErrorCode.REQUEST_FAILED, "the log backup was not started: " + task.getError());
+  private Result confirm(long startTs) {
+    LogTaskConfirmation.Result stores;
+    try {
+      stores = new LogTaskConfirmation(cluster, clock).awaitWriting(startTs);
+      if (stores.problem().isEmpty()) {
+        return new Result(admin.task(), stores.warnings());
       }
-      if (settled || deadline.expired()) {
-        var problems = calls.stream().map(StoreFlushCall::problem);
-        return new Result(task, problems.filter(problem -> !problem.isEmpty()).toList());
-      }
+    } catch (CairnException e) {
+      throw new CairnException(
+          e.code(),
+          e.getMessage()
+              + "; the task was created, but its stores are not confirmed to write; see `cairn log status`",
+          e);
     }
+    var failure = "the log backup was not started: " + stores.problem();
+    try {
+      undo(startTs);
+    } catch (CairnException e) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          failure + "; its task or files remain, see `cairn log status`: " + e.getMessage(),
+          e);
+    }
+    throw new CairnException(ErrorCode.REQUEST_FAILED, failure);
   }
 
-  /// Removes the task and its files. The flush makes the stores notice, so that they write no more.
-  private void undo(List<Store> stores, long startTs) {
+  /// Removes the task and its files. A store that is late to notice finds no header and writes no
+  /// more.
+  private void undo(long startTs) {
     var _ = admin.change(startTs, ChangeLogTaskRequest.Change.STOP);
-    var calls = flush(stores);
-    while (!calls.stream().allMatch(StoreFlushCall::isDone)) {
-      StoreFlushCall.pause();
-    }
+    var _ = new LogTaskConfirmation(cluster, clock, STORE_TIMEOUT).awaitIdle();
     storage.delete(LogHeader.NAME);
-    storage.list(FlushManifest.DIRECTORY).forEach(storage::delete);
-    storage.list(LOG_DIRECTORY + "data/").forEach(storage::delete);
-  }
-
-  private List<StoreFlushCall> flush(List<Store> stores) {
-    return stores.stream()
-        .map(store -> StoreFlushCall.start(cluster, store, STORE_TIMEOUT))
-        .toList();
+    storage.list(LOG_DIRECTORY).stream()
+        .filter(name -> STORE_DIRECTORIES.stream().anyMatch(name::startsWith))
+        .forEach(storage::delete);
   }
 }

@@ -1,6 +1,7 @@
 package dev.cairn.backup.cluster;
 
 import com.google.common.util.concurrent.ListenableFuture;
+import dev.cairn.backup.log.LogBackupWorker;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
@@ -41,6 +42,30 @@ record StoreFlushCall(Store store, ListenableFuture<FlushNowResponse> response) 
   /// Whether the store has responded that it did not flush.
   boolean isRefused() {
     return response.state() == Future.State.SUCCESS && !problem().isEmpty();
+  }
+
+  boolean hasFlushed() {
+    return problem().isEmpty();
+  }
+
+  boolean isUnavailable() {
+    return hasStatus(Status.Code.UNAVAILABLE);
+  }
+
+  /// Whether the store has responded that it runs no task.
+  boolean isIdle() {
+    if (response.state() != Future.State.SUCCESS) {
+      return hasStatus(Status.Code.UNIMPLEMENTED);
+    }
+    return response.resultNow().getResultsList().stream()
+        .map(FlushResult::getErrorMessage)
+        .allMatch(
+            error -> error.equals(LogBackupWorker.PAUSED) || error.equals(LogBackupWorker.STOPPED));
+  }
+
+  private boolean hasStatus(Status.Code code) {
+    return response.state() == Future.State.FAILED
+        && Status.fromThrowable(response.exceptionNow()).getCode() == code;
   }
 
   /// Why the store has not flushed, with its id and address; empty if it has.

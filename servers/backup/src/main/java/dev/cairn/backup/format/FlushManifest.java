@@ -35,6 +35,10 @@ public record FlushManifest(
 
   /// The manifest's name; names sort by flush ts.
   public String objectName() {
+    return objectName(flushTs, store);
+  }
+
+  static String objectName(long flushTs, long store) {
     return DIRECTORY + "%016x-%d".formatted(flushTs, store);
   }
 }

@@ -45,7 +45,7 @@ public record LogEvents<T extends Record>(String directory, Class<T> type) {
     log.delete(name(ts));
   }
 
-  private String name(long ts) {
+  public String name(long ts) {
     return directory + HexFormat.of().toHexDigits(ts);
   }
 }

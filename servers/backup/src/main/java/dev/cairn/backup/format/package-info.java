@@ -6,6 +6,7 @@
 /// log/task.meta                   LogHeader; written when the task starts
 /// log/truncation.meta             the files that an unfinished truncation is deleting
 /// log/meta/<flush ts>-<store>     FlushManifest; a flush is durable iff it exists
+/// log/inventory/<store>/<ts>      LogInventory; names the files that no manifest names
 /// log/data/<store>/...            the data files of a log backup
 /// ```
 ///

@@ -2,7 +2,6 @@ package dev.cairn.backup.log;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.backup.format.DefinitionsFile;
-import dev.cairn.backup.format.LogEvents;
 import java.util.concurrent.CompletableFuture;
 import kvproto.cairnpb.GetDefinitionsResponse;
 
@@ -42,8 +41,7 @@ final class DefinitionRecorder {
     if (isChanged) {
       // A write that fails may still have taken effect, so nothing is known until it succeeds.
       digest = ByteString.EMPTY;
-      writer.writeEvent(
-          LogEvents.DEFINITIONS, read.getEndTs(), DefinitionsFile.of(confirmedTs, read));
+      writer.write(DefinitionsFile.of(confirmedTs, read));
       digest = read.getDigest();
     }
     confirmedTs = read.getStartTs();

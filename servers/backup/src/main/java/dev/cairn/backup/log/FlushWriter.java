@@ -1,6 +1,8 @@
 package dev.cairn.backup.log;
 
 import dev.cairn.backup.format.BackupRecord;
+import dev.cairn.backup.format.DefinitionsFile;
+import dev.cairn.backup.format.DestroyedRange;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
@@ -15,13 +17,15 @@ import dev.cairn.base.tso.Timestamps;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Writes the flushes of one session to external storage: data files first, the manifest last.
+/// Writes the flushes of one session to external storage: data files, then the manifest, then the
+/// inventory that names it.
 ///
-/// Thread: the flush thread.
+/// Thread: the flush thread; [#hasWritten] from any.
 final class FlushWriter {
   private final ExternalStorage storage;
   private final LogTask task;
   private final long store;
+  private final InventoryWriter inventory;
   private String previous = "";
 
   /// What one flush writes.
@@ -34,10 +38,23 @@ final class FlushWriter {
     this.storage = storage;
     this.task = task;
     this.store = store;
+    this.inventory = new InventoryWriter(storage, task.startTs(), store);
+  }
+
+  /// Checks the header. The first call that succeeds also tests a write.
+  ///
+  /// @param ts a timestamp from PD that no later flush precedes
+  void checkStorage(long ts) {
+    checkHeader();
+    inventory.open(ts);
+  }
+
+  boolean hasWritten() {
+    return inventory.hasWritten();
   }
 
   /// Throws [FatalTaskException] unless the storage is the one in which the task was started.
-  void checkHeader() {
+  private void checkHeader() {
     var header = JsonFile.read(storage, LogHeader.NAME, LogHeader.class);
     if (header == null) {
       throw new FatalTaskException(
@@ -50,9 +67,16 @@ final class FlushWriter {
     }
   }
 
-  <T extends Record> void writeEvent(LogEvents<T> events, long ts, T event) {
-    checkHeader();
-    events.write(storage, ts, event);
+  void write(DefinitionsFile definitions) {
+    checkStorage(definitions.ts());
+    LogEvents.DEFINITIONS.write(storage, definitions.ts(), definitions);
+    inventory.add(definitions);
+  }
+
+  void write(DestroyedRange destroyed) {
+    checkStorage(destroyed.ts());
+    LogEvents.DESTROYED.write(storage, destroyed.ts(), destroyed);
+    inventory.add(destroyed);
   }
 
   /// Returns the bytes written.
@@ -60,7 +84,7 @@ final class FlushWriter {
   /// @param flushTs a timestamp that no other flush of this store has; at least every stamp
   /// @param fileBytes a data file exceeds this by less than one record
   long write(Content content, long flushTs, int fileBytes) {
-    checkHeader();
+    checkStorage(flushTs);
     var files = writeChanges(content.changes(), flushTs, fileBytes);
     var images = new ArrayList<FlushManifest.Image>();
     long maxTs = Timestamps.max(flushTs, maxCommitTs(content.changes()));
@@ -83,6 +107,7 @@ final class FlushWriter {
             previous,
             scannedFromTs);
     JsonFile.write(storage, manifest.objectName(), manifest);
+    inventory.add(manifest);
     previous = manifest.objectName();
     return files.stream().mapToLong(FileRef::size).sum();
   }

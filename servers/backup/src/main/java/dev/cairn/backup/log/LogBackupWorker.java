@@ -28,6 +28,12 @@ import org.slf4j.LoggerFactory;
 /// Runs a store's part of the log backup: follows the task in PD, reports checkpoints and serves
 /// force flushes. Thread-safe.
 public final class LogBackupWorker implements AutoCloseable {
+  /// The error of a force flush while the task is paused. Commands match it in every release.
+  public static final String PAUSED = "the log backup task is paused";
+
+  /// The same for a task that is stopped during the flush.
+  public static final String STOPPED = "the log backup task was stopped";
+
   private static final Logger log = LoggerFactory.getLogger(LogBackupWorker.class);
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
   private static final int SCAN_THREADS = 2;
@@ -103,7 +109,13 @@ public final class LogBackupWorker implements AutoCloseable {
     var error = running == null ? fatal : running.error();
     var report =
         new LogReport(
-            deps.store().id(), taskStartTs, FlushWriter.byRange(sent), error, !fatal.isEmpty());
+            deps.store().id(),
+            taskStartTs,
+            FlushWriter.byRange(sent),
+            error,
+            !fatal.isEmpty(),
+            running != null && running.hasWritten(),
+            running == null ? "" : running.blocker());
     return deps.pd()
         .heartbeat(report)
         .thenComposeAsync(
@@ -123,14 +135,14 @@ public final class LogBackupWorker implements AutoCloseable {
   private CompletableFuture<?> follow(@Nullable LogTask task) {
     mayHaveTask = task != null;
     if (task == null || task.startTs() != taskStartTs) {
-      endSession("the log backup task was stopped");
+      endSession(STOPPED);
       taskStartTs = task == null ? 0 : task.startTs();
       unreported = List.of();
       fatalError = "";
     }
     var running = session;
     if (task == null || task.paused()) {
-      endSession("the log backup task is paused");
+      endSession(PAUSED);
     } else if (running != null && running.task().storage().equals(task.storage())) {
       running.update(task);
     } else if (fatalError.isEmpty()) {
@@ -266,9 +278,7 @@ public final class LogBackupWorker implements AutoCloseable {
                 request.complete(List.of());
               } else if (started == null) {
                 request.complete(
-                    failure(
-                        task.get().name(),
-                        fatalError.isEmpty() ? "the log backup task is paused" : fatalError));
+                    failure(task.get().name(), fatalError.isEmpty() ? PAUSED : fatalError));
               } else {
                 enqueue(started, request, waits);
               }

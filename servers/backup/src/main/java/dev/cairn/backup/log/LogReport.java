@@ -9,9 +9,13 @@ import java.util.List;
 /// @param checkpoints those of the last durable flush, until PD has received them; otherwise empty
 /// @param error why the last flush or scan failed, or empty
 /// @param fatal whether PD is to pause the task because of `error`
+/// @param writing whether the store runs the task, and the storage has accepted a write since
+/// @param blocker what keeps the checkpoint from advancing although nothing has failed, or empty
 public record LogReport(
     long store,
     long taskStartTs,
     List<FlushManifest.Checkpoint> checkpoints,
     String error,
-    boolean fatal) {}
+    boolean fatal,
+    boolean writing,
+    String blocker) {}

@@ -1,10 +1,10 @@
 package dev.cairn.backup.log;
 
 import dev.cairn.backup.format.DestroyedRange;
-import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.flow.BufferQuota;
@@ -53,6 +53,7 @@ final class LogSession implements Subscriptions.Scanner {
   private State state = State.STARTING;
   private int unreadyRegions;
   private long nextFlushNanos;
+  private long busySinceNanos;
   private long retryNanos;
   private long failingSinceNanos;
   private String error = "";
@@ -112,17 +113,22 @@ final class LogSession implements Subscriptions.Scanner {
     this.definitions = new DefinitionRecorder(deps.pd(), threads, writer, task.checkpoint());
     this.waiters = new FlushWaiters(task.name());
     this.retryNanos = now();
+    this.busySinceNanos = now();
     this.nextFlushNanos = now() + task.flushInterval().toNanos();
   }
 
   void start() {
     var _ =
-        CompletableFuture.runAsync(writer::checkHeader, threads.flush())
+        stamps
+            .tick()
+            .thenAcceptAsync(writer::checkStorage, threads.flush())
             .whenCompleteAsync(
                 (_, failure) -> {
                   if (state == State.STARTING) {
                     state = State.IDLE;
                     if (failure != null) {
+                      // Only a flush ends the error, and the interval may be long.
+                      nextFlushNanos = now();
                       onFailure(failure);
                     }
                     tick();
@@ -144,6 +150,25 @@ final class LogSession implements Subscriptions.Scanner {
   /// The last failure since the last successful flush, or empty.
   String error() {
     return error;
+  }
+
+  /// Whether the storage has accepted a write of this session.
+  boolean hasWritten() {
+    return writer.hasWritten();
+  }
+
+  /// What keeps the checkpoint from advancing although nothing has failed, or empty.
+  String blocker() {
+    for (var view : deps.store().leaderRegions()) {
+      if (view.region().flashback() != 0) {
+        return "region %d is in a flashback that was prepared at TSO %s and is not finished"
+            .formatted(view.region().id(), Long.toUnsignedString(view.region().flashback()));
+      }
+    }
+    var timeout = deps.limits().get().forceFlushTimeout();
+    return state != State.IDLE && now() - busySinceNanos > timeout.toNanos()
+        ? "it has been " + state.description + " for more than " + DurationText.of(timeout)
+        : "";
   }
 
   FlushWaiters waiters() {
@@ -191,9 +216,7 @@ final class LogSession implements Subscriptions.Scanner {
   CompletableFuture<?> recordDestroyed(KeyRange range) {
     return deps.pd()
         .timestamp()
-        .thenAcceptAsync(
-            ts -> writer.writeEvent(LogEvents.DESTROYED, ts, new DestroyedRange(range, ts)),
-            threads.flush());
+        .thenAcceptAsync(ts -> writer.write(new DestroyedRange(range, ts)), threads.flush());
   }
 
   /// Subscribes to new Regions and starts a flush if one is due.
@@ -221,6 +244,7 @@ final class LogSession implements Subscriptions.Scanner {
 
   private void flush() {
     state = State.RESOLVING;
+    busySinceNanos = now();
     waiters.onFlushStarted();
     nextFlushNanos = now() + task.flushInterval().toNanos();
     Executor onLoop = threads.loop()::execute;

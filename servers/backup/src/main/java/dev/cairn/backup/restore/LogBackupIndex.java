@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.format.LogInventory;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.KeyRange;
@@ -13,19 +14,23 @@ import dev.cairn.base.bytes.RangeMax;
 import dev.cairn.base.tso.Timestamps;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// The header and the flush manifests of a log backup, as of one moment. Immutable.
+/// The header, the flush manifests and the inventories of a log backup, as of one moment.
+/// Immutable.
 public final class LogBackupIndex {
   static final String DATA_DIRECTORY = "log/data/";
 
@@ -34,23 +39,53 @@ public final class LogBackupIndex {
 
   private final LogHeader header;
   private final List<FlushManifest> flushes;
+  private final LogInventories inventories;
   private final List<Gap> gaps;
 
   /// A flush manifest that is missing although the log was not truncated that far.
   ///
-  /// @param successor the flush that names it as its previous one
-  public record Gap(String name, long flushTs, FlushManifest successor) {}
+  /// @param firstTs its store may have lost all manifests from this flush ts on, since a lost one
+  ///   cannot name the one before it
+  /// @param maxTs at least every timestamp in them
+  public record Gap(String name, long flushTs, long firstTs, long maxTs) {}
 
-  private LogBackupIndex(LogHeader header, NavigableMap<String, FlushManifest> byName) {
+  private LogBackupIndex(
+      LogHeader header, NavigableMap<String, FlushManifest> byName, LogInventories inventories) {
     this.header = header;
     this.flushes = List.copyOf(byName.values());
-    this.gaps =
-        flushes.stream()
-            .filter(flush -> !flush.previous().isEmpty() && !byName.containsKey(flush.previous()))
-            .map(flush -> new Gap(flush.previous(), flushTs(flush.previous()), flush))
-            .filter(gap -> Timestamps.isAfter(gap.flushTs(), header.truncatedTs()))
-            .sorted(Comparator.comparing(Gap::name))
-            .toList();
+    this.inventories = inventories;
+    var named = new TreeMap<String, Gap>();
+    for (var flush : flushes) {
+      if (isLost(flush.previous(), byName)) {
+        long maxTs = Timestamps.max(flush.maxTs(), flush.flushTs());
+        named.putIfAbsent(flush.previous(), gap(flush.previous(), flush.store(), maxTs, byName));
+      }
+    }
+    inventories
+        .all()
+        .filter(one -> isLost(one.lastManifest(), byName))
+        .forEach(one ->
+            named.put(
+                one.lastManifest(), gap(one.lastManifest(), one.store(), one.maxTs(), byName)));
+    this.gaps = List.copyOf(named.values());
+  }
+
+  private boolean isLost(String name, Map<String, FlushManifest> byName) {
+    return !name.isEmpty()
+        && !byName.containsKey(name)
+        && Timestamps.isAfter(flushTs(name), header.truncatedTs());
+  }
+
+  private Gap gap(String name, long store, long maxTs, NavigableMap<String, FlushManifest> byName) {
+    long flushTs = flushTs(name);
+    long survivorTs =
+        byName.headMap(name, false).descendingMap().values().stream()
+            .filter(flush -> flush.store() == store)
+            .mapToLong(FlushManifest::flushTs)
+            .findFirst()
+            .orElse(0);
+    long knownTs = Timestamps.max(survivorTs, inventories.startBefore(store, flushTs).orElse(0));
+    return new Gap(name, flushTs, knownTs == 0 ? flushTs : knownTs + 1, maxTs);
   }
 
   /// Reads the index, also while stores flush. Throws [StorageException] if there is no log backup
@@ -66,8 +101,15 @@ public final class LogBackupIndex {
     long taskStartTs = readHeader(log).startTs();
     var byName = new ConcurrentSkipListMap<String, FlushManifest>();
     var ranges = new ConcurrentHashMap<KeyRange, KeyRange>();
-    var pending = log.list(FlushManifest.DIRECTORY);
-    var seen = new HashSet<>(pending);
+    var seen = new LinkedHashSet<>(log.list(FlushManifest.DIRECTORY));
+    // Read after the listing, they cover all its flushes but those that are just ending.
+    var inventories = LogInventories.read(log, taskStartTs, forEach);
+    inventories
+        .all()
+        .map(LogInventory::lastManifest)
+        .filter(name -> !name.isEmpty())
+        .forEach(seen::add);
+    List<String> pending = List.copyOf(seen);
     while (!pending.isEmpty()) {
       forEach.accept(
           pending,
@@ -89,7 +131,7 @@ public final class LogBackupIndex {
       pending = missed;
     }
     // A truncation writes the header first, so this one accounts for all that it has deleted.
-    return new LogBackupIndex(readHeader(log), byName);
+    return new LogBackupIndex(readHeader(log), byName, inventories);
   }
 
   /// Every flush of a store repeats its ranges, which would take most of the index's memory.
@@ -172,8 +214,12 @@ public final class LogBackupIndex {
     return flushes;
   }
 
-  /// The manifests that are known to be lost, oldest first. The loss of the last manifest of a
-  /// store's session shows only in [#firstUnsupportedScan].
+  LogInventories inventories() {
+    return inventories;
+  }
+
+  /// The manifests that are known to be lost, oldest first. Without an inventory, the loss of the
+  /// last manifest of a store's session shows only in [#firstUnsupportedScan].
   public List<Gap> gaps() {
     return gaps;
   }
@@ -185,13 +231,48 @@ public final class LogBackupIndex {
 
   /// The checkpoint according to the flushes before `flushTs`.
   long checkpointBefore(long flushTs) {
+    return checkpointOf(flush -> Timestamps.isBefore(flush.flushTs(), flushTs));
+  }
+
+  private long checkpointOf(Predicate<FlushManifest> counts) {
     var checkpoints = initialCheckpoints();
     for (var flush : flushes) {
-      if (Timestamps.isBefore(flush.flushTs(), flushTs)) {
+      if (counts.test(flush)) {
         flush.checkpoints().forEach(reached -> checkpoints.raise(reached.range(), reached.ts()));
       }
     }
     return checkpoints.min();
+  }
+
+  /// A warning if the changes after `fromTs` and up to `toTs` may depend on files whose loss
+  /// nothing would show.
+  Optional<String> undetectableLoss(long fromTs, long toTs) {
+    var uncovered = flushes.stream().filter(flush -> !inventories.covers(flush)).toList();
+    return uncovered.stream()
+        .filter(flush -> !inventories.isNextAfterOne(flush))
+        .filter(flush -> !inventories.beginsBetween(flush.store(), flush.flushTs(), fromTs))
+        .reduce((_, later) -> later)
+        .or(() ->
+            uncovered.isEmpty() || !Timestamps.isAfter(toTs, checkpointOf(inventories::covers))
+                ? Optional.empty()
+                : Optional.of(uncovered.getLast()))
+        .map(flush ->
+            "cannot tell whether the log has lost a store's last manifest or a file under log/definitions or log/destroyed, because no file under %s covers %s. Releases 0.2 and 0.3 write none, and 0.2 records neither definitions nor destroyed ranges"
+                .formatted(LogInventory.DIRECTORY, flush.objectName()));
+  }
+
+  /// The files of definitions that are lost although the log was not truncated that far.
+  ///
+  /// @param listed the timestamps of the existing ones, from a listing that is newer than this
+  ///   index
+  List<LogInventory.Definitions> lostDefinitions(Set<Long> listed) {
+    return inventories
+        .all()
+        .flatMap(one -> one.definitions().stream())
+        .filter(file ->
+            !listed.contains(file.ts()) && Timestamps.isAfter(file.ts(), header.truncatedTs()))
+        .sorted(Comparator.comparingLong(LogInventory.Definitions::ts))
+        .toList();
   }
 
   /// The first flush with a scan that started from a checkpoint after `ts` which the flushes before

@@ -13,6 +13,7 @@ import dev.cairn.base.error.Invariant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -56,10 +57,14 @@ record LogFileReader(ExternalStorage log, BiConsumer<List<FileRef>, Consumer<Fil
     }
   }
 
-  /// The ranges that were destroyed after `fromTs` and up to `toTs`.
-  List<DestroyedRange> destroyedRanges(long fromTs, long toTs) {
-    return LogEvents.DESTROYED.list(log).subSet(fromTs, false, toTs, true).stream()
-        .map(ts -> LogEvents.DESTROYED.read(log, ts))
-        .toList();
+  /// The ranges that were destroyed after `fromTs` and up to `toTs`. The copy in an inventory
+  /// stands in for a file that is lost.
+  Collection<DestroyedRange> destroyedRanges(LogBackupIndex index, long fromTs, long toTs) {
+    var byTs = new TreeMap<Long, DestroyedRange>(Long::compareUnsigned);
+    index.inventories().destroyed().forEach(copy -> byTs.put(copy.ts(), copy));
+    for (long ts : LogEvents.DESTROYED.list(log).subSet(fromTs, false, toTs, true)) {
+      byTs.computeIfAbsent(ts, _ -> LogEvents.DESTROYED.read(log, ts));
+    }
+    return byTs.subMap(fromTs, false, toTs, true).values();
   }
 }

@@ -67,8 +67,8 @@ final class LogFold {
         files.values().stream().filter(FileRef::hasRangeDeletions).toList(),
         fold.rules::addRangeDeletion);
     var afterBackup = new RestoreWindow(manifest.finishedTs(), window.to(), window.lostManifest());
-    for (var event :
-        log.destroyedRanges(manifest.backupTs(), Timestamps.max(ts, manifest.finishedTs()))) {
+    long lastTs = Timestamps.max(ts, manifest.finishedTs());
+    for (var event : log.destroyedRanges(index, manifest.backupTs(), lastTs)) {
       if (Timestamps.isAfter(event.ts(), ts)) {
         afterBackup.require(ts);
       }
@@ -85,6 +85,7 @@ final class LogFold {
     fold.winners.flush();
     manifest.segments().forEach(segment -> fold.plan(segment, partBytes));
     index.rawGapStart(ts).ifPresent(start -> fold.warnOfRawGap(start, ts));
+    index.undetectableLoss(manifest.backupTs(), ts).ifPresent(fold.warnings::add);
     return fold;
   }
 

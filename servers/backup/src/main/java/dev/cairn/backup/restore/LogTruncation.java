@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -73,6 +74,7 @@ public final class LogTruncation {
       old.forEach(flush -> log.delete(flush.objectName()));
       files.forEach(log::delete);
       deleteEvents(log, untilTs);
+      deleteInventories(log, index, untilTs, oldNames);
       log.delete(JOURNAL_NAME);
     }
     long bytes = sizes.values().stream().mapToLong(Long::longValue).sum();
@@ -100,6 +102,24 @@ public final class LogTruncation {
     var outdated = LogEvents.DEFINITIONS.list(log).headSet(untilTs, true);
     outdated.pollLast();
     outdated.forEach(ts -> LogEvents.DEFINITIONS.delete(log, ts));
+  }
+
+  /// Deletes those that a later one of their store has replaced by `untilTs`, unless they cover a
+  /// flush that stays.
+  private static void deleteInventories(
+      ExternalStorage log, LogBackupIndex index, long untilTs, Set<String> deletedFlushes) {
+    var oldestKept = new HashMap<Long, Long>();
+    index.flushes().stream()
+        .filter(flush -> !deletedFlushes.contains(flush.objectName()))
+        .forEach(flush -> oldestKept.putIfAbsent(flush.store(), flush.flushTs()));
+    var inventories = index.inventories();
+    inventories
+        .all()
+        .filter(one -> inventories.beginsBetween(one.store(), one.sinceTs(), untilTs))
+        .filter(one ->
+            Timestamps.isBefore(
+                one.flushTs(), oldestKept.getOrDefault(one.store(), Timestamps.MAX)))
+        .forEach(one -> log.delete(one.objectName()));
   }
 
   private static void writeHeader(ExternalStorage log, LogHeader old, long truncatedTs) {

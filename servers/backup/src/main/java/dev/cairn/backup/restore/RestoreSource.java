@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The live data of a backup at one timestamp, in parts that can be restored in parallel.
@@ -108,7 +109,8 @@ public final class RestoreSource {
       Engine scratch,
       long partBytes) {
     var fold = LogFold.of(reader, log, index, ts, scratch, partBytes);
-    var definitions = RestoredDefinitions.at(ts, reader.storage(), reader.manifest(), log.log());
+    var definitions =
+        RestoredDefinitions.at(ts, reader.storage(), reader.manifest(), log.log(), index);
     return new RestoreSource(reader, ts, fold, fold.parts(), definitions);
   }
 
@@ -137,7 +139,9 @@ public final class RestoreSource {
 
   /// How the data may differ from the state at the [#timestamp].
   public List<String> warnings() {
-    return fold == null ? List.of() : fold.warnings();
+    return fold == null
+        ? List.of()
+        : Stream.concat(fold.warnings().stream(), definitions.warnings().stream()).toList();
   }
 
   /// Disjoint parts in key order that cover the key space.

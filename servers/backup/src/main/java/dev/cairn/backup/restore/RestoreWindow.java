@@ -15,18 +15,42 @@ public record RestoreWindow(long from, long to, String lostManifest) {
   /// Throws [StorageException] if the log does not continue the full backup.
   public static RestoreWindow of(FullManifest full, LogBackupIndex log) {
     requireContinuation(full, log.header());
-    long from = full.earliestPoint();
-    var scan = log.firstUnsupportedScan(full.backupTs());
-    long scanTs = scan.map(FlushManifest::flushTs).orElse(Timestamps.MAX);
-    for (var gap : log.gaps()) {
-      if (!LogBackupIndex.endsBy(gap.successor(), full.backupTs())
-          && Timestamps.isBefore(gap.flushTs(), scanTs)) {
-        // The later checkpoints of every store may rely on the lost flush.
-        return new RestoreWindow(from, log.checkpointBefore(gap.flushTs()), gap.name());
+    return of(full.earliestPoint(), full.backupTs(), log);
+  }
+
+  /// The window of a full backup from the first time that `log` can continue.
+  static RestoreWindow of(LogBackupIndex log) {
+    long start = Timestamps.max(log.header().startTs(), log.header().truncatedTs());
+    return of(start, start, log);
+  }
+
+  private static RestoreWindow of(long from, long backupTs, LogBackupIndex log) {
+    var scan = log.firstUnsupportedScan(backupTs);
+    long endTs = scan.map(FlushManifest::flushTs).orElse(Timestamps.MAX);
+    var lost = scan.map(flush -> "that precedes " + flush.objectName()).orElse("");
+    for (var gap : log.gaps().reversed()) {
+      // The later checkpoints of every store may rely on the lost flush.
+      if (Timestamps.isAfter(gap.maxTs(), backupTs) && !Timestamps.isAfter(gap.firstTs(), endTs)) {
+        endTs = gap.firstTs();
+        lost = gap.name();
       }
     }
-    var lost = scan.map(flush -> "that precedes " + flush.objectName()).orElse("");
-    return new RestoreWindow(from, log.checkpointBefore(scanTs), lost);
+    return new RestoreWindow(from, log.checkpointBefore(endTs), lost);
+  }
+
+  /// The end of the log. Throws [StorageException] if a lost manifest ends the window before it.
+  public long latest() {
+    if (!lostManifest.isEmpty()) {
+      throw new StorageException(
+          "cannot restore to the latest time, because the flush manifest %s is missing; the log is complete only up to %s%s"
+              .formatted(
+                  lostManifest,
+                  describe(to),
+                  Timestamps.isAfter(from, to)
+                      ? ", which is before the full backup"
+                      : ", which --to accepts"));
+    }
+    return to;
   }
 
   private static void requireContinuation(FullManifest full, LogHeader log) {

@@ -7,9 +7,11 @@ import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Keyspace;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogEvents;
+import dev.cairn.backup.format.LogInventory;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RawFormat;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
@@ -21,16 +23,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isRecorded false for a backup of a release that recorded only keyspaces
 /// @param uncertain the names of those that changed at about the restored time
+/// @param warnings about lost files, in which they may have changed
 public record RestoredDefinitions(
-    boolean isRecorded, List<Keyspace> keyspaces, List<Item> items, List<String> uncertain) {
+    boolean isRecorded,
+    List<Keyspace> keyspaces,
+    List<Item> items,
+    List<String> uncertain,
+    List<String> warnings) {
   static RestoredDefinitions ofFull(ExternalStorage full, FullManifest manifest) {
-    return combine(manifest, readFull(full), null);
+    return combine(manifest, readFull(full), null, List.of());
   }
 
   /// The last definitions up to `ts`. If the next change may have come before `ts`, what it added
   /// is included: a spare definition does less harm than a missing one.
   static RestoredDefinitions at(
-      long ts, ExternalStorage full, FullManifest manifest, ExternalStorage log) {
+      long ts,
+      ExternalStorage full,
+      FullManifest manifest,
+      ExternalStorage log,
+      LogBackupIndex index) {
     var times = LogEvents.DEFINITIONS.list(log);
     var beforeTs = times.floor(ts);
     var afterTs = times.higher(ts);
@@ -39,8 +50,22 @@ public record RestoredDefinitions(
     if (beforeTs != null && (before == null || Timestamps.isAfter(beforeTs, before.ts()))) {
       before = LogEvents.DEFINITIONS.read(log, beforeTs);
     }
+    long knownTs = before == null ? 0 : before.ts();
+    var warnings =
+        index.lostDefinitions(times).stream()
+            .filter(lost ->
+                Timestamps.isAfter(lost.ts(), knownTs) && Timestamps.isBefore(lost.sinceTs(), ts))
+            .min(Comparator.comparingLong(LogInventory.Definitions::sinceTs))
+            .map(lost ->
+                "the definitions, such as keyspaces and quotas, are complete only up to %s, because %s is missing"
+                    .formatted(
+                        RestoreWindow.describe(Timestamps.max(knownTs, lost.sinceTs())),
+                        LogEvents.DEFINITIONS.name(lost.ts())));
     return combine(
-        manifest, before, after != null && Timestamps.isBefore(after.sinceTs(), ts) ? after : null);
+        manifest,
+        before,
+        after != null && Timestamps.isBefore(after.sinceTs(), ts) ? after : null,
+        warnings.stream().toList());
   }
 
   private static @Nullable DefinitionsFile readFull(ExternalStorage full) {
@@ -48,7 +73,10 @@ public record RestoredDefinitions(
   }
 
   private static RestoredDefinitions combine(
-      FullManifest manifest, @Nullable DefinitionsFile before, @Nullable DefinitionsFile after) {
+      FullManifest manifest,
+      @Nullable DefinitionsFile before,
+      @Nullable DefinitionsFile after,
+      List<String> warnings) {
     var keyspaces = new TreeMap<Integer, Keyspace>();
     manifest.keyspaces().forEach(keyspace -> keyspaces.put(keyspace.id(), keyspace));
     var items = new LinkedHashMap<String, Item>();
@@ -69,6 +97,7 @@ public record RestoredDefinitions(
             ? List.copyOf(keyspaces.values())
             : manifest.keyspaces(),
         List.copyOf(items.values()),
-        List.copyOf(uncertain));
+        List.copyOf(uncertain),
+        warnings);
   }
 }

@@ -80,6 +80,27 @@ final class JsonFileTest {
   }
 
   @Test
+  void aLogInventoryKeepsItsFormat() {
+    var inventory =
+        new LogInventory(
+            1,
+            12,
+            255,
+            300,
+            301,
+            List.of(new LogInventory.Definitions(2, 3)),
+            List.of(new DestroyedRange(RANGE, 4)));
+    assertFormat(
+        inventory,
+        """
+        {'taskStartTs':1,'store':12,'sinceTs':255,'flushTs':300,'maxTs':301,
+         'definitions':[{'sinceTs':2,'ts':3}],
+         'destroyed':[{'range':{'start':'00ff','end':''},'ts':4}]}
+        """);
+    assertThat(inventory.objectName()).isEqualTo("log/inventory/12/00000000000000ff");
+  }
+
+  @Test
   void aLogHeaderKeepsItsFormat() {
     assertFormat(HEADER, HEADER_JSON);
     assertThat(LogHeader.NAME).isEqualTo("log/task.meta");

@@ -10,6 +10,7 @@ import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.format.LogInventory;
 import dev.cairn.backup.format.Position;
 import dev.cairn.backup.format.RecordBatch;
 import dev.cairn.backup.format.RecordFile;
@@ -129,6 +130,28 @@ final class BackupFixture {
     JsonFile.write(log, flush.objectName(), flush);
     previous.put(store, flush.objectName());
     return flush;
+  }
+
+  /// Writes an inventory that covers the flushes of a store from `sinceTs` up to `last`.
+  LogInventory inventory(
+      long sinceTs, FlushManifest last, LogInventory.Definitions... definitions) {
+    var inventory =
+        new LogInventory(
+            START_TS,
+            last.store(),
+            sinceTs,
+            last.flushTs(),
+            last.maxTs(),
+            List.of(definitions),
+            List.of());
+    JsonFile.write(log, inventory.objectName(), inventory);
+    return inventory;
+  }
+
+  List<String> warnings(long ts) {
+    try (var scratch = scratch()) {
+      return RestoreSource.point(full, log, ts, scratch).warnings();
+    }
   }
 
   /// Sets the checkpoint that the scans of later flushes claim to have started from.

@@ -225,20 +225,17 @@ final class RestoreSourceTest {
   @Test
   void aTimeAtWhichRawWritesWereNotRecordedGetsAWarning() {
     backup.fullBackup(BackupFixture.raw("a", "1"));
-    backup.flush(1, 120);
+    backup.inventory(20, backup.flush(1, 120));
     var image = new FlushManifest.Image(KeyRange.ALL, Position.ofSnapshot(1, 103), 150);
     var checkpoint = new FlushManifest.Checkpoint(KeyRange.ALL, 160);
-    backup.publish(2, 160, List.of(), List.of(image), List.of(checkpoint));
+    backup.inventory(20, backup.publish(2, 160, List.of(), List.of(image), List.of(checkpoint)));
 
-    assertThat(warnings(140)).singleElement().asString().contains("as early as", "(TSO 120)");
-    assertThat(warnings(120)).isEmpty();
-    assertThat(warnings(150)).isEmpty();
-  }
-
-  private List<String> warnings(long ts) {
-    try (var scratch = BackupFixture.scratch()) {
-      return RestoreSource.point(backup.full, backup.log, ts, scratch).warnings();
-    }
+    assertThat(backup.warnings(140))
+        .singleElement()
+        .asString()
+        .contains("as early as", "(TSO 120)");
+    assertThat(backup.warnings(120)).isEmpty();
+    assertThat(backup.warnings(150)).isEmpty();
   }
 
   @Test

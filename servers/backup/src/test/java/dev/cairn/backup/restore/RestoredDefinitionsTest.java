@@ -22,7 +22,11 @@ final class RestoredDefinitionsTest {
   private String at(long ts) {
     var found =
         RestoredDefinitions.at(
-            ts, backup.full, RestoreSource.full(backup.full).manifest(), backup.log);
+            ts,
+            backup.full,
+            RestoreSource.full(backup.full).manifest(),
+            backup.log,
+            LogBackupIndex.read(backup.log));
     return found.items().stream().map(DefinitionsFile.Item::id).toList() + " " + found.uncertain();
   }
 

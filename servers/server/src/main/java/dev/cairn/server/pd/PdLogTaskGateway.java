@@ -55,7 +55,9 @@ public final class PdLogTaskGateway implements LogTaskGateway {
             .setStoreId(report.store())
             .setTaskStartTs(report.taskStartTs())
             .setError(report.error())
-            .setFatal(report.fatal());
+            .setFatal(report.fatal())
+            .setWriting(report.writing())
+            .setBlocker(report.blocker());
     for (var checkpoint : report.checkpoints()) {
       request.addCheckpoints(
           LogRangeCheckpoint.newBuilder()

@@ -94,6 +94,7 @@ final class PdRecoverIT {
       assertWritten(cluster, "shop", shop);
       assertWritten(cluster, "later", later);
       assertThat(cluster.run(0, "ctl config show")).containsPattern("leader-schedule-limit\\W+77");
+      cluster.run(0, "log flush");
       assertThat(cluster.run(0, "log status")).contains(home.resolve("log").toString());
       var range = RangeRequest.newBuilder().setKey(ETCD_KEY).build();
       assertThat(etcd(cluster, kv -> kv.range(range)).getCount()).isEqualTo(1);

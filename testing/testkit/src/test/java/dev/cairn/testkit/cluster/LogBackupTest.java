@@ -10,6 +10,7 @@ import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.format.LogInventory;
 import dev.cairn.backup.format.RecordBatch;
 import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.log.FlushResult;
@@ -443,6 +444,26 @@ final class LogBackupTest {
     });
 
     assertThat(errorOf(held.join())).contains("its new leader");
+  }
+
+  @Test
+  void aStoreReportsItsTestWriteWhileItsFirstScanStillRuns() {
+    backup.worker.start();
+    var _ = holdScan();
+
+    until(() -> backup.reports.getLast().writing());
+    assertThat(backup.reports.getFirst().writing()).isFalse();
+    assertThat(backup.objects.list(LogInventory.DIRECTORY)).hasSize(1);
+    assertThat(backup.flushes()).isEmpty();
+  }
+
+  @Test
+  void aFlushThatHangsIsReported() {
+    backup.worker.start();
+    var _ = holdFlush();
+    backup.limits = new LogBackupLimits(1 << 20, Duration.ofMillis(1), true);
+
+    until(() -> backup.reports.getLast().blocker().contains("writing to the storage"));
   }
 
   @Test

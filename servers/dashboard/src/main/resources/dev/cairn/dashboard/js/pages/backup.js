@@ -6,7 +6,13 @@ import { capitalize, dateTime, duration } from "../format.js";
 import { table } from "../table.js";
 import { badge, card, empty, facts, iconLine, muted, notice, storeLink, text } from "../widgets.js";
 
-const TASK_TONES = { running: "ok", paused: "warning", failing: "critical", failed: "critical" };
+const TASK_TONES = {
+  running: "ok",
+  paused: "warning",
+  stalled: "warning",
+  failing: "critical",
+  failed: "critical",
+};
 
 /** @type {() => import("../main.js").Page} */
 export function backupPage() {

@@ -24,7 +24,8 @@ final class TaskProgress {
   private final RangeMax<Long> ranges;
   private final Map<Long, Report> reports = new TreeMap<>();
 
-  private record Report(long checkpoint, long receivedNanos, String error) {}
+  private record Report(
+      long checkpoint, long receivedNanos, String error, boolean writing, String blocker) {}
 
   /// Every key starts at `checkpoint`.
   TaskProgress(Clock clock, long checkpoint) {
@@ -34,8 +35,11 @@ final class TaskProgress {
 
   /// The report's error, cut to a bounded length.
   static String errorOf(LogTaskHeartbeatRequest report) {
-    var error = report.getError();
-    return error.length() <= ERROR_LENGTH_MAX ? error : error.substring(0, ERROR_LENGTH_MAX);
+    return bounded(report.getError());
+  }
+
+  private static String bounded(String text) {
+    return text.length() <= ERROR_LENGTH_MAX ? text : text.substring(0, ERROR_LENGTH_MAX);
   }
 
   /// Adds checkpoints and returns the one that every key has reached.
@@ -61,11 +65,18 @@ final class TaskProgress {
             .min()
             .orElse(previous == null ? 0 : previous.checkpoint());
     reports.put(
-        report.getStoreId(), new Report(checkpoint, clock.monotonicNanos(), errorOf(report)));
+        report.getStoreId(),
+        new Report(
+            checkpoint,
+            clock.monotonicNanos(),
+            errorOf(report),
+            report.getWriting(),
+            bounded(report.getBlocker())));
   }
 
   synchronized void clearErrors() {
-    reports.replaceAll((_, report) -> new Report(report.checkpoint(), report.receivedNanos(), ""));
+    reports.replaceAll(
+        (_, report) -> new Report(report.checkpoint(), report.receivedNanos(), "", false, ""));
   }
 
   /// The last report of each store, in id order.
@@ -79,6 +90,8 @@ final class TaskProgress {
                 .setReportAgeMs(
                     TimeUnit.NANOSECONDS.toMillis(now - entry.getValue().receivedNanos()))
                 .setError(entry.getValue().error())
+                .setWriting(entry.getValue().writing())
+                .setBlocker(entry.getValue().blocker())
                 .build())
         .toList();
   }

@@ -1,0 +1,39 @@
+package dev.cairn.backup.restore;
+
+import dev.cairn.backup.format.FileRef;
+import dev.cairn.backup.format.LogEvents;
+import dev.cairn.backup.storage.ExternalStorage;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// What a log backup lacks, as far as its index and a listing show.
+///
+/// @param window that of a full backup from the log's first time, according to the manifests
+/// @param missingFiles the data files and the files of definitions that are lost
+/// @param warnings about losses that would not show
+public record LogInspection(
+    RestoreWindow window, List<String> missingFiles, List<String> warnings) {
+  /// Inspects `log`, whose `index` the caller has just read.
+  public static LogInspection of(ExternalStorage log, LogBackupIndex index) {
+    var listed = Set.copyOf(log.list(LogBackupIndex.DATA_DIRECTORY));
+    var data =
+        index.flushes().stream()
+            .flatMap(flush -> flush.files().stream())
+            .map(FileRef::name)
+            .filter(name -> !listed.contains(name));
+    var definitions =
+        index.lostDefinitions(LogEvents.DEFINITIONS.list(log)).stream()
+            .map(lost -> LogEvents.DEFINITIONS.name(lost.ts()));
+    var window = RestoreWindow.of(index);
+    return new LogInspection(
+        window,
+        Stream.concat(data, definitions).distinct().toList(),
+        index.undetectableLoss(window.from(), window.to()).stream().toList());
+  }
+
+  /// Whether nothing is known to be lost.
+  public boolean isIntact() {
+    return window.lostManifest().isEmpty() && missingFiles.isEmpty();
+  }
+}
