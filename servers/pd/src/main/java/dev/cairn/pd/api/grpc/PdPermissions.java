@@ -126,6 +126,7 @@ final class PdPermissions {
           .with(Permission.MEMBER, "cairnpb.Quota/", "QuotaHeartbeat")
           .with(Permission.INSPECT, "cairnpb.FunctionCatalog/", "ListFunctions")
           .with(Permission.MEMBER, "cairnpb.FunctionCatalog/", "FunctionHeartbeat")
+          .with(Permission.MEMBER, "cairnpb.ClusterTime/", "TimeHeartbeat")
           .with(Permission.MEMBER, "cairnpb.LogBackupTask/", "LogTaskHeartbeat");
 
   /// The routes of the peer port.
