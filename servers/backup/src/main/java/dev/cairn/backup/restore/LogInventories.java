@@ -5,7 +5,6 @@ import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogInventory;
 import dev.cairn.backup.storage.ExternalStorage;
-import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.tso.Timestamps;
 import java.util.Collections;
 import java.util.List;
@@ -31,7 +30,7 @@ final class LogInventories {
     }
   }
 
-  /// Throws [StorageException] if one is invalid. Skips those that an undone start has left.
+  /// Throws `StorageException` if one is invalid. Skips those that an undone start has left.
   static LogInventories read(
       ExternalStorage log, long taskStartTs, BiConsumer<List<String>, Consumer<String>> forEach) {
     var found = new ConcurrentLinkedQueue<LogInventory>();
