@@ -1,5 +1,8 @@
 package dev.cairn.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
@@ -72,6 +75,13 @@ public final class Watch implements Iterator<ChangeSet>, AutoCloseable {
     if (keys.isDone()) {
       throw new IllegalArgumentException("the range " + range + " is empty");
     }
+    if (options.source != null && !options.source.equals(context.codec().source())) {
+      throw new RejectedException(
+          "cannot watch: the checkpoint is of %s, but this cluster and keyspace is %s; start again with a snapshot"
+              .formatted(Printable.of(options.source.getBytes(UTF_8)), context.codec().source()),
+          null);
+    }
+    boolean isOwn = options.checkpoint == 0 || options.hasSnapshot || options.source != null;
     var start =
         options.checkpoint == 0
             ? transactions.snapshot()
@@ -79,7 +89,8 @@ public final class Watch implements Iterator<ChangeSet>, AutoCloseable {
     this.transport = transport;
     this.files = files;
     this.reader =
-        new FeedReader(context, transport, files, keys, start.timestamp(), options.bufferBytes);
+        new FeedReader(
+            context, transport, files, keys, start.timestamp(), isOwn, options.bufferBytes);
     this.options = options;
     this.reportedTs = start.timestamp();
     this.snapshot = options.hasSnapshot ? start.scan(range).iterator() : null;
@@ -117,6 +128,12 @@ public final class Watch implements Iterator<ChangeSet>, AutoCloseable {
   /// [#poll] without a result. Empty until the snapshot has been returned.
   public OptionalLong checkpoint() {
     return checkpoint;
+  }
+
+  /// Names the cluster and keyspace. Save it with the checkpoint, and resume with
+  /// [WatchOptions#from(long, String)].
+  public String source() {
+    return context.codec().source();
   }
 
   /// Why the checkpoint does not advance, if it has not for a few seconds.

@@ -1,5 +1,6 @@
 package dev.cairn.cdc;
 
+import dev.cairn.base.history.HistoryBreak;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,6 +69,10 @@ public final class FeedStream {
 
   boolean refusesGaps() {
     return features != null && features.refusesGaps();
+  }
+
+  boolean heeds(HistoryBreak.Cause cause) {
+    return features != null && features.heeds(cause);
   }
 
   List<FeedSubscription> subscriptions() {

@@ -2,6 +2,7 @@ package dev.cairn.cdc;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.command.SafePointCheck;
@@ -33,6 +34,12 @@ final class FeedSubscription {
   private long rowBytes;
   private long resolvedTs;
   private long newestCommitTs;
+
+  /// It has missed no break up to this timestamp; 0 before the first check.
+  private long checkedTs;
+
+  /// Whether the scan had finished when the running check began.
+  private boolean isCheckComplete;
 
   /// The lowest start ts of a lock in the range; 0 if that may have changed.
   private long oldestLock;
@@ -167,15 +174,44 @@ final class FeedSubscription {
     }
   }
 
+  /// Returns the timestamp after which [#finishCheck] needs the breaks.
+  long beginCheck() {
+    isCheckComplete = state == State.INITIALIZED;
+    return Timestamps.max(checkpoint, checkedTs);
+  }
+
+  /// Ends the subscription if it has missed a break, and else lets it resolve up to `now`, unless a
+  /// break is still open.
+  ///
+  /// @param breaks listed after `now` was allocated
+  void finishCheck(List<HistoryBreak> breaks, long now) {
+    boolean waits = !isCheckComplete;
+    for (var one : breaks) {
+      if (one.isAfter(checkedTs) && stream.heeds(one.cause()) && range.overlaps(one.range())) {
+        if (one.isMissedFrom(position())) {
+          endAtBreak(one.describe());
+        }
+        waits |= one.isAfter(now);
+      }
+    }
+    checkedTs = waits ? checkedTs : now;
+  }
+
+  /// Replicators of every release match the ending.
+  private void endAtBreak(String cause) {
+    end(FeedErrors.refused(cause + "; start again with a snapshot"));
+  }
+
   void onBypass(Bypass bypass) {
     if (stream.refusesGaps()
         && range.overlaps(bypass.range())
         && !Timestamps.isAfter(bypass.commitTs(), position())) {
-      end(FeedErrors.refused(bypass.describe() + "; start again with a snapshot"));
+      endAtBreak(bypass.describe());
     }
   }
 
-  /// Advances the resolved ts to `limit`, or to the oldest lock. All rows must have been flushed.
+  /// Advances the resolved ts to `limit`, or to the oldest lock or the last check for breaks. All
+  /// rows must have been flushed.
   void resolve(long limit, LockTable locks) {
     if (state != State.INITIALIZED) {
       return;
@@ -183,7 +219,7 @@ final class FeedSubscription {
     if (oldestLock == 0) {
       oldestLock = locks.oldestIn(range);
     }
-    long next = Math.min(limit, oldestLock);
+    long next = Math.min(Math.min(limit, checkedTs), oldestLock);
     if (next > resolvedTs) {
       stream.onResolved(resolvedTs == 0 || Timestamps.isAfter(newestCommitTs, resolvedTs));
       resolvedTs = next;

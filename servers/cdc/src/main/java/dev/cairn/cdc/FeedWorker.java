@@ -6,6 +6,8 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.history.BreakGateway;
+import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.RawFormat;
@@ -18,6 +20,7 @@ import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.store.Store;
 import dev.cairn.store.flow.BufferQuota;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -54,6 +57,7 @@ public final class FeedWorker implements AutoCloseable {
       long clusterId,
       ConcurrencyManager locks,
       MaxTsLimit pdTime,
+      BreakGateway breaks,
       RawFormat format,
       FeedLimits limits,
       Env env,
@@ -233,17 +237,32 @@ public final class FeedWorker implements AutoCloseable {
       startRounds(0);
     } else if (!regions.isEmpty()) {
       awaitsTimestamp = true;
-      var _ =
-          dependencies
-              .pdTime
-              .refresh()
-              .whenComplete((now, _) ->
-                  loop.execute(() -> {
-                    awaitsTimestamp = false;
-                    startRounds(now == null ? 0 : now);
-                  }));
+      askPd();
     }
   }
+
+  /// Gets a timestamp, and then the breaks in history that a resolved ts must not pass.
+  private void askPd() {
+    var checked = regions.values().stream().flatMap(RegionFeed::subscriptions).toList();
+    long oldest =
+        checked.stream().mapToLong(FeedSubscription::beginCheck).reduce(Long.MAX_VALUE, Math::min);
+    var _ =
+        dependencies
+            .pdTime
+            .refresh()
+            .thenCompose(now ->
+                dependencies.breaks.after(oldest).thenApply(breaks -> new PdAnswer(now, breaks)))
+            .whenComplete((answer, _) ->
+                loop.execute(() -> {
+                  awaitsTimestamp = false;
+                  if (answer != null) {
+                    checked.forEach(one -> one.finishCheck(answer.breaks, answer.now));
+                  }
+                  startRounds(answer == null ? 0 : answer.now);
+                }));
+  }
+
+  private record PdAnswer(long now, List<HistoryBreak> breaks) {}
 
   private void startRounds(long now) {
     dependencies.locks.updateMaxTs(now);

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import kvproto.cdcpb.Error;
 import kvproto.cdcpb.Event.Row;
 import org.slf4j.Logger;
@@ -71,6 +72,10 @@ final class RegionFeed implements WriteDecoder.Listener {
 
   boolean isClosed() {
     return isClosed;
+  }
+
+  Stream<FeedSubscription> subscriptions() {
+    return subscriptions.stream().filter(one -> !one.hasEnded());
   }
 
   void add(FeedSubscription subscription) {

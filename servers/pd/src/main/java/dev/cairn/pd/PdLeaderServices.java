@@ -12,6 +12,7 @@ import dev.cairn.pd.api.grpc.ClientPort;
 import dev.cairn.pd.api.grpc.ClusterTimeService;
 import dev.cairn.pd.api.grpc.DefinitionsService;
 import dev.cairn.pd.api.grpc.FunctionCatalogService;
+import dev.cairn.pd.api.grpc.HistoryService;
 import dev.cairn.pd.api.grpc.KeyspaceService;
 import dev.cairn.pd.api.grpc.LogBackupTaskService;
 import dev.cairn.pd.api.grpc.MemberInfoFetcher;
@@ -47,6 +48,7 @@ import dev.cairn.pd.service.gc.ClientGcWorker;
 import dev.cairn.pd.service.gc.ExpiredLockResolver;
 import dev.cairn.pd.service.gc.GcHorizon;
 import dev.cairn.pd.service.gc.GcWorker;
+import dev.cairn.pd.service.history.BreakStore;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.resourcegroup.GroupUsage;
@@ -279,6 +281,10 @@ final class PdLeaderServices implements LeadershipListener {
     extraServices.add(new FunctionCatalogService(components, threads, dependencies.onFatal()));
     extraServices.add(new ClusterTimeService(components, threads, dependencies.onFatal()));
     extraServices.add(openLogTaskService(logTasks, driver, threads));
+    var breaks = new BreakStore(meta, env.clock(), () -> oracle.next(1));
+    extraServices.add(
+        new HistoryService(
+            breaks, meta::hasLease, membership.clusterId(), threads, dependencies.onFatal()));
     extraServices.add(
         new KeyspaceService(
             keyspaces, service, components, threads, jobLoop, dependencies.onFatal()));
@@ -293,6 +299,7 @@ final class PdLeaderServices implements LeadershipListener {
 
     var timer = env.loops().open("pd-timer", this::onFailure);
     scheduleDriver(timer, service, driver, membershipService);
+    scheduleRepeating(timer, TICK, new HistoryTicker(breaks, driver, gc, logTasks)::tick);
     scheduleRepeating(timer, TICK, () -> tickFormats(formats));
     scheduleRepeating(timer, TSO_TICK, oracle::updateBoundIfNeeded);
     scheduleStatistics(timer, control.tokens().usage(), http);
@@ -472,7 +479,6 @@ final class PdLeaderServices implements LeadershipListener {
       PdService service, PlacementDriver driver, MembershipService membershipService, Loop timer) {
     service.heartbeats().send(driver.tick());
     driver.save();
-    driver.tickUnsafeRecovery();
     dependencies
         .memberInfoFetcher()
         .fetchMembers(reported -> timer.execute(() -> membershipService.updateLocation(reported)));

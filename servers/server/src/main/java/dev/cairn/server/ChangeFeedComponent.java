@@ -3,7 +3,9 @@ package dev.cairn.server;
 import dev.cairn.cdc.FeedStats;
 import dev.cairn.cdc.FeedWorker;
 import dev.cairn.net.access.AccessControl;
+import dev.cairn.net.placement.BreakClient;
 import dev.cairn.net.placement.FeedTotals;
+import dev.cairn.net.placement.PdClient;
 import dev.cairn.server.grpc.ChangeDataService;
 import dev.cairn.store.Store;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
@@ -42,7 +44,8 @@ final class ChangeFeedComponent implements AutoCloseable {
     return service;
   }
 
-  void start(Store store, long clusterId, TransactionComponent txn, GrpcComponent grpc) {
+  void start(
+      Store store, long clusterId, TransactionComponent txn, GrpcComponent grpc, PdClient pd) {
     var config = context.config();
     var started =
         new FeedWorker(
@@ -51,6 +54,7 @@ final class ChangeFeedComponent implements AutoCloseable {
                 clusterId,
                 txn.locks(),
                 txn.maxTsLimit(),
+                new BreakClient(pd),
                 config.storage().rawFormat(),
                 config.extension().changeFeed().limits(context.memory()),
                 context.unwatchedEnv(),

@@ -294,7 +294,13 @@ final class GrpcComponent implements AutoCloseable {
     var importer =
         SstImporter.open(
             new SstImporter.Dependencies(
-                gate, reads.pool(), loop, reads.quota(), () -> hasDiskSpace(gate), env, directory));
+                reads.kv(),
+                reads.pool(),
+                loop,
+                reads.quota(),
+                () -> hasDiskSpace(gate),
+                env,
+                directory));
     var formats =
         new ImportService.Formats(
             new TxnImportFormat(ComponentConfigs.txnRules(config, context.memory())),

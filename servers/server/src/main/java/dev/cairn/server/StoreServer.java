@@ -14,12 +14,16 @@ import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.RocksLibrary;
+import dev.cairn.mvcc.history.BreakRecorder;
+import dev.cairn.mvcc.history.BreakRecordingKv;
+import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.access.OwnCertificate;
 import dev.cairn.net.channel.Deadline;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.debug.DiagnosticsService;
+import dev.cairn.net.placement.BreakClient;
 import dev.cairn.net.placement.ClusterTimeClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.status.RuntimeMetrics;
@@ -296,7 +300,7 @@ public final class StoreServer implements AutoCloseable {
     var relay = new ForwardingProxy(cluster.channels(), addresses::contains, quota);
     var logBackupService = new LogBackupService();
     var feeds = new ChangeFeedComponent(context, handles.access);
-    var deletionGuard = new RangeDeletionGuard(context.gate());
+    var deletionGuard = new RangeDeletionGuard(recordingBreaks(pd));
     var grpc =
         new GrpcComponent(
             context,
@@ -332,7 +336,7 @@ public final class StoreServer implements AutoCloseable {
         new BackgroundWorkers.Dependencies(
             store, storage.engine(), pd, txn, formatLevel, grpc.tenants()));
     grpc.functions().start(storeId, pd);
-    feeds.start(store, handles.clusterId, txn, grpc);
+    feeds.start(store, handles.clusterId, txn, grpc, pd);
     teardown.push("change feeds", feeds::close);
     var logBackup =
         new LogBackupComponent(context, store, txn, pd, logBackupService, deletionGuard);
@@ -347,6 +351,16 @@ public final class StoreServer implements AutoCloseable {
     markRunning(
         new Running(store, storage.probe(), grpc, logBackup, handles.statusAddress),
         handles.clusterId);
+  }
+
+  /// The store as it is for requests that write outside transactions.
+  private BreakRecordingKv recordingBreaks(PdClient pd) {
+    var loop = context.env().loops().open("breaks", this::fail);
+    teardown.push("break recorder", loop::close);
+    return new BreakRecordingKv(
+        context.gate(),
+        new BreakRecorder(new BreakClient(pd), loop, context.env().random()),
+        new PairClassifier(context.config().storage().rawFormat()));
   }
 
   private StorePdClient pdGateway(

@@ -203,8 +203,11 @@ final class LogStatusCommand implements Callable<Integer> {
     } else if (!found.isIntact()) {
       LogOutput.putTime(result, "complete", window.to());
       problem =
-          "the log is complete only up to %s, because the flush manifest %s is missing"
-              .formatted(LogOutput.time(window.to()), window.lostManifest());
+          window
+              .describeBreak()
+              .orElse(
+                  "the log is complete only up to %s, because the flush manifest %s is missing"
+                      .formatted(LogOutput.time(window.to()), window.lostManifest()));
     }
     return output.show(
         console, result, lines, problem.isEmpty() ? "" : problem + "; take a new full backup");

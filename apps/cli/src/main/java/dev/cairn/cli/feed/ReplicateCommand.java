@@ -1,16 +1,18 @@
 package dev.cairn.cli.feed;
 
+import dev.cairn.base.error.CairnException;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.DurationConverter;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.placement.BreakClient;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.replicate.CutOver;
 import dev.cairn.tools.replicate.Replicator;
 import dev.cairn.tools.replicate.Standby;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -107,67 +109,80 @@ public final class ReplicateCommand implements Callable<Integer> {
       if (status) {
         return printStatus(standby, bufferBytes);
       }
-      if (cutOver) {
-        cutOver(standby, bufferBytes);
-      } else {
-        withPrimary(standby, bufferBytes, verify ? it -> verify(it, standby) : this::replicate);
-      }
+      return cutOver
+          ? cutOver(standby, bufferBytes)
+          : withPrimary(standby, bufferBytes, verify ? this::verify : this::replicate);
     }
-    return Exit.OK;
   }
 
   private int printStatus(Standby standby, long bufferBytes) {
     var found = standby.status();
+    if (clusters.hasPrimary()) {
+      try {
+        found = withPrimary(standby, bufferBytes, Replicator::status);
+      } catch (CairnException e) {
+        console.say("not checked against the primary: " + found.describe());
+        throw e;
+      }
+    }
     console.say(found.describe());
     found.advice().ifPresent(this::warn);
-    if (found.needsPrimaryCheck() && clusters.hasPrimary()) {
-      withPrimary(standby, bufferBytes, Replicator::checkResumable);
-    } else if (found.needsPrimaryCheck()) {
-      warn("the primary's GC may have passed the standby; add --from to check that");
+    if (found.needsPrimaryCheck() && !clusters.hasPrimary()) {
+      warn(
+          "the primary's GC or a change outside transactions may have passed the standby; add --from to check that");
     }
     return found.isHealthy() ? Exit.OK : Exit.FAILED;
   }
 
-  private void replicate(Replicator replicator) {
+  private int replicate(Replicator replicator) {
     replicator.run();
     console.say("the standby was cut over");
+    return Exit.OK;
   }
 
-  private void verify(Replicator replicator, Standby standby) {
+  private int verify(Replicator replicator) {
     console.say(replicator.verify() + " keys are equal");
-    var found = standby.status();
+    var found = replicator.status();
     if (!found.isHealthy()) {
       warn("that is as of the standby's checkpoint: " + found.describe());
     }
     replicator.checkRawKeys().ifPresent(this::warn);
+    return Exit.OK;
   }
 
-  private void cutOver(Standby standby, long bufferBytes) {
+  private int cutOver(Standby standby, long bufferBytes) {
     var target = clusters.standby();
-    try (var http = new JsonHttpClient(target.timeout(), target.tls())) {
+    try (var http = new JsonHttpClient(target.timeout(), target.tls());
+        var connection = target.connect(1)) {
       var ending =
-          new CutOver(standby, new PdHttpClient(target.pd(), http), forceTimestamp, console::note);
+          new CutOver(
+              standby,
+              new PdHttpClient(target.pd(), http),
+              new BreakClient(connection.pd()),
+              forceTimestamp,
+              console::note);
       if (force) {
         var result = ending.force();
         console.say("cut over: " + result.summary());
         result.warnings().forEach(this::warn);
-        return;
+        return Exit.OK;
       }
-      withPrimary(
+      return withPrimary(
           standby,
           bufferBytes,
           replicator -> {
             console.say("cut over: " + replicator.cutOver(ending, !skipVerify));
             // Afterwards, since in API V1 this reads the keys of all long values.
             replicator.checkRawKeys().ifPresent(this::warn);
+            return Exit.OK;
           });
     }
   }
 
-  private void withPrimary(Standby standby, long bufferBytes, Consumer<Replicator> work) {
+  private <T> T withPrimary(Standby standby, long bufferBytes, Function<Replicator, T> work) {
     try (var client = clusters.connectPrimary();
         var connection = clusters.primary().connect(1)) {
-      work.accept(
+      return work.apply(
           new Replicator(
               new Replicator.Primary(client, connection, clusters.keyspace(), gcTtl),
               standby,

@@ -2,6 +2,7 @@ package dev.cairn.cli.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.primitives.Longs;
 import dev.cairn.cli.raw.DataFlags;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.Console;
@@ -15,9 +16,11 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /// `cairn watch`.
 @Command(
@@ -53,8 +56,15 @@ public final class WatchCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "TIMESTAMP",
+      converter = Checkpoint.Converter.class,
       description = "Start after this checkpoint or PD timestamp. Default: now.")
-  private @Nullable Long from;
+  private @Nullable Checkpoint from;
+
+  @Option(
+      names = "--with-source",
+      description =
+          "Print checkpoints as TIMESTAMP@SOURCE, which no other cluster or keyspace accepts. Implied by such a --from.")
+  private boolean withSource;
 
   @Option(
       names = "--until",
@@ -70,6 +80,25 @@ public final class WatchCommand implements Callable<Integer> {
       description = "Also print a checkpoint each second while nothing is committed.")
   private boolean progress;
 
+  /// @param source null for a plain timestamp
+  private record Checkpoint(long timestamp, @Nullable String source) {
+    WatchOptions options() {
+      return source == null ? WatchOptions.from(timestamp) : WatchOptions.from(timestamp, source);
+    }
+
+    static final class Converter implements ITypeConverter<Checkpoint> {
+      @Override
+      public Checkpoint convert(String text) {
+        int at = text.indexOf('@');
+        var timestamp = Longs.tryParse(at < 0 ? text : text.substring(0, at));
+        if (timestamp == null) {
+          throw new TypeConversionException("'" + text + "' is not TIMESTAMP or TIMESTAMP@SOURCE");
+        }
+        return new Checkpoint(timestamp, at < 0 ? null : text.substring(at + 1));
+      }
+    }
+  }
+
   WatchCommand(Console console) {
     this.console = console;
   }
@@ -78,7 +107,7 @@ public final class WatchCommand implements Callable<Integer> {
   public Integer call() {
     var range = Range.prefix(new KeyText(hex).bytes(prefix, "PREFIX"));
     var options =
-        (from == null ? WatchOptions.fromNow() : WatchOptions.from(from))
+        (from == null ? WatchOptions.fromNow() : from.options())
             .withBufferBytes(buffer.bytes())
             .withLargeCommitsInParts();
     options = snapshot ? options.withSnapshot() : options;
@@ -91,12 +120,13 @@ public final class WatchCommand implements Callable<Integer> {
   }
 
   private void print(Watch watch, long end) {
+    var suffix = withSource || (from != null && from.source != null) ? "@" + watch.source() : "";
     var reported = Optional.<String>empty();
     while (watch.checkpoint().orElse(0) < end) {
       watch
           .poll(Duration.ofSeconds(1))
           .filter(set -> set.timestamp() <= end)
-          .ifPresent(set -> console.write(ChangeLines.format(set).getBytes(UTF_8)));
+          .ifPresent(set -> console.write(ChangeLines.format(set, suffix).getBytes(UTF_8)));
       var obstacle = watch.obstacle();
       if (obstacle.isPresent() && reported.isEmpty()) {
         console.note("cairn: waiting: " + obstacle.get());

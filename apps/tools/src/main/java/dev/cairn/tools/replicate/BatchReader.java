@@ -52,7 +52,7 @@ final class BatchReader implements AutoCloseable {
     this.watch =
         primary.watch(
             Range.all(),
-            WatchOptions.from(start.checkpoint())
+            WatchOptions.from(start.checkpoint(), start.primary())
                 .withBufferBytes(bufferBytes)
                 .withLargeCommitsInParts());
   }

@@ -2,8 +2,10 @@ package dev.cairn.tools.replicate;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
+import dev.cairn.net.placement.BreakClient;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
@@ -24,6 +26,7 @@ public final class CutOver {
 
   private final Standby standby;
   private final PdHttpClient pd;
+  private final BreakClient breaks;
   private final boolean forcesTimestamp;
   private final Consumer<String> reports;
 
@@ -33,12 +36,17 @@ public final class CutOver {
   /// @param warnings what the operator still has to know or do
   public record Result(String summary, List<String> warnings) {}
 
-  /// @param pd the standby's
+  /// @param pd the standby's, like `breaks`
   /// @param forcesTimestamp whether its timestamps may advance by more than a day
   public CutOver(
-      Standby standby, PdHttpClient pd, boolean forcesTimestamp, Consumer<String> reports) {
+      Standby standby,
+      PdHttpClient pd,
+      BreakClient breaks,
+      boolean forcesTimestamp,
+      Consumer<String> reports) {
     this.standby = standby;
     this.pd = pd;
+    this.breaks = breaks;
     this.forcesTimestamp = forcesTimestamp;
     this.reports = reports;
   }
@@ -72,16 +80,29 @@ public final class CutOver {
   /// @param check throws if the last state must not be cut over
   ReplicationState finish(
       ReplicationState state, long primaryNow, Consumer<ReplicationState> check) {
-    if (sharesTimestamps(state)) {
-      return standby.cutOver(check);
+    boolean advances = !sharesTimestamps(state);
+    if (advances) {
+      advancePast(primaryNow, "the standby was not cut over");
     }
-    advancePast(primaryNow, "the standby was not cut over");
+    boolean isRecorded = recordBreak();
     var last = standby.cutOver(check);
     // A running replicator may have brought later commits meanwhile.
-    advancePast(
-        last.checkpoint(),
-        "the standby was cut over, but must get no clients before its timestamps have passed that");
+    if (advances) {
+      advancePast(
+          last.checkpoint(),
+          "the standby was cut over, but must get no clients before its timestamps have passed that");
+    }
+    if (!isRecorded) {
+      reports.accept(
+          "cairn: the standby cannot refuse a watch that resumes at a plain timestamp of the primary, since recording the cut-over needs an admin certificate and a PD of release 0.4; start those watches again with a snapshot");
+    }
     return last;
+  }
+
+  /// Returns false if PD cannot, or does not allow it.
+  private boolean recordBreak() {
+    var keys = standby.client().txn().context().codec().storedRange();
+    return PdDenials.orElse(breaks.startHistory(HistoryBreak.Cause.CUT_OVER, keys), false);
   }
 
   /// Whether the two are keyspaces of one cluster.

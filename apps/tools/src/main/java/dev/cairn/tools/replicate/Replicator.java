@@ -3,15 +3,21 @@ package dev.cairn.tools.replicate;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.client.CairnClient;
+import dev.cairn.client.ChangeSet;
+import dev.cairn.client.Range;
+import dev.cairn.client.WatchOptions;
 import dev.cairn.client.error.ConflictException;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.net.placement.BreakClient;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.transfer.ServiceSafePoint;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -21,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Copies a primary's transactional keys to a [Standby], and then its changes.
 public final class Replicator {
   private static final Duration WAIT = Duration.ofSeconds(1);
+  private static final Duration POLL = Duration.ofMillis(50);
   private static final long REPORT_NANOS = 5_000_000_000L;
 
   /// Ends the message of a watch that has met a change outside transactions.
@@ -85,16 +92,44 @@ public final class Replicator {
   /// @return describes the standby's data
   public String cutOver(CutOver cutOver, boolean verifies) {
     var first = check(standby.state());
-    runUntil(primary.client.txn().timestamp());
+    long stoppedTs = primary.client.txn().timestamp();
+    runUntil(stoppedTs);
     if (verifies) {
       reports.accept("comparing the clusters");
       verify();
     }
     // Also before the timestamps advance, which cannot be undone.
     requireIntact(standby.state());
+    requireNoCommitAfter(stoppedTs);
     var last = cutOver.finish(first, primary.client.txn().timestamp(), Replicator::requireIntact);
     release();
     return last.describe();
+  }
+
+  /// Reads up to now. The watch also fails at a break in history.
+  private void requireNoCommitAfter(long timestamp) {
+    long now = primary.client.txn().timestamp();
+    var options =
+        WatchOptions.from(timestamp, Standby.identity(primary.client)).withLargeCommitsInParts();
+    try (var watch = primary.client.watch(Range.all(), options)) {
+      while (watch.checkpoint().orElseThrow() < now) {
+        var set = watch.poll(POLL);
+        if (set.isPresent() && !isOnlyProgress(set.get())) {
+          throw new RejectedException(
+              "the standby was not cut over: the primary still has writers, which committed at %d; stop them, and run the command again"
+                  .formatted(set.get().timestamp()),
+              null);
+        }
+      }
+    }
+  }
+
+  /// A primary that is itself a standby keeps writing its progress.
+  private static boolean isOnlyProgress(ChangeSet set) {
+    return set.changes().stream()
+        .allMatch(change ->
+            Key.of(change.key()).equals(Standby.STATE_KEY)
+                && ReplicationState.userValueOf(change.value()) == null);
   }
 
   private static void requireIntact(ReplicationState state) {
@@ -116,13 +151,28 @@ public final class Replicator {
     return RawKeyCheck.run(primary.client, standby.client());
   }
 
-  /// Throws [RejectedException] if a replicator could not resume. Writes nothing.
-  public void checkResumable() {
-    var state = checkPrimary(standby.state());
-    var gap = findGap(state);
-    if (gap.isPresent()) {
-      throw cannotResume(state.withGap(gap.get()));
-    }
+  /// The standby's status, with what the primary knows of its chance to resume. Writes nothing.
+  public StandbyStatus status() {
+    var status = standby.status();
+    var state = status.state();
+    return state.gap() != null
+        ? status
+        : findGap(checkPrimary(state))
+            .or(() -> findBreak(state))
+            .map(status::withGap)
+            .orElse(status);
+  }
+
+  /// A caller without the right to list the breaks learns of them from the watch.
+  private Optional<String> findBreak(ReplicationState state) {
+    var keys = primary.client.txn().context().codec().storedRange();
+    return PdDenials.orElse(
+            new BreakClient(primary.connection.pd()).after(state.checkpoint()), List.of())
+        .stream()
+        .filter(one -> !one.cause().startsHistory() && one.range().overlaps(keys))
+        .filter(one -> one.isMissedFrom(state.checkpoint()))
+        .map(HistoryBreak::describe)
+        .findFirst();
   }
 
   private ReplicationState checkPrimary(ReplicationState state) {
@@ -137,7 +187,7 @@ public final class Replicator {
     return state;
   }
 
-  /// Like [#checkResumable], but records a gap in the standby.
+  /// Throws [RejectedException] if a replicator could not resume, and records a gap in the standby.
   private ReplicationState check(ReplicationState state) {
     findGap(checkPrimary(state))
         // The checkpoint of a running replicator may have moved on.

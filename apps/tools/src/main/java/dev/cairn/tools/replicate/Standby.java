@@ -10,7 +10,6 @@ import dev.cairn.client.txn.StreamedTransaction;
 import dev.cairn.net.placement.FeedTotals;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -31,11 +30,7 @@ public record Standby(CairnClient client) {
 
   /// The cluster id and, in API V2, the keyspace's prefix.
   static String identity(CairnClient client) {
-    var codec = client.txn().context().codec();
-    return Long.toUnsignedString(codec.clusterId())
-        + (codec.prefix().isEmpty()
-            ? ""
-            : "-" + HexFormat.of().formatHex(codec.prefix().toByteArray()));
+    return client.txn().context().codec().source();
   }
 
   /// The id of the service safe point that holds the primary's GC for this standby.

@@ -24,6 +24,14 @@ public final class StandbyStatus {
     this.now = now;
   }
 
+  ReplicationState state() {
+    return state;
+  }
+
+  StandbyStatus withGap(String cause) {
+    return new StandbyStatus(state.withGap(cause), now);
+  }
+
   /// Whether the standby is consistent and current, and a replicator keeps it so.
   public boolean isHealthy() {
     return state.nextKey() == null && !state.isBroken() && problem().isEmpty();

@@ -16,7 +16,9 @@ public final class ChangeLines {
   private ChangeLines() {}
 
   /// The lines of a set, each with its line break.
-  public static String format(ChangeSet set) {
+  ///
+  /// @param suffix follows the timestamp of the checkpoint
+  public static String format(ChangeSet set, String suffix) {
     var lines = new StringBuilder();
     for (var change : set.changes()) {
       var line = JsonNodeFactory.instance.objectNode();
@@ -32,7 +34,9 @@ public final class ChangeLines {
       }
       lines.append(line).append('\n');
     }
-    set.checkpoint().ifPresent(ts -> lines.append("{\"checkpoint\":\"").append(ts).append("\"}\n"));
+    set.checkpoint()
+        .ifPresent(
+            ts -> lines.append("{\"checkpoint\":\"").append(ts).append(suffix).append("\"}\n"));
     return lines.toString();
   }
 

@@ -25,6 +25,7 @@ public final class FeedReader {
   private final TempFiles files;
   private final ScanCursor range;
   private final long bufferBytes;
+  private final boolean isOwnCheckpoint;
   private final AtomicBoolean isResolvingLocks = new AtomicBoolean();
   private CommitSorter sorter;
   private RangeFeed feed;
@@ -33,13 +34,16 @@ public final class FeedReader {
   private long stuckNanos;
   private long receivedNanos;
 
+  /// @param isOwnCheckpoint whether `checkpoint` is known to be of this cluster and keyspace
   public FeedReader(
       TxnContext context,
       FeedTransport transport,
       TempFiles files,
       ScanCursor range,
       long checkpoint,
+      boolean isOwnCheckpoint,
       long bufferBytes) {
+    this.isOwnCheckpoint = isOwnCheckpoint;
     this.context = context;
     this.transport = transport;
     this.files = files;
@@ -49,7 +53,7 @@ public final class FeedReader {
     this.passStart = checkpoint;
     this.receivedNanos = context.router().clock().monotonicNanos();
     this.sorter = new CommitSorter(bufferBytes, files);
-    this.feed = new RangeFeed(context, transport, sorter, range, checkpoint);
+    this.feed = new RangeFeed(context, transport, sorter, range, checkpoint, isOwnCheckpoint);
   }
 
   /// All commits up to it have been returned.
@@ -120,7 +124,7 @@ public final class FeedReader {
     passStart = checkpoint;
     sorter.close();
     sorter = new CommitSorter(bufferBytes, files);
-    feed = new RangeFeed(context, transport, sorter, range, checkpoint);
+    feed = new RangeFeed(context, transport, sorter, range, checkpoint, isOwnCheckpoint);
   }
 
   /// The locks of a client that has died stay until someone resolves them.

@@ -39,6 +39,7 @@ final class RangeFeed {
   private final Router router;
   private final FeedTransport transport;
   private final CommitSorter sorter;
+  private final boolean isOwnCheckpoint;
   private final Map<Long, StoreFeed> stores = new TreeMap<>();
   private final Map<Long, Long> silenceLimits = new HashMap<>();
   private final PriorityQueue<Span.Gap> gaps =
@@ -51,7 +52,9 @@ final class RangeFeed {
       FeedTransport transport,
       CommitSorter sorter,
       ScanCursor range,
-      long checkpoint) {
+      long checkpoint,
+      boolean isOwnCheckpoint) {
+    this.isOwnCheckpoint = isOwnCheckpoint;
     this.context = context;
     this.router = context.router();
     this.transport = transport;
@@ -71,7 +74,7 @@ final class RangeFeed {
       return lastError;
     }
     return spans().allMatch(Span::isInitialized)
-        ? "a transaction holds a lock in the range, or the stores cannot reach PD"
+        ? "a transaction holds a lock in the range, an import or a range deletion is running in it, or the stores cannot reach PD"
         : "the stores have not finished sending earlier changes"
             + (lastError.isEmpty() ? "" : "; last error: " + lastError);
   }
@@ -115,7 +118,9 @@ final class RangeFeed {
       feed =
           stores.computeIfAbsent(
               target.store(),
-              store -> new StoreFeed(transport.open(store, router.attemptTimeout()), nanos()));
+              store ->
+                  new StoreFeed(
+                      transport.open(store, router.attemptTimeout()), isOwnCheckpoint, nanos()));
     } catch (CairnException e) {
       gaps.add(
           new Span.Gap(

@@ -14,7 +14,11 @@ final class StoreFeed {
   /// The build metadata asks Cairn to report the changes that have no events. TiKV ignores it.
   private static final String VERSION = "8.5.0+cairn";
 
+  /// The same, for checkpoints that are known to be of this cluster and keyspace.
+  private static final String OWN_VERSION = "8.5.0-own+cairn";
+
   private final FeedTransport.Stream stream;
+  private final String version;
   private final Map<Id, Span> spans = new LinkedHashMap<>();
 
   /// Each subscription to a Region takes its next request id. Most Regions then share one, and so
@@ -25,8 +29,9 @@ final class StoreFeed {
 
   record Id(long request, long region) {}
 
-  StoreFeed(FeedTransport.Stream stream, long nowNanos) {
+  StoreFeed(FeedTransport.Stream stream, boolean isOwnCheckpoint, long nowNanos) {
     this.stream = stream;
+    this.version = isOwnCheckpoint ? OWN_VERSION : VERSION;
     this.heardNanos = nowNanos;
   }
 
@@ -52,7 +57,7 @@ final class StoreFeed {
     spans.put(id, span);
     stream.send(
         ChangeDataRequest.newBuilder()
-            .setHeader(Header.newBuilder().setClusterId(codec.clusterId()).setTicdcVersion(VERSION))
+            .setHeader(Header.newBuilder().setClusterId(codec.clusterId()).setTicdcVersion(version))
             .setRequestId(id.request)
             .setRegionId(id.region)
             .setRegionEpoch(region.getRegionEpoch())

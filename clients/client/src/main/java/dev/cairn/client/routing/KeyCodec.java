@@ -2,7 +2,9 @@ package dev.cairn.client.routing;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
+import java.util.HexFormat;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.Context;
 
@@ -42,6 +44,19 @@ public record KeyCodec(ByteString prefix, boolean isEncoded, long clusterId) {
   /// A copy for requests that name their cluster.
   public KeyCodec inCluster(long id) {
     return new KeyCodec(prefix, isEncoded, id);
+  }
+
+  /// The cluster id and, in API V2, the keyspace's prefix.
+  public String source() {
+    return Long.toUnsignedString(clusterId)
+        + (prefix.isEmpty() ? "" : "-" + HexFormat.of().formatHex(prefix.toByteArray()));
+  }
+
+  /// A range that has the stored forms of all its keys.
+  public KeyRange storedRange() {
+    return prefix.isEmpty()
+        ? KeyRange.ALL
+        : new KeyRange(toStored(prefix), toStored(PrefixRange.end(prefix)));
   }
 
   /// The wire form of a user key.

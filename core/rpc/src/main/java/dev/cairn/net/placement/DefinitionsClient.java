@@ -49,11 +49,6 @@ public record DefinitionsClient(PdClient pd, PdRetries retries) {
   }
 
   private <Q, R> CompletableFuture<Optional<R>> call(PdCall<Q, R> call) {
-    return pd.call(call, retries)
-        .thenApply(Optional::of)
-        .exceptionallyCompose(failure ->
-            LogTaskClient.isUnsupported(failure)
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : CompletableFuture.failedFuture(failure));
+    return LogTaskClient.ifSupported(pd.call(call, retries));
   }
 }

@@ -25,6 +25,15 @@ public final class LogTaskClient {
     return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
   }
 
+  /// The result of `call`; empty if PD is of a release without its method.
+  static <R> CompletableFuture<Optional<R>> ifSupported(CompletableFuture<R> call) {
+    return call.thenApply(Optional::of)
+        .exceptionallyCompose(failure ->
+            isUnsupported(failure)
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : CompletableFuture.failedFuture(failure));
+  }
+
   /// Starts the task.
   public CompletableFuture<LogTaskStatusResponse> start(StartLogTaskRequest request) {
     return caller.call(
@@ -60,16 +69,15 @@ public final class LogTaskClient {
 
   /// Sends a store's report and returns the task. A PD without log backup has no task.
   public CompletableFuture<Optional<LogTaskInfo>> heartbeat(LogTaskHeartbeatRequest request) {
-    return caller
-        .call(
-            new PdCall<>(
-                LogBackupTaskGrpc.getLogTaskHeartbeatMethod(),
-                header -> request.toBuilder().setHeader(header).build(),
-                LogTaskHeartbeatResponse::getHeader))
-        .thenApply(response -> Optional.of(response.getTask()).filter(task -> response.hasTask()))
-        .exceptionallyCompose(failure ->
-            isUnsupported(failure)
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : CompletableFuture.failedFuture(failure));
+    var call =
+        new PdCall<>(
+            LogBackupTaskGrpc.getLogTaskHeartbeatMethod(),
+            header -> request.toBuilder().setHeader(header).build(),
+            LogTaskHeartbeatResponse::getHeader);
+    return ifSupported(caller.call(call))
+        .thenApply(response ->
+            response
+                .filter(LogTaskHeartbeatResponse::hasTask)
+                .map(LogTaskHeartbeatResponse::getTask));
   }
 }

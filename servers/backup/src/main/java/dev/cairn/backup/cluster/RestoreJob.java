@@ -7,8 +7,10 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.net.placement.BreakClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRetries;
 import java.time.Duration;
@@ -199,6 +201,10 @@ public final class RestoreJob {
       if (!isResumed) {
         requireEmpty(ranges);
         advanceTimestamp(task.commitTs());
+        if (options.prefix().isEmpty()) {
+          var breaks = new BreakClient(cluster.pd(), journal.retries());
+          var _ = PdClient.await(breaks.startHistory(HistoryBreak.Cause.RESTORE, KeyRange.ALL));
+        }
         journal.begin(task);
       }
       try {

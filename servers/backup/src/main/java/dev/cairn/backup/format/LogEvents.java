@@ -16,6 +16,8 @@ public record LogEvents<T extends Record>(String directory, Class<T> type) {
   public static final LogEvents<DestroyedRange> DESTROYED =
       new LogEvents<>("log/destroyed/", DestroyedRange.class);
 
+  public static final LogEvents<LogBreak> BREAKS = new LogEvents<>("log/breaks/", LogBreak.class);
+
   public void write(ExternalStorage log, long ts, T event) {
     JsonFile.write(log, name(ts), event);
   }

@@ -6,6 +6,7 @@ import dev.cairn.backup.format.DestroyedRange;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.LogBreak;
 import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.format.RecordBatch;
@@ -73,8 +74,14 @@ final class FlushWriter {
     inventory.add(definitions);
   }
 
-  void write(DestroyedRange destroyed) {
-    checkStorage(destroyed.ts());
+  void write(LogBreak end) {
+    checkHeader();
+    LogEvents.BREAKS.write(storage, end.ts(), end);
+  }
+
+  /// @param now a timestamp from PD that no later flush precedes
+  void write(DestroyedRange destroyed, long now) {
+    checkStorage(now);
     LogEvents.DESTROYED.write(storage, destroyed.ts(), destroyed);
     inventory.add(destroyed);
   }

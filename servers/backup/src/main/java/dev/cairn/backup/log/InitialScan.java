@@ -9,6 +9,7 @@ import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.CorruptDataException;
@@ -54,7 +55,13 @@ final class InitialScan {
   }
 
   /// Returns empty if the subscription was cancelled, or its data is corrupt or was removed.
-  Optional<Result> run(Subscription subscription, Subscription.Start start, int fileBytes) {
+  ///
+  /// @param breaks those after the checkpoint, listed after the snapshot was taken
+  Optional<Result> run(
+      Subscription subscription,
+      Subscription.Start start,
+      List<HistoryBreak> breaks,
+      int fileBytes) {
     var view = start.view();
     var range = view.region().range();
     long stamp = start.stamp().value();
@@ -81,7 +88,8 @@ final class InitialScan {
             checkActive.run();
             writer.accept(record);
           });
-      scanVersions(snapshot, range, writer, checkActive);
+      long importsAfter = BreakCheck.importsAfter(task.startTs(), range, breaks);
+      scanVersions(snapshot, range, importsAfter, writer, checkActive);
     } catch (Aborted | CorruptDataException _) {
       return Optional.empty();
     } catch (RecordException e) {
@@ -105,13 +113,13 @@ final class InitialScan {
   }
 
   private void scanVersions(
-      Reads reads, KeyRange range, SnapshotWriter writer, Runnable checkActive) {
+      Reads reads, KeyRange range, long importsAfter, SnapshotWriter writer, Runnable checkActive) {
     ChangeScan.Visitor copy =
         (key, record, isNew) -> {
           long commitTs = StoredKeys.timestamp(key);
           // An import can arrive after the checkpoint has passed its commit ts.
           boolean isImport =
-              record.startTs() == commitTs && Timestamps.isAfter(commitTs, task.startTs());
+              record.startTs() == commitTs && Timestamps.isAfter(commitTs, importsAfter);
           if (isNew || (isImport && record.isValidAt(task.checkpoint()))) {
             writer.accept(
                 Versions.of(key, record, valueKey -> reads.get(ColumnFamily.DEFAULT, valueKey)));

@@ -185,6 +185,7 @@ public final class LogBackupWorker implements AutoCloseable {
       session = null;
       checkpoints = List.of();
       running.close(reason);
+      deletions.onSessionEnded();
       log.atInfo()
           .addKeyValue("task", running.task().name())
           .addKeyValue("reason", reason)
@@ -327,6 +328,12 @@ public final class LogBackupWorker implements AutoCloseable {
   /// not block.
   public void onFlush(Consumer<List<RegionCheckpoint>> listener) {
     flushListener = listener;
+  }
+
+  /// The start ts of the running task, or 0.
+  long runningTask() {
+    var running = session;
+    return running == null ? 0 : running.taskStartTs();
   }
 
   /// See [LogSession#recordDestroyed].

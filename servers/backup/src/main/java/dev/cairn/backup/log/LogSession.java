@@ -49,6 +49,8 @@ final class LogSession implements Subscriptions.Scanner {
   private final FlushWriter writer;
   private final FlushWaiters waiters;
   private final DefinitionRecorder definitions;
+  private final BreakCheck breaks;
+  private final long taskStartTs;
   private LogTask task;
   private State state = State.STARTING;
   private int unreadyRegions;
@@ -111,6 +113,8 @@ final class LogSession implements Subscriptions.Scanner {
         new CheckpointResolver(deps.store(), deps.locks(), deps.format(), threads.flush());
     this.writer = new FlushWriter(storage, task, deps.store().id());
     this.definitions = new DefinitionRecorder(deps.pd(), threads, writer, task.checkpoint());
+    this.taskStartTs = task.startTs();
+    this.breaks = new BreakCheck(writer, taskStartTs);
     this.waiters = new FlushWaiters(task.name());
     this.retryNanos = now();
     this.busySinceNanos = now();
@@ -145,6 +149,11 @@ final class LogSession implements Subscriptions.Scanner {
 
   LogTask task() {
     return task;
+  }
+
+  /// Any thread.
+  long taskStartTs() {
+    return taskStartTs;
   }
 
   /// The last failure since the last successful flush, or empty.
@@ -216,7 +225,7 @@ final class LogSession implements Subscriptions.Scanner {
   CompletableFuture<?> recordDestroyed(KeyRange range) {
     return deps.pd()
         .timestamp()
-        .thenAcceptAsync(ts -> writer.write(new DestroyedRange(range, ts)), threads.flush());
+        .thenAcceptAsync(ts -> writer.write(new DestroyedRange(range, ts), ts), threads.flush());
   }
 
   /// Subscribes to new Regions and starts a flush if one is due.
@@ -267,13 +276,16 @@ final class LogSession implements Subscriptions.Scanner {
     }
     state = State.UPLOADING;
     unreadyRegions = subscriptions.refresh();
-    var frozen = new Frozen(subscriptions.freeze(checkpoints), unreadyRegions == 0);
+    var content = subscriptions.freeze(checkpoints);
+    boolean isComplete = unreadyRegions == 0;
     return stamps
         .tick()
-        .thenApplyAsync(
-            flushTs -> {
-              stats.flushedBytes.addAndGet(writer.write(frozen.content(), flushTs, fileBytes()));
-              return frozen;
+        .thenCombineAsync(
+            deps.pd().breaksAfter(task.checkpoint()),
+            (flushTs, listed) -> {
+              var allowed = breaks.apply(content, listed, flushTs);
+              stats.flushedBytes.addAndGet(writer.write(allowed, flushTs, fileBytes()));
+              return new Frozen(allowed, isComplete);
             },
             threads.flush());
   }
@@ -335,7 +347,10 @@ final class LogSession implements Subscriptions.Scanner {
     var scan = new InitialScan(storage, deps.format(), task, deps.store().id());
     return stamps
         .tick()
-        .thenApplyAsync(_ -> scan.run(subscription, start, fileBytes()), threads.scan());
+        .thenCombineAsync(
+            deps.pd().breaksAfter(task.checkpoint()),
+            (_, listed) -> scan.run(subscription, start, listed, fileBytes()),
+            threads.scan());
   }
 
   /// Files are encoded outside the quota, since a flush must run when it is used up.

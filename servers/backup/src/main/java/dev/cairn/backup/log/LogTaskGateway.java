@@ -1,6 +1,8 @@
 package dev.cairn.backup.log;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.history.HistoryBreak;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import kvproto.cairnpb.GetDefinitionsResponse;
@@ -12,6 +14,9 @@ public interface LogTaskGateway {
 
   /// A timestamp that is allocated after this call.
   CompletableFuture<Long> timestamp();
+
+  /// The breaks in history that are open or ended after `timestamp`.
+  CompletableFuture<List<HistoryBreak>> breaksAfter(long timestamp);
 
   /// PD's definitions, or only their digest if it is `knownDigest`. Empty if PD offers none.
   default CompletableFuture<Optional<GetDefinitionsResponse>> definitions(ByteString knownDigest) {

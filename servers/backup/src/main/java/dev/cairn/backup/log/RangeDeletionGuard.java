@@ -1,8 +1,7 @@
 package dev.cairn.backup.log;
 
-import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.engine.ColumnFamily;
+import dev.cairn.base.history.HistoryBreak.Cause;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
@@ -11,6 +10,9 @@ import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.mvcc.history.BreakRecorder;
+import dev.cairn.mvcc.history.BreakRecorder.OpenBreak;
+import dev.cairn.mvcc.history.BreakRecordingKv;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -18,14 +20,18 @@ import org.jspecify.annotations.Nullable;
 
 /// While the cluster has a log backup task, surrounds each deletion of all versions in a range with
 /// two flushes, because it leaves nothing that a later initial scan could find. The first saves the
-/// versions and the second the deletion. Thread-safe.
+/// versions and the second the deletion. Its break in history says whether that has succeeded.
+/// Thread-safe.
 public final class RangeDeletionGuard implements ReplicatedKv {
   private static final long BACKOFF_MILLIS = 1000;
+  private static final RegionError NOT_LOGGED =
+      new RegionError.Undetermined(
+          "the range deletion is applied but not in the log backup; check 'cairn log status'");
 
-  private final ReplicatedKv kv;
+  private final BreakRecordingKv kv;
   private volatile @Nullable LogBackupWorker worker;
 
-  public RangeDeletionGuard(ReplicatedKv kv) {
+  public RangeDeletionGuard(BreakRecordingKv kv) {
     this.kv = kv;
   }
 
@@ -35,14 +41,14 @@ public final class RangeDeletionGuard implements ReplicatedKv {
 
   @Override
   public void write(RegionContext context, WriteCommand command, WriteListener listener) {
-    var start = mayHaveTask() ? startOfDeletedVersions(command) : null;
-    if (start == null) {
+    var range = mayHaveTask() ? deletedRange(command) : null;
+    if (range == null) {
       kv.write(context, command, listener);
       return;
     }
     afterFlush(
         () -> kv.write(context, command, listener),
-        attached -> deleteAndFlush(attached, start, context, command, listener),
+        attached -> deleteAndFlush(attached, range, context, command, listener),
         error -> listener.accept(new WriteOutcome.Refused(error)));
   }
 
@@ -51,37 +57,58 @@ public final class RangeDeletionGuard implements ReplicatedKv {
       KeyRange range,
       BiConsumer<KeyRange, Consumer<@Nullable RegionError>> destroy,
       Consumer<@Nullable RegionError> done) {
+    Runnable withoutTask =
+        () -> destroy(range, destroy, (error, open) -> endThen(open, 0, () -> done.accept(error)));
     if (!mayHaveTask()) {
-      destroy.accept(range, done);
+      withoutTask.run();
       return;
     }
     afterFlush(
-        () -> destroy.accept(range, done),
+        withoutTask,
         attached ->
-            destroy.accept(
+            destroy(
                 range,
-                error -> {
+                destroy,
+                (error, open) -> {
                   if (error == null) {
-                    recordDestroyed(attached, range, done);
+                    recordDestroyed(attached, range, open, done);
                   } else {
-                    done.accept(error);
+                    endThen(open, 0, () -> done.accept(error));
                   }
                 }),
         error -> done.accept(error));
   }
 
+  private void destroy(
+      KeyRange range,
+      BiConsumer<KeyRange, Consumer<@Nullable RegionError>> destroy,
+      BreakRecorder.Listener listener) {
+    kv.recorder()
+        .run(Cause.RANGE_DESTRUCTION, range, 0, done -> destroy.accept(range, done), listener);
+  }
+
+  private static void endThen(OpenBreak open, long loggedBy, Runnable next) {
+    var _ = open.end(loggedBy).thenRun(next);
+  }
+
   private static void recordDestroyed(
-      LogBackupWorker attached, KeyRange range, Consumer<@Nullable RegionError> done) {
+      LogBackupWorker attached,
+      KeyRange range,
+      OpenBreak open,
+      Consumer<@Nullable RegionError> done) {
+    long task = attached.runningTask();
     var _ =
         attached
             .recordDestroyed(range)
-            .whenComplete((_, failure) ->
-                done.accept(
-                    failure == null
-                        ? null
-                        : new RegionError.Undetermined(
-                            "the range is destroyed, but that is not in the log backup yet; send it again: "
-                                + LogSession.describe(failure))));
+            .whenComplete((_, failure) -> {
+              var error =
+                  failure == null
+                      ? null
+                      : new RegionError.Undetermined(
+                          "the range is destroyed, but that is not in the log backup yet; send it again: "
+                              + LogSession.describe(failure));
+              endThen(open, failure == null ? task : 0, () -> done.accept(error));
+            });
   }
 
   private boolean mayHaveTask() {
@@ -117,43 +144,49 @@ public final class RangeDeletionGuard implements ReplicatedKv {
 
   private void deleteAndFlush(
       LogBackupWorker attached,
-      Key start,
+      KeyRange range,
       RegionContext context,
       WriteCommand command,
       WriteListener listener) {
-    var watch = attached.deletions().watch(start);
-    kv.write(
+    long task = attached.runningTask();
+    var watch = attached.deletions().watch(range.start());
+    kv.deleteRange(
+        range,
         context,
         command,
-        outcome -> {
-          if (outcome instanceof WriteOutcome.Refused) {
+        (error, open) -> {
+          if (error != null && !(error instanceof RegionError.Undetermined)) {
             watch.close();
-            listener.accept(outcome);
+            listener.accept(new WriteOutcome.Refused(error));
             return;
           }
           var _ =
               attached
                   .forceFlushWaiting()
                   .thenAccept(results -> {
-                    watch.close();
                     boolean taskEnded = results.isEmpty();
-                    var reason =
-                        "the range deletion is applied but not in the log backup yet; send it again";
-                    listener.accept(
-                        taskEnded || watch.isFlushed()
-                            ? outcome
-                            : new WriteOutcome.Refused(new RegionError.Undetermined(reason)));
+                    if (taskEnded || results.getFirst().success() || !attached.isRunning()) {
+                      watch.close();
+                    }
+                    var ended =
+                        watch
+                            .afterNextFlush()
+                            .thenCompose(isFlushed -> open.end(isFlushed ? task : 0));
+                    if (taskEnded || watch.isFlushed()) {
+                      var _ = ended.thenRun(() -> listener.accept(BreakRecordingKv.outcome(error)));
+                    } else {
+                      listener.accept(new WriteOutcome.Refused(error == null ? NOT_LOGGED : error));
+                    }
                   });
         });
   }
 
-  private static @Nullable Key startOfDeletedVersions(WriteCommand command) {
+  private static @Nullable KeyRange deletedRange(WriteCommand command) {
     if (command instanceof WriteCommand.Mutate(var mutations, _)) {
       for (var mutation : mutations) {
-        if (mutation instanceof Mutation.DeleteRange(var family, var start, var end)
-            && family == ColumnFamily.WRITE) {
-          // An empty range deletes nothing and is not recorded.
-          return end.length == 0 || Key.of(start).compareTo(Key.of(end)) < 0 ? Key.of(start) : null;
+        var range = BreakRecordingKv.deletedRange(mutation);
+        if (range != null) {
+          return range;
         }
       }
     }

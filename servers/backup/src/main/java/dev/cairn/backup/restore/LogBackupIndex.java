@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.LogBreak;
+import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.format.LogInventory;
 import dev.cairn.backup.storage.ExternalStorage;
@@ -28,6 +30,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The header, the flush manifests and the inventories of a log backup, as of one moment.
 /// Immutable.
@@ -41,6 +44,7 @@ public final class LogBackupIndex {
   private final List<FlushManifest> flushes;
   private final LogInventories inventories;
   private final List<Gap> gaps;
+  private final @Nullable LogBreak end;
 
   /// A flush manifest that is missing although the log was not truncated that far.
   ///
@@ -50,8 +54,12 @@ public final class LogBackupIndex {
   public record Gap(String name, long flushTs, long firstTs, long maxTs) {}
 
   private LogBackupIndex(
-      LogHeader header, NavigableMap<String, FlushManifest> byName, LogInventories inventories) {
+      LogHeader header,
+      NavigableMap<String, FlushManifest> byName,
+      LogInventories inventories,
+      @Nullable LogBreak end) {
     this.header = header;
+    this.end = end;
     this.flushes = List.copyOf(byName.values());
     this.inventories = inventories;
     var named = new TreeMap<String, Gap>();
@@ -130,8 +138,10 @@ public final class LogBackupIndex {
       }
       pending = missed;
     }
+    var end =
+        LogEvents.BREAKS.list(log).stream().findFirst().map(ts -> LogEvents.BREAKS.read(log, ts));
     // A truncation writes the header first, so this one accounts for all that it has deleted.
-    return new LogBackupIndex(readHeader(log), byName, inventories);
+    return new LogBackupIndex(readHeader(log), byName, inventories, end.orElse(null));
   }
 
   /// Every flush of a store repeats its ranges, which would take most of the index's memory.
@@ -212,6 +222,11 @@ public final class LogBackupIndex {
   /// The flushes in the order of their flush ts.
   public List<FlushManifest> flushes() {
     return flushes;
+  }
+
+  /// The break in history at which the log ends, if there is one.
+  Optional<LogBreak> end() {
+    return Optional.ofNullable(end);
   }
 
   LogInventories inventories() {

@@ -66,7 +66,9 @@ final class LogFold {
     log.read(
         files.values().stream().filter(FileRef::hasRangeDeletions).toList(),
         fold.rules::addRangeDeletion);
-    var afterBackup = new RestoreWindow(manifest.finishedTs(), window.to(), window.lostManifest());
+    var afterBackup =
+        new RestoreWindow(
+            manifest.finishedTs(), window.to(), window.lostManifest(), window.breakCause());
     long lastTs = Timestamps.max(ts, manifest.finishedTs());
     for (var event : log.destroyedRanges(index, manifest.backupTs(), lastTs)) {
       if (Timestamps.isAfter(event.ts(), ts)) {
@@ -86,6 +88,7 @@ final class LogFold {
     manifest.segments().forEach(segment -> fold.plan(segment, partBytes));
     index.rawGapStart(ts).ifPresent(start -> fold.warnOfRawGap(start, ts));
     index.undetectableLoss(manifest.backupTs(), ts).ifPresent(fold.warnings::add);
+    window.describeBreak().ifPresent(fold.warnings::add);
     return fold;
   }
 

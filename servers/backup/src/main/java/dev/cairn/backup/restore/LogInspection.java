@@ -34,6 +34,8 @@ public record LogInspection(
 
   /// Whether nothing is known to be lost.
   public boolean isIntact() {
-    return window.lostManifest().isEmpty() && missingFiles.isEmpty();
+    return window.lostManifest().isEmpty()
+        && window.breakCause().isEmpty()
+        && missingFiles.isEmpty();
   }
 }

@@ -2,16 +2,19 @@ package dev.cairn.backup.restore;
 
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.FullManifest;
+import dev.cairn.backup.format.LogBreak;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.tso.Timestamps;
+import java.util.Optional;
 
 /// The timestamps that a full backup and a log backup can restore together.
 ///
 /// @param from the first one
 /// @param to the last one; before `from` if there is none
 /// @param lostManifest the missing flush manifest that ends the window early, or empty
-public record RestoreWindow(long from, long to, String lostManifest) {
+/// @param breakCause the break in history at which the log ends, or empty
+public record RestoreWindow(long from, long to, String lostManifest, String breakCause) {
   /// Throws [StorageException] if the log does not continue the full backup.
   public static RestoreWindow of(FullManifest full, LogBackupIndex log) {
     requireContinuation(full, log.header());
@@ -35,7 +38,13 @@ public record RestoreWindow(long from, long to, String lostManifest) {
         lost = gap.name();
       }
     }
-    return new RestoreWindow(from, log.checkpointBefore(endTs), lost);
+    var end = log.end();
+    long breakTs = end.map(LogBreak::ts).orElse(Timestamps.MAX);
+    return new RestoreWindow(
+        from,
+        log.checkpointBefore(Timestamps.isBefore(breakTs, endTs) ? breakTs : endTs),
+        lost,
+        end.map(LogBreak::cause).orElse(""));
   }
 
   /// The end of the log. Throws [StorageException] if a lost manifest ends the window before it.
@@ -94,7 +103,18 @@ public record RestoreWindow(long from, long to, String lostManifest) {
                 ? ""
                 : "; the window ends there because the flush manifest "
                     + lostManifest
-                    + " is missing"));
+                    + " is missing")
+            + describeBreak().map(text -> "; " + text).orElse(""));
+  }
+
+  /// Says why the log ends early, if it does so at a break in history.
+  public Optional<String> describeBreak() {
+    // The cause comes from the storage, and goes to a terminal.
+    return breakCause.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the log ends at %s, because then %s"
+                .formatted(describe(to), breakCause.replaceAll("\\p{Cc}", "?")));
   }
 
   /// A timestamp for messages: in RFC 3339 UTC and as a TSO.

@@ -5,11 +5,14 @@ import dev.cairn.backup.log.LogReport;
 import dev.cairn.backup.log.LogTask;
 import dev.cairn.backup.log.LogTaskGateway;
 import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.base.history.HistoryBreak;
+import dev.cairn.net.placement.BreakClient;
 import dev.cairn.net.placement.DefinitionsClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRetries;
 import dev.cairn.net.placement.StoreToken;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import kvproto.cairnpb.GetDefinitionsResponse;
@@ -41,6 +44,11 @@ public final class PdLogTaskGateway implements LogTaskGateway {
   @Override
   public CompletableFuture<Long> timestamp() {
     return pd.timestamp();
+  }
+
+  @Override
+  public CompletableFuture<List<HistoryBreak>> breaksAfter(long timestamp) {
+    return new BreakClient(pd).after(timestamp);
   }
 
   @Override

@@ -127,6 +127,8 @@ final class PdPermissions {
           .with(Permission.INSPECT, "cairnpb.FunctionCatalog/", "ListFunctions")
           .with(Permission.MEMBER, "cairnpb.FunctionCatalog/", "FunctionHeartbeat")
           .with(Permission.MEMBER, "cairnpb.ClusterTime/", "TimeHeartbeat")
+          .with(Permission.INSPECT, "cairnpb.History/", "ListBreaks")
+          .with(Permission.MEMBER, "cairnpb.History/", "ReportBreak")
           .with(Permission.MEMBER, "cairnpb.LogBackupTask/", "LogTaskHeartbeat");
 
   /// The routes of the peer port.

@@ -45,6 +45,7 @@ import java.util.HexFormat;
 /// keyspace/<id>           keyspacepb.KeyspaceMeta
 /// cluster/keyspace-id-floor  number   no new keyspace gets a lower id
 /// region-label/<id>       JSON      a Region label rule
+/// break/<id>              cairnpb.BreakInfo   a break in history
 /// log-backup/task         cairnpb.LogTaskInfo   with its checkpoint and storage credentials
 /// rescue/finished         number   when unsafe recovery finished, Unix ms
 /// rescue/store/<id>       number   when a store was declared failed, Unix ms
@@ -127,6 +128,9 @@ public final class MetaKeys {
   /// The state of each scheduler.
   public static final KeyRange SCHEDULERS = prefixRange("scheduler");
 
+  /// The breaks in history.
+  public static final KeyRange BREAKS = prefixRange("break");
+
   /// The log backup task; absent if there is none.
   public static final Key LOG_BACKUP_TASK = Key.of("log-backup/task");
 
@@ -182,6 +186,10 @@ public final class MetaKeys {
     public KeyRange barriers() {
       return prefixRange(prefix + "service");
     }
+  }
+
+  public static Key historyBreak(long id) {
+    return Key.of("break/" + HexFormat.of().toHexDigits(id));
   }
 
   /// A store declared failed in unsafe recovery.

@@ -7,6 +7,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.WriteBatch;
@@ -21,6 +22,7 @@ import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.metadata.kv.MetaView;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.service.etcd.RevisionJump;
+import dev.cairn.pd.service.history.BreakStore;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -153,7 +155,9 @@ public final class ForcedCluster {
     long ids = MetaNumberCodec.read(meta, MetaKeys.ID_BOUND, 1);
     changes.put(MetaKeys.ID_BOUND, Math.max(Math.addExact(ids, ID_MARGIN), now * IDS_PER_MILLI));
     long time = Math.max(now, MetaNumberCodec.read(meta, MetaKeys.TSO_BOUND, 0));
-    changes.put(MetaKeys.TSO_BOUND, time + tsoWindow.plus(TIMESTAMP_MARGIN).toMillis());
+    long bound = time + tsoWindow.plus(TIMESTAMP_MARGIN).toMillis();
+    changes.put(MetaKeys.TSO_BOUND, bound);
+    BreakStore.putPdRecovery(changes, Timestamps.ofMillis(bound));
     KeyspaceManager.skipIds(meta, changes);
     RevisionJump.add(meta, REVISION_MARGIN, changes);
   }

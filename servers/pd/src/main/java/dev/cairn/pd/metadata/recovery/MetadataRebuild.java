@@ -18,6 +18,7 @@ import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.metadata.kv.MetaStore;
 import dev.cairn.pd.metadata.raft.ForcedCluster;
+import dev.cairn.pd.service.history.BreakStore;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcStateManager;
@@ -81,6 +82,7 @@ final class MetadataRebuild {
     restoreKeyspaces();
     raiseFormatLevel();
     raiseSafePoints();
+    warnOfLostBreaks();
     if (fromOldMember) {
       findings.add(
           "warning: GC barriers, settings and rules that the old member had not received are lost;"
@@ -119,6 +121,15 @@ final class MetadataRebuild {
                 + " log backup task and etcd keys are lost");
   }
 
+  private void warnOfLostBreaks() {
+    findings.add(
+        "warning: watches and standbys cannot resume, since the record of changes outside transactions may be incomplete");
+    if (meta.get(MetaKeys.LOG_BACKUP_TASK) != null) {
+      findings.add(
+          "warning: if an unsafe recovery, a range deletion or an import ran after the log backup's last flush, its log can lack that; then stop the task, start a new one and take a full backup");
+    }
+  }
+
   private void writeRegions() {
     var out = new BatchWriter(meta);
     var current = new TreeSet<Key>();
@@ -147,6 +158,7 @@ final class MetadataRebuild {
             Math.max(seenId, stored(MetaKeys.ID_BOUND)) + ID_MARGIN,
             tsoBound * ForcedCluster.IDS_PER_MILLI);
     commit.put(MetaKeys.TSO_BOUND, tsoBound).put(MetaKeys.ID_BOUND, idBound);
+    BreakStore.putPdRecovery(commit, Timestamps.ofMillis(tsoBound));
     findings.add("new ids start at " + idBound);
     findings.add(
         "new timestamps start at " + DecodedSurvey.describe(Timestamps.ofMillis(tsoBound)));

@@ -37,6 +37,7 @@ import dev.cairn.pd.schedule.scheduler.SchedulerType;
 import dev.cairn.pd.schedule.unsaferecovery.StoreRecoveryPlan;
 import dev.cairn.pd.schedule.unsaferecovery.SurvivingPeerReport;
 import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryController;
+import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryProgress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,6 +48,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -317,8 +319,12 @@ public final class PlacementDriver {
 
   /// Advances unsafe recovery, if one is running. Called every second by the thread that calls
   /// [#save]; blocks on disk I/O.
-  public void tickUnsafeRecovery() {
-    recoveryPlans = withUnsafeRecovery(UnsafeRecoveryController::step);
+  ///
+  /// @param beforeSending runs before any store can get its part of the plan
+  public void tickUnsafeRecovery(Consumer<UnsafeRecoveryProgress> beforeSending) {
+    var step = withUnsafeRecovery(recovery -> Map.entry(recovery.step(), recovery.progress()));
+    beforeSending.accept(step.getValue());
+    recoveryPlans = step.getKey();
   }
 
   /// The store's unsafe recovery plan, or null.

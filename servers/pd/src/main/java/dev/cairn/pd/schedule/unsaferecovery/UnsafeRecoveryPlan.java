@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The unsafe recovery plan for the cluster: which Regions recover from a surviving replica, and
@@ -113,6 +114,12 @@ public record UnsafeRecoveryPlan(List<Survivor> survivors, List<KeyRange> holes)
     }
     holes.add(new KeyRange(covered, Key.EMPTY));
     return holes;
+  }
+
+  /// The ranges that can lose writes.
+  public List<KeyRange> ranges() {
+    return Stream.concat(survivors.stream().map(one -> one.region().range()), holes.stream())
+        .toList();
   }
 
   /// Whether there is nothing to recover.

@@ -94,7 +94,7 @@ final class UnsafeRecoveryControllerTest {
   /// the peers on the failed stores.
   private void advanceOneSecond() {
     clock.advance(Duration.ofSeconds(1));
-    driver.tickUnsafeRecovery();
+    driver.tickUnsafeRecovery(_ -> {});
     for (long store : List.copyOf(disks.keySet())) {
       driver.storeHeartbeat(store, StoreStats.NONE);
       var storePlan = driver.recoveryPlan(store);
