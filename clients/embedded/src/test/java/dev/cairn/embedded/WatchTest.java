@@ -26,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import kvproto.kvrpcpb.PrepareFlashbackToVersionRequest;
 import kvproto.kvrpcpb.PrewriteRequest;
-import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -208,33 +207,12 @@ final class WatchTest {
     }
   }
 
-  @Test
-  void aDestroyedLockDoesNotHoldTheWatch(EmbeddedCluster cluster) {
-    var client = cluster.client();
-    try (var connection = connect(cluster);
-        var watch = client.watch(Range.prefix("g"))) {
-      put(client, "0", "gx");
-      var _ = watch.next();
-      var destroyed =
-          abandon(connection, "g/", 1)
-              .unsafeDestroyRange(
-                  UnsafeDestroyRangeRequest.newBuilder()
-                      .setStartKey(ByteString.copyFromUtf8("g/"))
-                      .setEndKey(ByteString.copyFromUtf8("g0"))
-                      .build());
-      assertThat(destroyed.getError()).isEmpty();
-      long later = put(client, "1", "gx");
-      assertThat(watch.next().timestamp()).isEqualTo(later);
-    }
-  }
-
   private static ClusterConnection connect(EmbeddedCluster cluster) {
     return ClusterConnection.connect(List.of(cluster.pdAddresses()), Duration.ofSeconds(60), 1);
   }
 
-  /// Prewrites keys, and returns their store.
-  private static TikvGrpc.TikvBlockingStub abandon(
-      ClusterConnection connection, String prefix, int keys) {
+  /// Prewrites keys.
+  private static void abandon(ClusterConnection connection, String prefix, int keys) {
     var primary = ByteString.copyFromUtf8(prefix + 0);
     var region = connection.pd().region(primary).join().orElseThrow().getRegion();
     var request =
@@ -262,7 +240,6 @@ final class WatchTest {
     assertThat(response.hasRegionError() || response.getErrorsCount() > 0)
         .as(response.toString())
         .isFalse();
-    return store;
   }
 
   @Test

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.protobuf.ByteString;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.cli.Main;
 import dev.cairn.cli.raw.ClusterFlags;
@@ -168,6 +169,90 @@ final class StandbyTest {
       assertThat(pair.run("")).startsWith("1 ").contains("GC has passed", "the only copy");
       assertThat(cairn("replicate --status --keyspace collected --to " + to.pdAddresses()))
           .startsWith("1 cannot resume after ");
+    }
+  }
+
+  @Test
+  void aRangeDeletionWhileTheReplicatorIsStoppedIsNamedAtOnce() {
+    try (var pair = new Pair(from, to, "deleted");
+        var other = new Pair(from, to, "untouched")) {
+      pair.put("k", "1");
+      pair.replicate("");
+      other.replicate("");
+      pair.stopReplicator();
+      var prefix = pair.primary.txn().context().codec();
+      pair.primary
+          .txn()
+          .context()
+          .client()
+          .deleteRange(
+              prefix.toWire(ByteString.copyFromUtf8("k")),
+              prefix.toWire(ByteString.copyFromUtf8("l")));
+      var cause = "a range of keys was deleted";
+      assertThat(pair.run("--status")).startsWith("1 cannot resume after ").contains(cause);
+      assertThat(pair.run("--cut-over --skip-verify"))
+          .startsWith("1 ")
+          .contains(cause, "the only copy");
+      assertThat(cairn("replicate --status --keyspace deleted --to " + to.pdAddresses()))
+          .startsWith("1 cannot resume after ")
+          .contains(cause);
+      other.put("k", "1");
+      await(() -> other.standby.txn().snapshot().get("k").isPresent());
+      await(() -> other.run("--status").startsWith("0 consistent at "));
+    }
+  }
+
+  @Test
+  void afterACutOverTheStandbyRefusesThePrimarysCheckpointButNotItsOwn() {
+    try (var pair = new Pair(from, to, "history")) {
+      pair.replicate("");
+      pair.stopReplicator();
+      var watch = "watch order --keyspace history --pd %s --until %d --from %s";
+      long start = pair.primary.txn().timestamp();
+      pair.put("order", "paid");
+      var seen =
+          cairn(
+              watch.formatted(from.pdAddresses(), pair.primary.txn().timestamp(), start)
+                  + " --with-source");
+      var foreign = seen.replaceAll("(?s).*\"checkpoint\":\"(.*)\".*", "$1");
+      assertThat(foreign).endsWith("@" + identity(pair.primary));
+      var own = pair.standby.txn().timestamp() + "@" + identity(pair.standby);
+
+      assertThat(pair.run("--cut-over --force")).startsWith("0 ");
+
+      pair.standby.txn().execute(txn -> txn.put("order", "open"));
+      long now = pair.standby.txn().timestamp();
+      assertThat(cairn(watch.formatted(to.pdAddresses(), now, foreign.split("@", -1)[0])))
+          .startsWith("1 ")
+          .contains("this standby was cut over");
+      assertThat(cairn(watch.formatted(to.pdAddresses(), now, foreign)))
+          .startsWith("1 ")
+          .contains("the checkpoint is of " + identity(pair.primary));
+      assertThat(cairn(watch.formatted(to.pdAddresses(), now, own)))
+          .startsWith("0 ")
+          .contains("open", "@" + identity(pair.standby));
+    }
+  }
+
+  @Test
+  void aPlannedCutOverIsRefusedWhileThePrimaryHasWriters() {
+    try (var pair = new Pair(from, to, "writers")) {
+      pair.replicate("");
+      // The command's report of the comparison comes after it has copied the primary's commits.
+      var output =
+          new StringWriter() {
+            @Override
+            public void write(String text, int offset, int length) {
+              if (text.contains("comparing the clusters")) {
+                pair.put("late", "1");
+              }
+              super.write(text, offset, length);
+            }
+          };
+      assertThat(cairn(pair.command + "--cut-over", output)).isEqualTo(1);
+      assertThat(output.toString()).contains("the primary still has writers");
+      assertThat(pair.run("--cut-over")).startsWith("0 ");
+      pair.assertEqual();
     }
   }
 

@@ -50,6 +50,18 @@ final class LostPdIT {
       assertThat(allocateId()).isGreaterThan(lastId);
       cluster.awaitServing(cluster.stores().getFirst(), RealCluster.DEADLINE);
       bank.awaitProgress();
+      assertThat(
+              Command.cairn(
+                      List.of(
+                          "watch",
+                          "--from",
+                          "" + snapshot,
+                          "--until",
+                          "" + client.timestamp(),
+                          "--pd",
+                          cluster.pdAddresses()))
+                  .output())
+          .contains("PD was recovered");
       assertThat(client.timestamp()).isGreaterThan(lastTimestamp);
       assertThat(bank.balances(snapshot)).isEqualTo(balances);
       split(client, "c", "t");

@@ -11,16 +11,19 @@ import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.Replica;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import kvproto.metapb.PeerRole;
 import kvproto.metapb.Store;
 import kvproto.pdpb.Region;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Permanently loses two of five stores. Regions with two of their three replicas there are
 /// unavailable, with a clear error, until unsafe recovery runs.
@@ -30,7 +33,7 @@ final class LostQuorumIT {
   private static final int PAIRS = 120;
 
   @Test
-  void unsafeRecoveryRestoresAllRegions(TestReporter reporter) {
+  void unsafeRecoveryRestoresAllRegions(TestReporter reporter, @TempDir Path log) {
     var cluster = CLUSTER.cluster();
     cluster.splitAndScatter(
         IntStream.iterate(10, i -> i < PAIRS, i -> i + 10).mapToObj(LostQuorumIT::key).toList());
@@ -43,6 +46,11 @@ final class LostQuorumIT {
         .as("all replicas are equal")
         .contains("No problems: PD and the stores agree");
 
+    assertThat(
+            cairn(cluster, "log", "start", "--storage", log.toString(), "--flush-interval", "1s")
+                .code())
+        .isZero();
+    long checkpoint = timestamp(cluster);
     // Scattering need not leave a Region on every pair of stores.
     var pair = cluster.replicas(ByteString.EMPTY).stream().limit(2).map(Replica::address).toList();
     var failing =
@@ -66,6 +74,7 @@ final class LostQuorumIT {
       RealCluster.awaiting("surviving leaders report down peers to PD")
           .untilAsserted(() -> assertThat(Ctl.run(cluster, "region").output()).contains("(down "));
       runUnsafeRecovery(cluster, lost, reporter);
+      assertReadersFail(cluster, checkpoint, log);
       for (int i = 0; i < PAIRS; i++) {
         assertThat(client.raw().get(shaded(key(i)))).as(key(i)).contains(shaded("v" + i));
         client.raw().put(shaded(key(i)), shaded("w" + i));
@@ -78,6 +87,31 @@ final class LostQuorumIT {
     assertThat(Ctl.checkRegions(cluster).output()).contains("No problems: PD and the stores agree");
     RealCluster.awaiting("all surviving stores are ready")
         .until(() -> left.stream().allMatch(store -> store.status("/ready?level=full") == 200));
+  }
+
+  private static void assertReadersFail(RealCluster cluster, long checkpoint, Path log) {
+    var watch =
+        cairn(cluster, "watch", "--from", "" + checkpoint, "--until", "" + timestamp(cluster));
+    assertThat(watch.output()).contains("an unsafe recovery has changed the history");
+    assertThat(watch.code()).isEqualTo(1);
+    RealCluster.awaiting("the log backup task fails")
+        .untilAsserted(() ->
+            assertThat(cairn(cluster, "log", "status").output())
+                .contains("failed", "unsafe recovery", "take a full backup"));
+    var stored = cairn(cluster, "log", "status", "--storage", log.toString());
+    assertThat(stored.output()).contains("the log ends at", "unsafe recovery");
+    assertThat(stored.code()).isEqualTo(1);
+  }
+
+  private static long timestamp(RealCluster cluster) {
+    try (var client = OfficialClient.connectTransactional(cluster.pd().address())) {
+      return client.timestamp();
+    }
+  }
+
+  private static Command cairn(RealCluster cluster, String... words) {
+    return Command.cairn(
+        Stream.concat(Stream.of(words), Stream.of("--pd", cluster.pdAddresses())).toList());
   }
 
   private static void runUnsafeRecovery(

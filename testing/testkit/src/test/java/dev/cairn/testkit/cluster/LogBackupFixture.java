@@ -17,21 +17,25 @@ import dev.cairn.backup.storage.MemoryStorage;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.history.BreakGateway;
+import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.store.Store;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// A log backup worker with a scripted PD and a storage whose manifest writes can be held or
 /// failed. It flushes only when forced to.
-final class LogBackupFixture implements LogTaskGateway, ExternalStorage {
+final class LogBackupFixture implements LogTaskGateway, BreakGateway, ExternalStorage {
   static final long START_TS = 100;
 
   final MemoryStorage objects = new MemoryStorage();
@@ -39,6 +43,7 @@ final class LogBackupFixture implements LogTaskGateway, ExternalStorage {
   final List<Throwable> failures = new CopyOnWriteArrayList<>();
   final AtomicInteger manifestWrites = new AtomicInteger();
   final AtomicLong tso = new AtomicLong(1000);
+  final Map<Long, HistoryBreak> breaks = new ConcurrentHashMap<>();
   final LogBackupWorker worker;
   final AtomicInteger scanWrites = new AtomicInteger();
   volatile Optional<LogTask> task = Optional.of(task(false));
@@ -109,6 +114,29 @@ final class LogBackupFixture implements LogTaskGateway, ExternalStorage {
     return tsoFails
         ? CompletableFuture.failedFuture(new IllegalStateException("PD is down"))
         : CompletableFuture.completedFuture(tso.incrementAndGet());
+  }
+
+  @Override
+  public CompletableFuture<?> report(HistoryBreak change, Stage stage) {
+    switch (stage) {
+      case OPEN -> breaks.putIfAbsent(change.id(), change);
+      case ENDED ->
+          breaks.put(
+              change.id(), change.endedAt(tso.incrementAndGet(), HistoryBreak.Ending.REPORTED));
+      case CANCELLED -> breaks.remove(change.id());
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public CompletableFuture<List<HistoryBreak>> after(long timestamp) {
+    return CompletableFuture.completedFuture(
+        breaks.values().stream().filter(one -> one.isAfter(timestamp)).toList());
+  }
+
+  @Override
+  public CompletableFuture<List<HistoryBreak>> breaksAfter(long timestamp) {
+    return after(timestamp);
   }
 
   @Override

@@ -16,12 +16,10 @@ import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.log.FlushResult;
 import dev.cairn.backup.log.LogBackupLimits;
 import dev.cairn.backup.log.LogReport;
-import dev.cairn.backup.log.RangeDeletionGuard;
 import dev.cairn.backup.log.RegionCheckpoint;
 import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
-import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.mvcc.record.Lock;
@@ -384,47 +382,6 @@ final class LogBackupTest {
             right -> assertThat(right.ts()).isEqualTo(500));
   }
 
-  private CompletableFuture<WriteOutcome> deleteVersions() {
-    var guard = new RangeDeletionGuard(cluster.store(1));
-    guard.attach(backup.worker);
-    var deletion = new Mutation.DeleteRange(ColumnFamily.WRITE, bytes("a"), bytes("b"));
-    var outcome = new CompletableFuture<WriteOutcome>();
-    guard.write(
-        cluster.context(1, false), new WriteCommand.Mutate(List.of(deletion)), outcome::complete);
-    return outcome;
-  }
-
-  @Test
-  void aDeletionOfVersionsIsAcknowledgedOnlyOnceItIsFlushed() {
-    assertThat(flush()).isEqualTo(SUCCESS);
-    var beforeDeletion = new CompletableFuture<Void>();
-    backup.gate = beforeDeletion;
-    var outcome = deleteVersions();
-    until(() -> backup.manifestWrites.get() == 2);
-    backup.gate = new CompletableFuture<>();
-
-    beforeDeletion.complete(null);
-
-    until(() -> backup.manifestWrites.get() == 3 || outcome.isDone());
-    assertThat(outcome).isNotDone();
-    backup.gate.complete(null);
-    assertThat(outcome.join()).isInstanceOf(WriteOutcome.Applied.class);
-    assertThat(backup.flushes().getLast().files()).anyMatch(FileRef::hasRangeDeletions);
-  }
-
-  @Test
-  void versionsAreNotDeletedWhileTheTaskIsPaused() {
-    backup.task = Optional.of(LogBackupFixture.task(true));
-
-    assertThat(deleteVersions().join())
-        .isInstanceOfSatisfying(
-            WriteOutcome.Refused.class,
-            refused -> assertThat(refused.error().toString()).contains("ServerBusy", "paused"));
-
-    backup.task = Optional.empty();
-    assertThat(deleteVersions().join()).isInstanceOf(WriteOutcome.Applied.class);
-  }
-
   /// Starts a force flush and holds the initial scan that it waits for.
   private CompletableFuture<List<FlushResult>> holdScan() {
     backup.scanGate = new CompletableFuture<>();
@@ -478,21 +435,6 @@ final class LogBackupTest {
 
     backup.scanGate.complete(null);
     assertThat(held.join()).isEqualTo(SUCCESS);
-  }
-
-  @Test
-  void aDeletionOfVersionsThatWasNotRecordedMustBeSentAgain() {
-    assertThat(flush()).isEqualTo(SUCCESS);
-    var usual = backup.limits;
-    backup.limits = new LogBackupLimits(1, Duration.ofMinutes(1), true);
-
-    assertThat(deleteVersions().join())
-        .isInstanceOfSatisfying(
-            WriteOutcome.Refused.class,
-            refused -> assertThat(refused.error()).isInstanceOf(RegionError.Undetermined.class));
-
-    backup.limits = usual;
-    assertThat(deleteVersions().join()).isInstanceOf(WriteOutcome.Applied.class);
   }
 
   private static byte[] bytes(String text) {

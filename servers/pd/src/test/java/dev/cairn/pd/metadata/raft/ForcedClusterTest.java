@@ -103,6 +103,9 @@ final class ForcedClusterTest {
     force();
     assertThat(MetaNumberCodec.read(new EngineView(engine), MetaKeys.TSO_BOUND, 0))
         .isGreaterThan(before + ForcedCluster.TIMESTAMP_MARGIN.toMillis());
+    assertThat(new EngineView(engine).range(MetaKeys.BREAKS, 10))
+        .as("the member may have missed a break in history")
+        .hasSize(1);
   }
 
   @Test

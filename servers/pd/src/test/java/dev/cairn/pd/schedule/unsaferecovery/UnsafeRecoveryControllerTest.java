@@ -19,11 +19,13 @@ import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +37,7 @@ final class UnsafeRecoveryControllerTest {
   private final ManualClock clock = new ManualClock();
   private final MapMetaStore meta = new MapMetaStore();
   private final Map<Long, List<Region>> disks = new HashMap<>();
+  private final List<KeyRange> announced = new ArrayList<>();
   private PlacementDriver driver = start();
 
   private PlacementDriver start() {
@@ -94,11 +97,22 @@ final class UnsafeRecoveryControllerTest {
   /// the peers on the failed stores.
   private void advanceOneSecond() {
     clock.advance(Duration.ofSeconds(1));
-    driver.tickUnsafeRecovery(_ -> {});
+    driver.tickUnsafeRecovery(progress -> {
+      if (progress.state() == UnsafeRecoveryProgress.State.RUNNING && progress.plan() != null) {
+        announced.addAll(progress.plan().ranges());
+      }
+    });
     for (long store : List.copyOf(disks.keySet())) {
       driver.storeHeartbeat(store, StoreStats.NONE);
       var storePlan = driver.recoveryPlan(store);
       if (storePlan != null) {
+        assertThat(
+                Stream.concat(
+                    disks.get(store).stream()
+                        .filter(one -> storePlan.forceLeaderRegions().contains(one.id())),
+                    storePlan.emptyRegions().stream()))
+            .as("a range is announced before it changes")
+            .allMatch(one -> announced.stream().anyMatch(range -> range.contains(one.range())));
         execute(store, storePlan);
         driver.handleStoreReport(
             store,
