@@ -13,8 +13,8 @@ enum Tier {
   /// The time that a run should stay within on two cores, with the build.
   Optional<Duration> budget() {
     return switch (this) {
-      case DEFAULT -> Optional.of(Duration.ofMinutes(10));
-      case FULL -> Optional.of(Duration.ofMinutes(35));
+      case DEFAULT -> Optional.of(Duration.ofMinutes(12));
+      case FULL -> Optional.of(Duration.ofMinutes(45));
       case SOAK, TIDB -> Optional.empty();
     };
   }

@@ -87,11 +87,11 @@ final class TestRunTest {
     compileTest(
         "SomeIT", "@Test @Tag(\"smoke\") void a() {} @Test void b() { Assertions.fail(); }");
 
-    assertThat(run(Duration.ofMinutes(11), "-Dseed=7", "-Dtest.jobs=1")).as(output()).isTrue();
+    assertThat(run(Duration.ofMinutes(13), "-Dseed=7", "-Dtest.jobs=1")).as(output()).isTrue();
 
     assertThat(output())
         .containsSubsequence("seed: 7", "Slowest classes", "p.UnitTest", "Phases", "integration")
-        .contains("over this tier's budget of 10 minutes")
+        .contains("over this tier's budget of 12 minutes")
         .endsWith("2 passed, 0 failed, 1 skipped\n");
     assertThat(checkout.resolve("target/test-run/skipped.txt"))
         .hasContent("p.UnitTest skips(): no etcd");
