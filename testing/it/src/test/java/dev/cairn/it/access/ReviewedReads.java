@@ -45,6 +45,7 @@ final class ReviewedReads {
                   "pdpb.PD/Get",
                   "Region PrevRegion RegionByID Operator GCSafePoint GCSafePointV2 GCState"),
               names("keyspacepb.Keyspace/", "LoadKeyspace LoadKeyspaceByID LookupKeyspace"),
+              names("cairnpb.ClusterTime/", "GetClusterTime"),
               names(
                   "",
                   "etcdserverpb.KV/Range etcdserverpb.Cluster/MemberList"

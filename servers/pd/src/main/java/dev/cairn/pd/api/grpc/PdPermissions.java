@@ -127,6 +127,7 @@ final class PdPermissions {
           .with(Permission.INSPECT, "cairnpb.FunctionCatalog/", "ListFunctions")
           .with(Permission.MEMBER, "cairnpb.FunctionCatalog/", "FunctionHeartbeat")
           .with(Permission.MEMBER, "cairnpb.ClusterTime/", "TimeHeartbeat")
+          .with(Permission.CLIENT, "cairnpb.ClusterTime/", "GetClusterTime")
           .with(Permission.MEMBER, "cairnpb.LogBackupTask/", "LogTaskHeartbeat");
 
   /// The routes of the peer port.
