@@ -1,5 +1,7 @@
 package dev.cairn.cli.transfer;
 
+import dev.cairn.backup.cluster.ExpiryClock;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.DataFlags;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.raw.RangeFlags;
@@ -130,8 +132,14 @@ public final class ExportCommand implements Callable<Integer> {
       throws IOException {
     var exporter = new Exporter(client, out, progress);
     if (mode == DataMode.RAW) {
-      exporter.exportRaw(
-          range, withTtl != null ? withTtl : data.keyspace() != null || exporter.isV1WithTtl());
+      boolean hasTtl =
+          withTtl != null ? withTtl : data.keyspace() != null || exporter.isV1WithTtl();
+      try (var connection = data.cluster().connect(1)) {
+        var clock =
+            ExpiryClock.of(
+                connection, SystemEnv.create().clock(), text -> console.note("warning: " + text));
+        exporter.exportRaw(range, hasTtl, clock::latestSeconds);
+      }
       return;
     }
     var snapshot = at == null ? client.txn().snapshot() : client.txn().snapshotAt(at);

@@ -1,6 +1,8 @@
 package dev.cairn.cli.transfer;
 
+import dev.cairn.backup.cluster.ExpiryClock;
 import dev.cairn.backup.cluster.PairIngester;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.DataFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
@@ -78,7 +80,16 @@ public final class ImportCommand implements Callable<Integer> {
     try (var in = file.equals("-") ? console.in() : new FileInputStream(file);
         var client = data.connect();
         var connection = data.cluster().connect(1)) {
-      new Importer(client, mode, progress, found -> bulkWriter(connection, found)).run(in);
+      var clock =
+          ExpiryClock.of(
+              connection, SystemEnv.create().clock(), text -> console.note("warning: " + text));
+      new Importer(
+              client,
+              mode,
+              progress,
+              found -> bulkWriter(connection, found),
+              clock::earliestSeconds)
+          .run(in);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + file, e);
     }

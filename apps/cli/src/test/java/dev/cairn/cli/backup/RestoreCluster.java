@@ -13,6 +13,7 @@ import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.config.ConfigSource;
+import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.Main;
@@ -61,20 +62,39 @@ final class RestoreCluster implements AutoCloseable {
   private final ClusterConnection connection;
 
   RestoreCluster(Path dir, RawFormat format, ConfigSource.Flag... settings) {
+    this(dir, format, Duration.ZERO, settings);
+  }
+
+  /// The servers' clocks are `ahead` of the clock of the commands.
+  RestoreCluster(Path dir, RawFormat format, Duration ahead, ConfigSource.Flag... settings) {
     this.format = format;
-    pd = PdServer.start(env, PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
+    var clock = new ShiftedClock(env.clock(), ahead);
+    var serverEnv = new Env(clock, env.random(), env.disk(), env.loops());
+    pd = PdServer.start(serverEnv, PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
     var defaults =
         TikvDialect.INSTANCE.bind(
             StoreServerConfig.DEFAULT, new TreeSet<>(), ConfigSource.flags(List.of(settings)));
     store =
         StoreServer.start(
-            env,
+            serverEnv,
             defaults
                 .withServer(StoreServerConfig.Server.DEFAULT.at(ANY_PORT, ANY_PORT))
                 .withPdEndpoints(List.of(pd.clientAddress()))
                 .withStorage(defaults.storage().withRawFormat(format))
                 .withDataDir(dir.resolve("store")));
     connection = ClusterConnection.connect(List.of(pd.clientAddress()), TIMEOUT, 1);
+  }
+
+  private record ShiftedClock(Clock system, Duration ahead) implements Clock {
+    @Override
+    public long monotonicNanos() {
+      return system.monotonicNanos();
+    }
+
+    @Override
+    public long wallMillis() {
+      return system.wallMillis() + ahead.toMillis();
+    }
   }
 
   /// Runs a command, checks its exit code, and returns its output followed by its errors.

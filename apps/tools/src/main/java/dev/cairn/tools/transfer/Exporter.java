@@ -12,11 +12,11 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 /// Writes one export. The end line is written only after every pair.
 public final class Exporter {
@@ -62,7 +62,13 @@ public final class Exporter {
   }
 
   /// Exports the raw keys in `range`. A scan returns no TTLs, so each takes another request.
-  public void exportRaw(Range range, boolean withTtl) throws IOException {
+  ///
+  /// @param nowSeconds the cluster's Unix time, asked only `withTtl`; its first call may block
+  public void exportRaw(Range range, boolean withTtl, LongSupplier nowSeconds) throws IOException {
+    if (withTtl) {
+      // Later calls run on an event loop.
+      var _ = nowSeconds.getAsLong();
+    }
     write(new ExportLine.Header(DataMode.RAW, 0));
     var reads = new ArrayDeque<TtlRead>();
     long waitingBytes = 0;
@@ -72,7 +78,12 @@ public final class Exporter {
         continue;
       }
       var key = data.key();
-      var expiresAt = client.raw().async().ttl(key).thenApply(ttl -> ttl.map(Exporter::expiresAt));
+      var expiresAt =
+          client
+              .raw()
+              .async()
+              .ttl(key)
+              .thenApply(ttl -> ttl.map(left -> expiresAt(left, nowSeconds.getAsLong())));
       reads.add(new TtlRead(data, key.length + data.value().length, expiresAt));
       waitingBytes += reads.getLast().size();
       while (reads.size() >= TTL_READS_MAX || waitingBytes > TTL_READ_BYTES_MAX) {
@@ -88,8 +99,7 @@ public final class Exporter {
 
   /// Some applications use a huge TTL to mean "never", and an import would refuse that time. A
   /// negative TTL is an unsigned one of 2^63 seconds or more.
-  static long expiresAt(Duration ttl) {
-    long now = Instant.now().getEpochSecond();
+  static long expiresAt(Duration ttl, long now) {
     long seconds = ttl.toSeconds();
     return seconds <= 0 || seconds > ExportFormat.EXPIRES_AT_MAX - now
         ? ExportLine.Pair.NEVER

@@ -8,7 +8,6 @@ import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.client.internal.transport.Futures;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -16,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +27,16 @@ final class ImportBatch {
 
   private final Map<ByteString, ExportLine.Pair> pairs = new LinkedHashMap<>();
   private final List<Numbered> inOrder = new ArrayList<>();
+  private final LongSupplier nowSeconds;
   private long bytes;
   private @Nullable BulkWriter bulk;
 
   private record Numbered(ExportLine.Pair pair, long line) {}
+
+  /// `nowSeconds` is the cluster's Unix time. It is asked only for pairs that expire.
+  ImportBatch(LongSupplier nowSeconds) {
+    this.nowSeconds = nowSeconds;
+  }
 
   /// Makes later batches large, and offers them to `writer` if their keys ascend.
   void use(BulkWriter writer) {
@@ -53,8 +59,7 @@ final class ImportBatch {
 
   /// Writes the pairs that have not expired, and empties the batch.
   void write(CairnClient client, DataMode mode, TransferProgress progress) {
-    long now = Instant.now().getEpochSecond();
-    var live = pairs.values().stream().filter(pair -> isLive(pair, now)).toList();
+    var live = pairs.values().stream().filter(this::isLive).toList();
     if (bulk == null || !ascends(live) || !bulk.tryWrite(live)) {
       writeInSlices(client, mode, live);
     }
@@ -68,11 +73,10 @@ final class ImportBatch {
   /// After a store has rejected the batch, writes ever smaller parts of it to find the pair.
   /// Returns the start of an error message, or nothing if that is inconclusive.
   String findRejected(CairnClient client, DataMode mode) {
-    long now = Instant.now().getEpochSecond();
     var suspects =
         inOrder.stream()
             .filter(each ->
-                isLive(each.pair, now)
+                isLive(each.pair)
                     && each.pair.equals(pairs.get(ByteString.copyFrom(each.pair.data().key()))))
             .toList();
     while (!suspects.isEmpty()) {
@@ -92,8 +96,8 @@ final class ImportBatch {
     return "";
   }
 
-  private static boolean isLive(ExportLine.Pair pair, long now) {
-    return pair.expiresAt() == ExportLine.Pair.NEVER || pair.expiresAt() > now;
+  private boolean isLive(ExportLine.Pair pair) {
+    return pair.expiresAt() == ExportLine.Pair.NEVER || pair.expiresAt() > nowSeconds.getAsLong();
   }
 
   private static boolean ascends(List<ExportLine.Pair> live) {
@@ -102,7 +106,7 @@ final class ImportBatch {
             Arrays.compareUnsigned(live.get(i - 1).data().key(), live.get(i).data().key()) < 0);
   }
 
-  private static void writeInSlices(CairnClient client, DataMode mode, List<ExportLine.Pair> live) {
+  private void writeInSlices(CairnClient client, DataMode mode, List<ExportLine.Pair> live) {
     int start = 0;
     long size = 0;
     for (int end = 1; end <= live.size(); end++) {
@@ -143,19 +147,19 @@ final class ImportBatch {
   }
 
   /// One batch put for each expiry time.
-  private static void writeRaw(CairnClient client, List<ExportLine.Pair> live) {
+  private void writeRaw(CairnClient client, List<ExportLine.Pair> live) {
     var groups = new HashMap<Long, List<KeyValue>>();
     for (var pair : live) {
       groups.computeIfAbsent(pair.expiresAt(), _ -> new ArrayList<>()).add(pair.data());
     }
     var raw = client.raw().async();
-    long now = Instant.now().getEpochSecond();
     var writes = new ArrayList<CompletableFuture<?>>();
     groups.forEach((expiresAt, group) ->
         writes.add(
             expiresAt == ExportLine.Pair.NEVER
                 ? raw.batchPut(group)
-                : raw.batchPut(group, Duration.ofSeconds(Math.max(1, expiresAt - now)))));
+                : raw.batchPut(
+                    group, Duration.ofSeconds(Math.max(1, expiresAt - nowSeconds.getAsLong())))));
     Futures.await(CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new)));
   }
 }

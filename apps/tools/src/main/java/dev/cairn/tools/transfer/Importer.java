@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Imports one input in order. It holds exports, each from its header to its end line, or pairs
@@ -20,7 +21,7 @@ public final class Importer {
   private final CairnClient client;
   private final Function<DataMode, Optional<BulkWriter>> bulk;
   private final TransferProgress progress;
-  private final ImportBatch batch = new ImportBatch();
+  private final ImportBatch batch;
   private @Nullable DataMode mode;
   private boolean awaitsEnd;
   private boolean isEmpty = true;
@@ -31,11 +32,14 @@ public final class Importer {
   /// If `mode` is null, the input's header decides it.
   ///
   /// @param bulk asked at most once, when the input turns out to be large
+  /// @param nowSeconds the cluster's Unix time, asked only for pairs that expire
   public Importer(
       CairnClient client,
       @Nullable DataMode mode,
       TransferProgress progress,
-      Function<DataMode, Optional<BulkWriter>> bulk) {
+      Function<DataMode, Optional<BulkWriter>> bulk,
+      LongSupplier nowSeconds) {
+    this.batch = new ImportBatch(nowSeconds);
     this.bulk = bulk;
     this.client = client;
     this.mode = mode;

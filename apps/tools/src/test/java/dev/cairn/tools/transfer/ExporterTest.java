@@ -12,6 +12,7 @@ final class ExporterTest {
   @ParameterizedTest
   @ValueSource(longs = {9_999_999_999L, Long.MAX_VALUE, -1_800_000_000L})
   void aTtlBeyondTheRangeOfTheFormatNeverExpires(long seconds) {
-    assertThat(Exporter.expiresAt(Duration.ofSeconds(seconds))).isEqualTo(ExportLine.Pair.NEVER);
+    assertThat(Exporter.expiresAt(Duration.ofSeconds(seconds), 1_800_000_000L))
+        .isEqualTo(ExportLine.Pair.NEVER);
   }
 }

@@ -3,10 +3,12 @@ package dev.cairn.net.placement;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import kvproto.cairnpb.ClusterTimeGrpc;
+import kvproto.cairnpb.GetClusterTimeRequest;
+import kvproto.cairnpb.GetClusterTimeResponse;
 import kvproto.cairnpb.TimeHeartbeatRequest;
 import kvproto.cairnpb.TimeHeartbeatResponse;
 
-/// The call of `cairnpb.ClusterTime`.
+/// The calls of `cairnpb.ClusterTime`.
 public record ClusterTimeClient(PdClient pd) {
   /// `request` is asked at each attempt, so that a retry does not report an old time.
   public CompletableFuture<TimeHeartbeatResponse> heartbeat(
@@ -16,5 +18,15 @@ public record ClusterTimeClient(PdClient pd) {
             ClusterTimeGrpc.getTimeHeartbeatMethod(),
             header -> request.get().setHeader(header).build(),
             TimeHeartbeatResponse::getHeader));
+  }
+
+  /// Reads the cluster's time without reporting a clock.
+  public CompletableFuture<GetClusterTimeResponse> get(PdRetries retries) {
+    return pd.call(
+        new PdCall<>(
+            ClusterTimeGrpc.getGetClusterTimeMethod(),
+            header -> GetClusterTimeRequest.newBuilder().setHeader(header).build(),
+            GetClusterTimeResponse::getHeader),
+        retries);
   }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import kvproto.cairnpb.RestoreDescribeResponse;
 import org.jspecify.annotations.Nullable;
@@ -135,7 +136,8 @@ public final class RestoreJob {
 
   /// One run of the command.
   private final class Run {
-    private final long startSeconds = nowSeconds();
+    private final LongSupplier nowSeconds;
+    private final long startSeconds;
     private final RestoreSource source;
     private final List<RestoreSource.Part> parts;
     private final long bytes;
@@ -156,16 +158,17 @@ public final class RestoreJob {
       bytes = RestoreLoader.size(parts);
       keys = new RestoreKeys(manifest.rawFormat(), options.prefix());
       stores = checkStores(manifest.rawFormat(), bytes > options.checkFirstBytes());
+      warnings = new ArrayList<>(source.warnings());
+      nowSeconds = expiryTime(manifest.rawFormat(), warnings);
+      startSeconds = nowSeconds.getAsLong();
       var earlier = journal.task();
       isResumed = earlier != null;
       task = identify(source, Math.max(source.timestamp(), manifest.finishedTs()), earlier);
       keyspaces = new RestoreKeyspaces(admin, source.definitions().keyspaces());
       survey = newSurvey();
       var input =
-          new RestoreLoader.Input(
-              source, keys, task.commitTs(), options.concurrency(), RestoreJob.this::nowSeconds);
+          new RestoreLoader.Input(source, keys, task.commitTs(), options.concurrency(), nowSeconds);
       loader = new RestoreLoader(input, target, survey, progress);
-      warnings = new ArrayList<>(source.warnings());
     }
 
     private RestoreSurvey newSurvey() {
@@ -176,7 +179,7 @@ public final class RestoreJob {
       keyspaces.check();
       if (!isResumed) {
         // Fail before the long read where the ranges do not depend on it.
-        requireEmpty(keys.targetRanges(List.of()));
+        requireEmpty(keys.targetRanges(List.of()), nowSeconds);
       }
       var verified = journal.verifiedChecksum();
       var remaining = isResumed ? journal.unfinished(parts) : parts;
@@ -197,7 +200,7 @@ public final class RestoreJob {
       }
       var ranges = keys.targetRanges(survey.heads());
       if (!isResumed) {
-        requireEmpty(ranges);
+        requireEmpty(ranges, nowSeconds);
         advanceTimestamp(task.commitTs());
         journal.begin(task);
       }
@@ -222,7 +225,7 @@ public final class RestoreJob {
       } catch (UnusableDataException unusable) {
         throw checksFirst
             ? unfinishedError(unusable.getMessage(), unusable)
-            : undo(loader, isResumed ? parts : loader.started(), task, unusable);
+            : undo(loader, isResumed ? parts : loader.started(), task, unusable, nowSeconds);
       } catch (CairnException failed) {
         throw unfinishedError(failed.getMessage(), failed);
       }
@@ -230,8 +233,7 @@ public final class RestoreJob {
 
     /// Reads all parts, and throws if clients have written to the target.
     private void checkSourceAndTarget(Set<RestoreSource.Part> unfinished) {
-      var check =
-          new ResumeCheck(target, task.commitTs(), newSurvey(), RestoreJob.this::nowSeconds);
+      var check = new ResumeCheck(target, task.commitTs(), newSurvey(), nowSeconds);
       loader.check(
           parts,
           (part, pairs) -> {
@@ -251,7 +253,7 @@ public final class RestoreJob {
     }
 
     private long checksumTime() {
-      long now = nowSeconds();
+      long now = nowSeconds.getAsLong();
       return RestoreSurvey.checksumTime(now + (now - startSeconds) + EXPIRY_MARGIN.toSeconds());
     }
 
@@ -335,11 +337,12 @@ public final class RestoreJob {
       RestoreLoader loader,
       List<RestoreSource.Part> parts,
       RestoreTask task,
-      UnusableDataException cause) {
+      UnusableDataException cause,
+      LongSupplier nowSeconds) {
     try {
       journal.forgetParts(task);
       loader.undo(parts);
-      target.requireEmpty(KeyRange.ALL, nowSeconds(), "a client may have written it");
+      target.requireEmpty(KeyRange.ALL, nowSeconds.getAsLong(), "a client may have written it");
       journal.finish(task);
       return new UnusableDataException(cause.getMessage() + "; nothing was restored", cause);
     } catch (CairnException failed) {
@@ -392,12 +395,12 @@ public final class RestoreJob {
     return earlier == null ? task : earlier;
   }
 
-  private void requireEmpty(List<KeyRange> ranges) {
+  private void requireEmpty(List<KeyRange> ranges, LongSupplier nowSeconds) {
     var advice =
         options.prefix().isEmpty()
             ? "restore into a new cluster, or beside the existing data with --prefix"
             : "choose a --prefix that no key starts with";
-    ranges.forEach(range -> target.requireEmpty(range, nowSeconds(), advice));
+    ranges.forEach(range -> target.requireEmpty(range, nowSeconds.getAsLong(), advice));
   }
 
   private void advanceTimestamp(long commitTs) {
@@ -452,7 +455,11 @@ public final class RestoreJob {
     return PdClient.await(cluster.pd().timestamp());
   }
 
-  private long nowSeconds() {
-    return TimeUnit.MILLISECONDS.toSeconds(env.clock().wallMillis());
+  /// The Unix time by which the target's raw pairs expire. Any clock will do if none can expire.
+  private LongSupplier expiryTime(RawFormat format, List<String> warnings) {
+    return format.hasExpiry()
+        ? ExpiryClock.of(cluster.pd(), journal.retries(), env.clock(), warnings::add)
+            ::earliestSeconds
+        : () -> TimeUnit.MILLISECONDS.toSeconds(env.clock().wallMillis());
   }
 }

@@ -90,7 +90,9 @@ final class ReleasedApplicationTest {
 
   @Test
   void theExportsCanBeImported() {
-    try (var cluster = emptyCluster()) {
+    // The releases dated an export's expiry times by the host's clock, not by the cluster's.
+    var now = Instant.now();
+    try (var cluster = new FixtureCluster(temp.resolve("target"), format, now, now)) {
       if (format == RawFormat.V2) {
         cairn(cluster.pd, "ctl keyspace create " + KEYSPACE);
       }

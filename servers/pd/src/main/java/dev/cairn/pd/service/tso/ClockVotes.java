@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the cluster's wall time, which the stores use for TTLs: the median of their clocks.
 ///
@@ -36,6 +37,9 @@ public final class ClockVotes {
   private final Clock tsoClock;
   private final long startMillis;
   private final Map<Long, Vote> votes = new HashMap<>();
+
+  /// The last time that a store with an id was given.
+  private @Nullable Vote lastResult;
 
   /// @param receivedMillis in monotonic time
   private record Vote(long wallMillis, long receivedMillis) {}
@@ -72,7 +76,23 @@ public final class ClockVotes {
     }
     times.sort(null);
     long median = times.get(times.size() / 2);
-    return Math.abs(median - own) <= TOLERANCE_MILLIS ? own : median;
+    long result = Math.abs(median - own) <= TOLERANCE_MILLIS ? own : median;
+    if (store != 0) {
+      lastResult = new Vote(result, now);
+    }
+    return result;
+  }
+
+  /// The time that the stores follow, in Unix ms; 0 if none has reported.
+  public synchronized long clusterMillis() {
+    return lastResult == null
+        ? 0
+        : lastResult.wallMillis() + monotonicMillis() - lastResult.receivedMillis();
+  }
+
+  /// Whether the store's clock counts.
+  public synchronized boolean hasVoted(long store) {
+    return votes.containsKey(store);
   }
 
   private long likelier(long ownMillis, long storeMillis) {
