@@ -42,7 +42,9 @@ public final class ForcedCluster {
   public static final Duration TIMESTAMP_MARGIN = Duration.ofMinutes(1);
 
   static final long ID_MARGIN = 1L << 40;
-  static final long REVISION_MARGIN = 1L << 30;
+
+  /// How many etcd revisions the lost members may have had that the metadata lacks.
+  public static final long REVISION_MARGIN = 1L << 30;
 
   /// The ids continue from at least this many per millisecond since 1970, so that forcing another
   /// old member later does not repeat them. They stay below 2^53, which JSON tools can represent.

@@ -18,6 +18,7 @@ import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.metadata.kv.MetaStore;
 import dev.cairn.pd.metadata.raft.ForcedCluster;
+import dev.cairn.pd.service.etcd.RevisionJump;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcStateManager;
@@ -27,6 +28,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import kvproto.keyspacepb.KeyspaceMeta;
 
 /// Writes the metadata of a recovered cluster, while PD serves nothing. Only the last batch makes
 /// it the cluster's PD; until then every step can be repeated. Used once.
@@ -81,6 +84,7 @@ final class MetadataRebuild {
     restoreKeyspaces();
     raiseFormatLevel();
     raiseSafePoints();
+    warnOfUnknownState();
     if (fromOldMember) {
       findings.add(
           "warning: GC barriers, settings and rules that the old member had not received are lost;"
@@ -147,6 +151,9 @@ final class MetadataRebuild {
             Math.max(seenId, stored(MetaKeys.ID_BOUND)) + ID_MARGIN,
             tsoBound * ForcedCluster.IDS_PER_MILLI);
     commit.put(MetaKeys.TSO_BOUND, tsoBound).put(MetaKeys.ID_BOUND, idBound);
+    // No store knows the etcd revision, so the time stands in for it.
+    RevisionJump.add(
+        meta, ForcedCluster.REVISION_MARGIN, tsoBound * ForcedCluster.IDS_PER_MILLI, commit);
     findings.add("new ids start at " + idBound);
     findings.add(
         "new timestamps start at " + DecodedSurvey.describe(Timestamps.ofMillis(tsoBound)));
@@ -204,12 +211,19 @@ final class MetadataRebuild {
     var keyspaces = new KeyspaceManager(meta, clock);
     var names = evidence.request().keyspaceNames();
     var ownGc = evidence.safePoints().keyspaces().keySet();
+    var known = keyspaces.listFrom(0).stream().map(KeyspaceMeta::getId).collect(Collectors.toSet());
     var ids = new TreeSet<>(ownGc);
     ids.addAll(names.keySet());
     evidence.reports().forEach(report -> ids.addAll(report.survey().keyspaces()));
     for (int id : ids) {
       var wanted = names.get(id);
-      var name = keyspaces.recover(id, wanted, ownGc.contains(id)).getName();
+      var keyspace = keyspaces.recover(id, wanted, ownGc.contains(id));
+      if (!known.contains(id) && !ownGc.contains(id) && !hasRunningStore()) {
+        findings.add(
+            "warning: stopped stores cannot tell whether keyspace %d had keyspace-level GC. It now shares the cluster's safe point, so any older history that it kept is deleted"
+                .formatted(id));
+      }
+      var name = keyspace.getName();
       if (wanted != null && !wanted.equals(name)) {
         findings.add(
             "warning: keyspace %d is named %s, not %s: it has a name, or the name is taken"
@@ -220,6 +234,8 @@ final class MetadataRebuild {
                 .formatted(id, name, id));
       }
     }
+    // A client may still use the id of a keyspace that has left no trace on the stores.
+    KeyspaceManager.skipIds(meta, commit);
   }
 
   /// A store lists keyspace safe points only at level 2. At level 1 PD would stop listing them, and
@@ -245,7 +261,7 @@ final class MetadataRebuild {
     StoredFormatLevels.put(
         commit, new ClusterFormat(required, active), hold == null ? null : hold.max(required));
     if (!active.includes(FormatLevel.LEVEL_2)
-        && evidence.reports().stream().allMatch(report -> report.registration() == null)) {
+        && evidence.reports().stream().anyMatch(report -> report.registration() == null)) {
       findings.add(
           "warning: stopped stores at format level 1 do not know the GC safe point; do not read at"
               + " timestamps from before this recovery");
@@ -280,6 +296,22 @@ final class MetadataRebuild {
     long safePoint = Long.compareUnsigned(known, found) > 0 ? known : found;
     commit.put(keys.gcSafePoint(), safePoint);
     return safePoint;
+  }
+
+  /// What neither the stores nor the old metadata can tell.
+  private void warnOfUnknownState() {
+    if (!hasRunningStore() && evidence.request().timestamp() == 0) {
+      findings.add(
+          "warning: no store has kept running, so timestamps that reached no store's data are unknown. If the lost PD's clock was ahead and an application holds one, run `cairn pd-recover --from-old-member --timestamp TS` before clients return");
+    }
+    findings.add(
+        "warning: PD cannot tell whether a store listed above had been removed%s. If one had, stop it and run `cairn ctl store delete ID`"
+            .formatted(hasFile || fromOldMember ? " after the last change that PD knows" : ""));
+  }
+
+  /// Whether a store has served since before PD was lost, and so remembers what PD last told it.
+  private boolean hasRunningStore() {
+    return evidence.reports().stream().anyMatch(report -> report.registration() != null);
   }
 
   private void takeOver(long cluster, int configuredReplicas) {

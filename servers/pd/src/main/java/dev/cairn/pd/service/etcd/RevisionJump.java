@@ -16,7 +16,12 @@ public final class RevisionJump {
 
   /// Adds the changes that raise the revision by `distance` to `batch`.
   public static void add(MetaView meta, long distance, MetaBatch batch) {
-    long revision = EtcdBackend.loadIndex(meta).revision() + distance;
+    add(meta, distance, 0, batch);
+  }
+
+  /// The same, and to at least `floor`, for metadata that may have lost all its revisions.
+  public static void add(MetaView meta, long distance, long floor, MetaBatch batch) {
+    long revision = Math.max(EtcdBackend.loadIndex(meta).revision() + distance, floor);
     // The revision is that of the newest event, and a deletion leaves no key behind.
     var pair = KeyValue.newBuilder().setKey(UNUSED_KEY).setModRevision(revision);
     var event = Event.newBuilder().setType(Event.EventType.DELETE).setKv(pair).build();

@@ -19,6 +19,7 @@ import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.metadata.format.StoredFormatLevels;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.schedule.operator.Operator;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcBarrier;
@@ -244,7 +245,7 @@ final class ClusterRecoveryTest {
     pd.start(new RecoveryRequest(false, 0, 0, 0, Set.of(), Map.of(4, "shop"), false, false));
     assertServes(pd.report(store));
     var keyspaces = pd.gc().keyspaces();
-    assertThat(keyspaces.create("new", Map.of()).getId()).isEqualTo(5);
+    assertThat(keyspaces.create("new", Map.of()).getId()).isEqualTo(10_004);
     assertThat(keyspaces.listFrom(0).stream().map(keyspace -> keyspace.getName()))
         .containsExactly("DEFAULT", "recovered-1", "recovered-2", "shop", "new");
     assertThat(pd.gc().state(pd.gc().ownScopeOf(2)).gcSafePoint()).isEqualTo(30);
@@ -266,7 +267,7 @@ final class ClusterRecoveryTest {
   void anOldMemberIsRaisedAndKeepsWhatItKnows() {
     var old = recovered(onlyStore());
     old.recovery.resume();
-    old.gc().keyspaces().create("shop", Map.of());
+    int shop = old.gc().keyspaces().create("shop", Map.of()).getId();
     old.gc()
         .update(
             GcScope.CLUSTER, points -> points.finishClientRound(points.requestGcSafePoint(900)));
@@ -283,7 +284,7 @@ final class ClusterRecoveryTest {
     assertThat(old.nextId()).isGreaterThan(HUGE_ID);
     assertThat(old.nextTimestamp()).isGreaterThan(added.timestamp);
     assertThat(old.gc().state(GcScope.CLUSTER).gcSafePoint()).isEqualTo(900);
-    assertThat(old.gc().keyspaces().get("shop").getId()).isEqualTo(1);
+    assertThat(old.gc().keyspaces().get("shop").getId()).isEqualTo(shop);
     assertThat(old.driver().stores()).hasSize(2);
   }
 
@@ -291,7 +292,7 @@ final class ClusterRecoveryTest {
   private static byte[] savedFile() {
     var old = recovered(onlyStore());
     old.recovery.resume();
-    old.gc().keyspaces().create("shop", Map.of());
+    var _ = old.gc().keyspaces().recover(1, "shop", false);
     old.gc()
         .update(
             GcScope.CLUSTER, points -> points.finishClientRound(points.requestGcSafePoint(200)));
@@ -328,7 +329,7 @@ final class ClusterRecoveryTest {
       assertThat(fresh.nextId()).isGreaterThan(HUGE_ID);
       assertThat(fresh.gc().state(GcScope.CLUSTER).gcSafePoint()).isEqualTo(500);
       assertThat(fresh.gc().keyspaces().get("shop").getId()).isEqualTo(1);
-      assertThat(fresh.gc().keyspaces().create("new", Map.of()).getId()).isEqualTo(3);
+      assertThat(fresh.gc().keyspaces().create("new", Map.of()).getId()).isEqualTo(20_000);
       assertThat(fresh.meta.get(Key.of("large/2"))).hasSize(BatchWriter.BATCH_BYTES);
     }
     assertThat(writes).isGreaterThan(10);
@@ -392,5 +393,55 @@ final class ClusterRecoveryTest {
     assertWaits(pd.report(foreign), "[99], not to 4242");
     pd.recovery.cancel();
     assertThat(pd.gc().keyspaces().listFrom(0)).hasSize(1);
+  }
+
+  @Test
+  void theIdOfAKeyspaceThatLeftNoTraceIsNotReused() {
+    var store = onlyStore();
+    store.keyspaces = Set.of(0, 1);
+    assertThat(recovered(store).gc().keyspaces().create("new", Map.of()).getId())
+        .isGreaterThan(10_000);
+  }
+
+  private static long compactedRevision(RecoveringPd pd) {
+    return MetaNumberCodec.read(pd.meta, MetaKeys.ETCD_COMPACTED, 0);
+  }
+
+  @Test
+  void etcdRevisionsPassThoseOfTheLostPdWithOrWithoutAFile() {
+    var first = recovered(onlyStore());
+    assertThat(compactedRevision(first)).isGreaterThan(1L << 40);
+
+    pd.clock.advance(Duration.ofMinutes(5));
+    pd.start(PLAIN);
+    assertServes(pd.report(onlyStore()));
+    assertThat(compactedRevision(pd)).isGreaterThan(compactedRevision(first) + 1_000_000);
+
+    var restored = new RecoveringPd();
+    restored.recovery.start(PLAIN, pd.recovery.save());
+    assertServes(restored.report(onlyStore()));
+    assertThat(compactedRevision(restored)).isGreaterThan(compactedRevision(pd) + 1_000_000);
+  }
+
+  private static String findings(SurveyBuilder... stores) {
+    return String.join("\n", recovered(stores).recovery.status().findings());
+  }
+
+  @Test
+  void theFindingsSayWhatTheStoresCannotTell() {
+    var store = onlyStore();
+    store.keyspaces = Set.of(0, 1);
+    assertThat(findings(store))
+        .contains("had been removed")
+        .doesNotContain("--timestamp", "keyspace-level GC");
+    store.running = false;
+    assertThat(findings(store))
+        .contains("--timestamp TS", "whether keyspace 1 had keyspace-level GC")
+        .doesNotContain("keyspace 0 had");
+
+    var running = new SurveyBuilder(2);
+    store.formatLevel = 1;
+    running.formatLevel = 1;
+    assertThat(findings(store, running)).contains("do not know the GC safe point");
   }
 }
