@@ -14,6 +14,7 @@ import dev.cairn.pd.metadata.member.PeerHints;
 import dev.cairn.pd.metadata.member.Refusal;
 import dev.cairn.pd.metadata.raft.ForcedCluster;
 import dev.cairn.pd.metadata.raft.MemberIdentity;
+import dev.cairn.raft.RaftConfig;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +58,10 @@ final class MemberAdmission implements AutoCloseable {
     var listen = alone && peers.url().isEmpty() ? null : peers.listenUrl();
     this.hints = peers.hints(config.name(), membership.self());
     this.links = new PeerConnections(env, membership, () -> identity.group(), hints, tls, listen);
+    if (raftLog.hardState(stored.group()).term() <= RaftConfig.INITIAL_TERM
+        && membership.voters().contains(membership.self())) {
+      links.locator().markEmpty();
+    }
     this.loop = env.loops().open("pd-locator", onFatal);
   }
 
@@ -148,6 +153,11 @@ final class MemberAdmission implements AutoCloseable {
               ErrorCode.DATA_DIR_FOREIGN,
               "PD '%s' is already running at %s: %s is a copy of its data directory, which must not be used"
                   .formatted(config.name(), address, config.dataDir()));
+      case Refusal.Wiped(var witness) ->
+          new CairnException(
+              ErrorCode.MEMBER_OUTDATED,
+              "PD '%s' knows that PD '%s' has run before, but %s has none of its votes and log entries: it was wiped, or is the wrong directory"
+                  .formatted(witness, config.name(), config.dataDir()));
       case Refusal.Superseded _ -> {
         log.warn("the cluster has continued without this member, after --force-new-cluster");
         yield identity.markRemoved(engine);

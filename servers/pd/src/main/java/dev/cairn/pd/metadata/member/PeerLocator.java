@@ -39,6 +39,7 @@ public final class PeerLocator {
   private final Map<String, String> responders = new ConcurrentHashMap<>();
   private final CompletableFuture<Refusal> refusal = new CompletableFuture<>();
   private volatile boolean active;
+  private volatile boolean startedEmpty;
   private int ticks;
 
   /// `group` supplies the Raft group id, and `incarnation` is a random number other than 0.
@@ -89,6 +90,12 @@ public final class PeerLocator {
   /// The names of the other members that answered before [#activate], by address.
   public Map<String, String> responders() {
     return new TreeMap<>(responders);
+  }
+
+  /// Records that this is an initial member that has never voted or received an entry, as far as
+  /// its data directory shows. Call it before the peer port opens.
+  public void markEmpty() {
+    startedEmpty = true;
   }
 
   /// Lets the other members use this process from now on.
@@ -171,7 +178,25 @@ public final class PeerLocator {
     } else if (!answer.duplicateAddress().isEmpty()) {
       refusal.complete(new Refusal.Duplicate(answer.duplicateAddress()));
     } else {
+      checkNotWiped(answer);
       onPeer(new Location(address, answer), isRecorded);
+    }
+  }
+
+  /// The leader records a member's client URLs once it has run. So a record that this process
+  /// cannot have caused belongs to an earlier one, whose votes and entries are lost.
+  private void checkNotWiped(PeerAnswer answer) {
+    var other = answer.greeting();
+    boolean isRecordOlder = !active || !other.active();
+    boolean isRecorded =
+        answer.others().stream()
+            .anyMatch(member -> member.id() == self && !member.clientUrls().isEmpty());
+    if (startedEmpty
+        && isRecordOlder
+        && isRecorded
+        && other.group() == group.getAsLong()
+        && membership.clusterId() == 0) {
+      refusal.complete(new Refusal.Wiped(answer.self().name()));
     }
   }
 
@@ -253,6 +278,7 @@ public final class PeerLocator {
             ? CompletableFuture.completedFuture(Optional.<PeerAnswer>empty())
             : probe.identify(address);
     return occupant.thenApply(answer -> {
+      answer.ifPresent(this::checkNotWiped);
       var other = answer.map(PeerAnswer::greeting).orElse(caller);
       if (address != null && other.active() && caller.isDuplicatedBy(other)) {
         warnOnce(

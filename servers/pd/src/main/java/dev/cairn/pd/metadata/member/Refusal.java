@@ -7,4 +7,7 @@ public sealed interface Refusal {
 
   /// The cluster has continued without this member, after `--force-new-cluster`.
   record Superseded() implements Refusal {}
+
+  /// This member's log is empty, but the member named `witness` knows that it has run before.
+  record Wiped(String witness) implements Refusal {}
 }

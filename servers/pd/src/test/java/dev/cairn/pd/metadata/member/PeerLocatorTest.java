@@ -20,6 +20,7 @@ final class PeerLocatorTest {
   private final Map<String, Greeting> network = new HashMap<>();
   private final MapMetaStore meta = new MapMetaStore();
   private final PeerLocator locator;
+  private List<Member> othersInAnswers = List.of();
 
   PeerLocatorTest() {
     meta.apply(
@@ -42,8 +43,8 @@ final class PeerLocatorTest {
     public CompletableFuture<Optional<PeerAnswer>> identify(String address) {
       return CompletableFuture.completedFuture(
           Optional.ofNullable(network.get(address))
-              .map(
-                  at -> new PeerAnswer(at, new Member(at.member(), "", List.of()), List.of(), "")));
+              .map(at ->
+                  new PeerAnswer(at, new Member(at.member(), "", List.of()), othersInAnswers, "")));
     }
 
     @Override
@@ -106,5 +107,24 @@ final class PeerLocatorTest {
     network.put("two:1", Greeting.ofFirstRelease(2));
     locator.tick();
     assertThat(locator.isLocated(2)).isTrue();
+  }
+
+  @Test
+  void anEmptyMemberStopsIfOneThatStartsLaterKnowsThatItHasRun() {
+    meta.apply(new MetaBatch().delete(MetaKeys.CLUSTER_ID));
+    locator.markEmpty();
+    assertThat(locator.survey()).isEmpty();
+    locator.activate();
+    othersInAnswers =
+        List.of(new Member(1, "a", List.of()).withClientUrls(List.of("http://one:2")));
+
+    run("two:1", CLUSTER, 2, 22);
+    locator.tick();
+    assertThat(locator.refusal()).as("a running member may have recorded this process").isNotDone();
+
+    var starting = new Greeting(CLUSTER, GROUP, List.of(), 2, 23, List.of("two:1"), false);
+    network.put("two:1", starting);
+    assertThat(locator.onGreeting(starting)).isCompleted();
+    assertThat(locator.refusal()).isCompletedWithValue(new Refusal.Wiped(""));
   }
 }
