@@ -42,6 +42,7 @@ public final class GcStateManager {
   private final KeyspaceManager keyspaces;
   private final FormatGate gate;
   private final GcEtcd etcd;
+  private final ClockJumpGuard jumps;
   private final Map<GcScope, SafePoints> scopes = new LinkedHashMap<>();
 
   /// The scopes whose etcd key may be stale. Initially all, since the previous leader may have
@@ -63,6 +64,7 @@ public final class GcStateManager {
     this.keyspaces = keyspaces;
     this.gate = gate;
     this.etcd = etcd;
+    this.jumps = new ClockJumpGuard(meta, clock);
     load(GcScope.CLUSTER);
     loadNewKeyspaces();
   }
@@ -133,6 +135,7 @@ public final class GcStateManager {
   public synchronized <T extends @Nullable Object> T update(
       GcScope scope, Function<SafePoints, T> change) {
     loadNewKeyspaces();
+    jumps.check(scopes.values());
     T result = change.apply(safePointsOf(scope));
     unpublished.add(scope);
     publish();
@@ -185,6 +188,7 @@ public final class GcStateManager {
   /// Removes expired barriers and repairs etcd keys that may be behind. Call it periodically.
   public synchronized void tick() {
     loadNewKeyspaces();
+    jumps.check(scopes.values());
     scopes.values().forEach(points -> points.barriers().tick());
     publish();
     recordRecent();

@@ -7,13 +7,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.base.testing.ManualClock;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class GcStateManagerTest {
   private static final Map<String, String> OWN_GC = Map.of("gc_management_type", "keyspace_level");
@@ -129,5 +134,30 @@ final class GcStateManagerTest {
     assertThat(KeyspaceManager.hasKeyspaceLevelGc(shop)).isTrue();
     assertThat(KeyspaceManager.hasKeyspaceLevelGc(keyspaces.updateConfig("DEFAULT", OWN_GC)))
         .isFalse();
+  }
+
+  /// The time to which a client with a retention of one hour gets the safe point, in Unix ms.
+  private long collectWithRetentionOfAnHour() {
+    long target = clock.wallMillis() - Duration.ofHours(1).toMillis();
+    return Timestamps.physicalMillis(advance(CLUSTER, Timestamps.ofMillis(target)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aClientKeepsItsRetentionWhenTimestampsJumpForward(boolean withNewLeader) {
+    long before = collectWithRetentionOfAnHour();
+    meta.apply(new MetaBatch().put(MetaKeys.GC_TIME, clock.wallMillis()));
+    clock.shiftWallClock(Duration.ofDays(1));
+    if (withNewLeader) {
+      states = load();
+    }
+    assertThat(collectWithRetentionOfAnHour()).isEqualTo(before);
+
+    clock.advance(Duration.ofMinutes(59));
+    assertThat(collectWithRetentionOfAnHour())
+        .isEqualTo(before + Duration.ofMinutes(59).toMillis());
+    clock.advance(Duration.ofMinutes(2));
+    assertThat(collectWithRetentionOfAnHour())
+        .isEqualTo(before + Duration.ofDays(1).plusMinutes(61).toMillis());
   }
 }
