@@ -17,6 +17,7 @@ import dev.cairn.store.message.MergeMessage;
 import dev.cairn.store.pd.RegionScheduleCommand;
 import dev.cairn.store.peer.LocalPeer;
 import dev.cairn.store.peer.PeerServices;
+import dev.cairn.store.peer.ReadDelegate;
 import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.MergeState;
 import java.util.ArrayList;
@@ -190,7 +191,12 @@ final class MergeSource {
   /// The target may itself have been merged away, before or after it committed this merge.
   private void onTargetMissing(Region region, MergeState pending) {
     long target = pending.target().id();
-    var finalTarget = followMerges(target);
+    var finalTarget =
+        followMerges(target)
+            .filter(state ->
+                state.mergedSources().contains(region.id())
+                    || state.mergedSources().contains(target))
+            .or(() -> findAbsorber(pending.target()));
     var absorbed = finalTarget.map(LocalPeerState::mergedSources).orElse(List.of());
     if (absorbed.contains(region.id())) {
       long id = finalTarget.orElseThrow().region().id();
@@ -207,6 +213,16 @@ final class MergeSource {
     var state = services.localState(region);
     var merged = state.filter(LocalPeerState::isTombstone).map(LocalPeerState::merge).orElse(null);
     return merged == null ? state : followMerges(merged.target().id());
+  }
+
+  /// The local state of a Region that `target` was merged into after it had left this store.
+  private Optional<LocalPeerState> findAbsorber(Region target) {
+    return services.regions().all().stream()
+        .map(ReadDelegate::region)
+        .filter(other -> other.range().overlaps(target.range()))
+        .flatMap(other -> services.localState(other.id()).stream())
+        .filter(state -> state.mergedSources().contains(target.id()))
+        .findAny();
   }
 
   private void sendCommitToTarget(Region region, MergeState pending) {
@@ -254,7 +270,8 @@ final class MergeSource {
       log.atWarn()
           .addKeyValue("region", region.id())
           .addKeyValue("target", target)
-          .log("merge target has no peer on this store; asking PD for its state");
+          .log(
+              "merge target has no peer on this store; asking PD for its state. If the region stays unavailable, run 'cairn ctl operator add add-peer' for the target on the store of this region's leader");
       services
           .pd()
           .getRegionAsync(target, known -> local.send(new MergeMessage.PendingTargetFromPd(known)));
