@@ -133,6 +133,8 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
       return Exit.OK;
     }
     printPlan(plan);
+    console.note(
+        "PD cannot tell a lost store from one that is cut off from it. Make sure that these stores are stopped: one that runs may still serve clients, with outdated data and writes that are lost.");
     if (!yes && !confirmed(regions)) {
       console.say("Cancelled; nothing was changed.");
       return Exit.FAILED;

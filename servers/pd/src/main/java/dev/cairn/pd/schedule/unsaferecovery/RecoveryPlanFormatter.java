@@ -1,5 +1,6 @@
 package dev.cairn.pd.schedule.unsaferecovery;
 
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import java.util.List;
@@ -53,5 +54,20 @@ public final class RecoveryPlanFormatter {
             emptyRegion.range(),
             emptyRegion.peers().getFirst().store(),
             names.isEmpty() ? "none" : names);
+  }
+
+  /// A clause that names the replicas left in a lost range, or the empty string. They predate a
+  /// split or merge, never get a leader again, and keep overlapping snapshots off their stores.
+  static String describeOutdated(KeyRange hole, List<SurvivingPeerReport> reports) {
+    var outdated =
+        reports.stream()
+            .filter(report -> report.region().range().overlaps(hole))
+            .map(report -> "Region %d on store %d".formatted(report.region().id(), report.store()))
+            .sorted()
+            .collect(Collectors.joining(", "));
+    return outdated.isEmpty()
+        ? ""
+        : "; outdated replicas (%s) keep new ones in their ranges off their stores, so replace those stores"
+            .formatted(outdated);
   }
 }

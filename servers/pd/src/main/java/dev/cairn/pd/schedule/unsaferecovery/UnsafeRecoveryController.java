@@ -148,7 +148,7 @@ public final class UnsafeRecoveryController {
     log.atWarn()
         .addKeyValue("stores", failedStores)
         .log(
-            "unsafe recovery started; the failed stores are removed and committed writes may be lost");
+            "unsafe recovery started; the failed stores are removed and committed writes may be lost. Make sure that they are stopped: one that is only cut off from PD may still serve clients");
   }
 
   private void resetRound() {
@@ -353,7 +353,8 @@ public final class UnsafeRecoveryController {
     meta.apply(new MetaBatch().put(MetaKeys.newRegion(id), MetapbCodec.encode(region)));
     recordRecovered(
         region,
-        RecoveryPlanFormatter.describe(region, before.stream().map(RegionInfo::region).toList()));
+        RecoveryPlanFormatter.describe(region, before.stream().map(RegionInfo::region).toList())
+            + RecoveryPlanFormatter.describeOutdated(hole, reports));
     overwriteRegion(region);
     return region;
   }

@@ -277,4 +277,20 @@ final class UnsafeRecoveryControllerTest {
     var template = region(id, "", "", 3, 3, 4, 5);
     report(new Region(id, range, template.epoch(), template.peers()), 4);
   }
+
+  /// Store 2 missed the split into Regions 11 and 12, of which only 11 survives.
+  @Test
+  void aReplicaFromBeforeASplitIsNamedWithItsRemedy() {
+    disks.put(2L, List.of(region(12, "", "", 1, 2, 4, 5)));
+    advanceSeconds(20);
+    driver.withUnsafeRecovery(recovery -> {
+      recovery.start(LOST);
+      return recovery;
+    });
+    advanceSeconds(20);
+
+    assertThat(progress().state()).isEqualTo(UnsafeRecoveryProgress.State.FINISHED);
+    assertThat(String.join("\n", progress().done()))
+        .contains("created empty on store 1", "(Region 12 on store 2)", "replace those stores");
+  }
 }
