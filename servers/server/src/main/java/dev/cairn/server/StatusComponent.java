@@ -51,7 +51,7 @@ final class StatusComponent implements AutoCloseable {
       var listen = HostPort.parse(context.config().server().statusAddr(), "--status-addr");
       routes.addAll(ReadyRoutes.of(readiness));
       routes.add(StatusRoutes.status());
-      routes.addAll(SettingsRoutes.of(context.settings()));
+      routes.addAll(SettingsRoutes.of(context.settings(), checked.format()::active));
       routes.addAll(DebugRoutes.all());
       routes.add(StatusRoutes.metrics(context.metrics()));
       routes.add(StatusRoutes.live(livenessProblems));

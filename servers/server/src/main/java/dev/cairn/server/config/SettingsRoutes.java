@@ -7,6 +7,8 @@ import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.config.ConfigText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.format.FormatGate;
+import dev.cairn.base.format.FormatLevel;
 import dev.cairn.net.status.StatusReply;
 import dev.cairn.net.status.StatusRoute;
 import dev.cairn.net.status.StatusRoutes;
@@ -28,6 +30,11 @@ import org.jspecify.annotations.Nullable;
 /// A null value restores the startup value. The response's `warning` names any keys without effect.
 public final class SettingsRoutes {
   private static final String TASK_FLUSH_INTERVAL_DEFAULT = "30s";
+  private static final List<String> RAFT_TIMERS =
+      List.of(
+          "raftstore.raft-base-tick-interval",
+          "raftstore.raft-election-timeout-ticks",
+          "raftstore.raft-store-max-leader-lease");
 
   /// Loaded on first use, to keep Jackson out of the store's start.
   private static final class Json {
@@ -36,9 +43,10 @@ public final class SettingsRoutes {
 
   private SettingsRoutes() {}
 
-  public static List<StatusRoute> of(LiveSettings settings) {
+  public static List<StatusRoute> of(LiveSettings settings, FormatGate format) {
     return List.of(
-        StatusRoutes.config(() -> show(settings.get())).with(body -> change(settings, body)),
+        StatusRoutes.config(() -> show(settings.get()))
+            .with(body -> change(settings, format, body)),
         new StatusRoute(
             "/config/changed",
             _ -> StatusReply.json(Json.MAPPER.valueToTree(settings.changed()).toString())));
@@ -56,10 +64,12 @@ public final class SettingsRoutes {
     }
   }
 
-  private static StatusReply change(LiveSettings settings, String body) {
+  private static StatusReply change(LiveSettings settings, FormatGate format, String body) {
     try {
       var withoutEffect = new TreeSet<String>();
-      var afterRestart = settings.change(translate(parseChanges(body), withoutEffect));
+      var changes = translate(parseChanges(body), withoutEffect);
+      checkTimers(changes.keySet(), format);
+      var afterRestart = settings.change(changes);
       var reply = Json.MAPPER.createObjectNode();
       reply.set("after_restart", Json.MAPPER.valueToTree(afterRestart));
       if (!withoutEffect.isEmpty()) {
@@ -69,6 +79,19 @@ public final class SettingsRoutes {
     } catch (CairnException failure) {
       int status = failure.code() == ErrorCode.CONFIG_INVALID ? 400 : 500;
       return StatusReply.text(status, failure.getMessage() + "\n");
+    }
+  }
+
+  /// A leader of release 0.2 or earlier takes its lease as if all voters had its timers. Only
+  /// format level 3 proves that there is none.
+  private static void checkTimers(Collection<String> keys, FormatGate format) {
+    for (var key : RAFT_TIMERS) {
+      if (keys.contains(key) && !format.allows(FormatLevel.LEVEL_3)) {
+        throw new CairnException(
+            ErrorCode.CONFIG_INVALID,
+            key
+                + " cannot be changed below format level 3: a store of release 0.2 or earlier could then answer reads with outdated values; finish the upgrade first, see 'cairn ctl format-level'");
+      }
     }
   }
 
