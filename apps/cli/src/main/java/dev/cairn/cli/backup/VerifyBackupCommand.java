@@ -45,12 +45,18 @@ final class VerifyBackupCommand implements Callable<Integer> {
     var config = storage.config(url);
     FullManifest manifest;
     List<String> problems;
+    boolean hasDefinitions;
     try (var opened = Storages.open(config, SystemEnv.create());
         var progress = new ProgressBar(console)) {
       var verifier = new BackupVerifier(opened);
       manifest = verifier.manifest();
       progress.begin("verify", BackupTotals.of(manifest.segments()).dataBytes());
       problems = verifier.verify(file -> progress.advance(file.dataBytes(), file.dataBytes()));
+      hasDefinitions = verifier.hasDefinitions();
+    }
+    if (!hasDefinitions) {
+      console.note(
+          "warning: the backup has no definitions.meta. Unless release 0.2 wrote it, that file is lost; a restore creates no resource groups, quotas or rules");
     }
     if (json) {
       var report =

@@ -263,6 +263,17 @@ final class FullBackupTest {
   }
 
   @Test
+  void verificationSaysThatTheDefinitionsMayBeLost() throws IOException {
+    start(RawFormat.V1);
+    backup(Exit.OK);
+    var url = location.toString();
+    assertThat(offline(Exit.OK, "backup", "verify", "--storage", url)).doesNotContain("warning");
+    Files.delete(location.resolve("definitions.meta"));
+    assertThat(offline(Exit.OK, "backup", "verify", "--storage", url))
+        .contains("warning: the backup has no definitions.meta");
+  }
+
+  @Test
   void aListingFailsForAMissingDirectoryOrDataFile() throws IOException {
     start(RawFormat.V1);
     var url = location.toString();

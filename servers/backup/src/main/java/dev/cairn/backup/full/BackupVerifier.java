@@ -45,6 +45,12 @@ public final class BackupVerifier {
     return manifest;
   }
 
+  /// False for a backup of release 0.2, and for one that has lost that file. The manifest does not
+  /// tell which.
+  public boolean hasDefinitions() {
+    return storage.read(DefinitionsFile.NAME) != null;
+  }
+
   /// Reads every file and returns the first hundred problems; none if the backup is intact.
   ///
   /// @param onFile called after each file
