@@ -129,6 +129,7 @@ final class PdPermissions {
           .with(Permission.MEMBER, "cairnpb.ClusterTime/", "TimeHeartbeat")
           .with(Permission.INSPECT, "cairnpb.History/", "ListBreaks")
           .with(Permission.MEMBER, "cairnpb.History/", "ReportBreak")
+          .with(Permission.CLIENT, "cairnpb.ClusterTime/", "GetClusterTime")
           .with(Permission.MEMBER, "cairnpb.LogBackupTask/", "LogTaskHeartbeat");
 
   /// The routes of the peer port.
