@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
 import dev.cairn.client.Watch;
@@ -25,6 +26,7 @@ import kvproto.cairnpb.RestoreGrpc;
 import kvproto.cairnpb.RestoreRecord;
 import kvproto.cairnpb.RestoreWriteRequest;
 import kvproto.cdcpb.ChangeDataRequest;
+import kvproto.cdcpb.Event;
 import kvproto.import_sstpb.ImportSSTGrpc;
 import kvproto.import_sstpb.IngestRequest;
 import kvproto.import_sstpb.SSTMeta;
@@ -136,6 +138,26 @@ final class HistoryBreakTest {
       assertThatThrownBy(connected::next).hasMessageContaining("UnsafeDestroyRange");
     }
     assertFails("b/", checkpoint, "UnsafeDestroyRange");
+  }
+
+  @Test
+  void aSubscriptionWithTheHighestCheckpointHidesNoBreakFromOthers() {
+    long checkpoint = put("f/1");
+    client.txn().context().client().deleteRange(bytes("f/"), bytes("f0"));
+    try (var transport = new GrpcFeedTransport(connection, 0)) {
+      transport
+          .open(context.getPeer().getStoreId(), Duration.ofMinutes(1))
+          .send(
+              ChangeDataRequest.newBuilder()
+                  .setRegionId(context.getRegionId())
+                  .setRegionEpoch(context.getRegionEpoch())
+                  .setCheckpointTs(Timestamps.MAX)
+                  .build());
+      assertThat(transport.poll(Duration.ofMinutes(1)).message().getEventsList())
+          .noneMatch(Event::hasError);
+
+      assertFails("f/", checkpoint, "a range of keys was deleted");
+    }
   }
 
   /// Sends a version without Cairn's mark.

@@ -8,6 +8,7 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.history.BreakGateway;
 import dev.cairn.base.history.HistoryBreak;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.RawFormat;
@@ -245,7 +246,10 @@ public final class FeedWorker implements AutoCloseable {
   private void askPd() {
     var checked = regions.values().stream().flatMap(RegionFeed::subscriptions).toList();
     long oldest =
-        checked.stream().mapToLong(FeedSubscription::beginCheck).reduce(Long.MAX_VALUE, Math::min);
+        checked.stream()
+            .map(FeedSubscription::beginCheck)
+            .min(Long::compareUnsigned)
+            .orElse(Timestamps.MAX);
     var _ =
         dependencies
             .pdTime

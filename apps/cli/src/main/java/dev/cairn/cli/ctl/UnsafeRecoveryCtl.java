@@ -236,7 +236,7 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
     console.say(
         switch (response.path("state").asText()) {
           case "finished" ->
-              "Unsafe recovery finished: every Region has a quorum. PD now adds the missing replicas.";
+              "Unsafe recovery finished: every Region has a quorum. PD now adds the missing replicas.\nWatches, standbys and the log backup cannot continue across it. Keep a standby or a log: it may have the only copy of a lost commit.";
           case "running" ->
               "Unsafe recovery is running. "
                   + (response.has("regions")

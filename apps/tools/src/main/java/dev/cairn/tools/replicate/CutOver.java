@@ -92,10 +92,11 @@ public final class CutOver {
           last.checkpoint(),
           "the standby was cut over, but must get no clients before its timestamps have passed that");
     }
-    if (!isRecorded) {
-      reports.accept(
-          "cairn: the standby cannot refuse a watch that resumes at a plain timestamp of the primary, since recording the cut-over needs an admin certificate and a PD of release 0.4; start those watches again with a snapshot");
-    }
+    reports.accept(
+        "cairn: start the primary's watches again with a snapshot. The standby cannot recognise the primary's plain timestamps"
+            + (isRecorded
+                ? " from after now"
+                : ", since recording the cut-over needs an admin certificate and a PD of release 0.4"));
     return last;
   }
 

@@ -282,9 +282,9 @@ public final class Replicator {
   /// standby has moved on or was cut over.
   private boolean recordFailure(ReplicationState state, String cause) {
     if (cause.endsWith(GAP_ENDING)) {
-      // A resumed watch would not learn of this gap again.
+      // From servers of release 0.3, a resumed watch would not learn of this gap again.
       var gap = cause.substring(0, cause.length() - GAP_ENDING.length());
-      failAfter((stored, _) -> stored.withGap(gap));
+      failAfter((stored, _) -> stored.hasPositionOf(state) ? stored.withGap(gap) : null);
       return false;
     }
     if (standby.find().filter(state::hasPositionOf).isEmpty()) {

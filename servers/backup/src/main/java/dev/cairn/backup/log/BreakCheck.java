@@ -49,7 +49,9 @@ final class BreakCheck {
     return switch (one.cause()) {
       case RANGE_DELETION, RANGE_DESTRUCTION -> one.loggedBy() != taskStartTs;
       case UNSAFE_RECOVERY -> true;
-      // An initial scan finds an import, and notices GC by itself. The others change no data.
+      // An initial scan finds an import, and notices GC by itself. A recovery of PD warns of what
+      // it
+      // may have lost. The others change no data.
       case IMPORT, COLLECTED, CUT_OVER, RESTORE, PD_RECOVERY -> false;
     };
   }
@@ -60,10 +62,7 @@ final class BreakCheck {
       writer.write(new DestroyedRange(one.range(), one.endTs()), flushTs);
       return;
     }
-    writer.write(new LogBreak(flushTs, one.describe()));
-    throw new FatalTaskException(
-        "the log cannot continue, because %s and the log lacks that change; stop the task, start a new one and take a full backup"
-            .formatted(one.describe()));
+    throw writer.end(new LogBreak(flushTs, one.describe()));
   }
 
   /// An initial scan of `range` must copy the imports with a commit ts after the result.

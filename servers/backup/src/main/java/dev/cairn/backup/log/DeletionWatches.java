@@ -1,7 +1,7 @@
 package dev.cairn.backup.log;
 
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -12,14 +12,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class DeletionWatches {
   private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
 
-  /// Waits for the deletion of a range that begins at a key.
+  /// Waits for the deletion of a range.
   final class Watch {
-    private final Key start;
+    private final KeyRange range;
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
     private final AtomicInteger flushesLeft = new AtomicInteger(Integer.MAX_VALUE);
 
-    private Watch(Key start) {
-      this.start = start;
+    private Watch(KeyRange range) {
+      this.range = range;
+    }
+
+    /// An unbounded deletion is recorded up to the end of its Region.
+    private boolean isDeletedBy(KeyRange deleted) {
+      return range.start().equals(deleted.start())
+          && (range.end().isEmpty() || deleted.contains(range));
     }
 
     boolean isFlushed() {
@@ -44,8 +50,8 @@ final class DeletionWatches {
     }
   }
 
-  Watch watch(Key start) {
-    var watch = new Watch(start);
+  Watch watch(KeyRange range) {
+    var watch = new Watch(range);
     watches.add(watch);
     return watch;
   }
@@ -58,7 +64,7 @@ final class DeletionWatches {
       for (var record : change.records()) {
         if (record instanceof BackupRecord.VersionsDeleted(var range)) {
           watches.stream()
-              .filter(watch -> watch.start.equals(range.start()))
+              .filter(watch -> watch.isDeletedBy(range))
               .forEach(watch -> watch.finish(true));
         }
       }

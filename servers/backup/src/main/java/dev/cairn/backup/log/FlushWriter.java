@@ -13,10 +13,12 @@ import dev.cairn.backup.format.RecordBatch;
 import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.scan.SnapshotWriter;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.RangeMax;
 import dev.cairn.base.tso.Timestamps;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 
 /// Writes the flushes of one session to external storage: data files, then the manifest, then the
 /// inventory that names it.
@@ -47,11 +49,34 @@ final class FlushWriter {
   /// @param ts a timestamp from PD that no later flush precedes
   void checkStorage(long ts) {
     checkHeader();
+    if (!inventory.hasWritten()) {
+      checkNotEnded();
+    }
     inventory.open(ts);
   }
 
   boolean hasWritten() {
     return inventory.hasWritten();
+  }
+
+  /// PD may have forgotten why a task has failed, but a restore would still end there.
+  private void checkNotEnded() {
+    NavigableSet<Long> ends;
+    try {
+      ends = LogEvents.BREAKS.list(storage);
+    } catch (StorageException _) {
+      // A store needs no right to list the storage. `log status --storage` reports the end then.
+      return;
+    }
+    if (!ends.isEmpty()) {
+      throw endedAt(LogEvents.BREAKS.read(storage, ends.first()));
+    }
+  }
+
+  private static FatalTaskException endedAt(LogBreak end) {
+    return new FatalTaskException(
+        "the log cannot continue, because %s and the log lacks that change; stop the task, start a new one and take a full backup"
+            .formatted(end.cause()));
   }
 
   /// Throws [FatalTaskException] unless the storage is the one in which the task was started.
@@ -74,9 +99,11 @@ final class FlushWriter {
     inventory.add(definitions);
   }
 
-  void write(LogBreak end) {
+  /// Ends the log, and returns the error for the task.
+  FatalTaskException end(LogBreak end) {
     checkHeader();
     LogEvents.BREAKS.write(storage, end.ts(), end);
+    return endedAt(end);
   }
 
   /// @param now a timestamp from PD that no later flush precedes

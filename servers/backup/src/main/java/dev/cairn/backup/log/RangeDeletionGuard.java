@@ -149,7 +149,7 @@ public final class RangeDeletionGuard implements ReplicatedKv {
       WriteCommand command,
       WriteListener listener) {
     long task = attached.runningTask();
-    var watch = attached.deletions().watch(range.start());
+    var watch = attached.deletions().watch(range);
     kv.deleteRange(
         range,
         context,

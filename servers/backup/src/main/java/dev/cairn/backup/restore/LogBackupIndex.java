@@ -2,6 +2,7 @@ package dev.cairn.backup.restore;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.cairn.backup.format.DestroyedRange;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogBreak;
@@ -30,6 +31,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The header, the flush manifests and the inventories of a log backup, as of one moment.
@@ -39,6 +41,9 @@ public final class LogBackupIndex {
 
   private static final Pattern MANIFEST_NAME =
       Pattern.compile(FlushManifest.DIRECTORY + "([0-9a-f]{16})-[0-9]+");
+
+  /// A destroyed range is dated this much after its destruction at most, if its store has died.
+  private static final long DESTRUCTION_DELAY_MAX = Timestamps.ofMillis(60_000);
 
   private final LogHeader header;
   private final List<FlushManifest> flushes;
@@ -302,6 +307,26 @@ public final class LogBackupIndex {
       flush.checkpoints().forEach(reached -> checkpoints.raise(reached.range(), reached.ts()));
     }
     return Optional.empty();
+  }
+
+  /// The checkpoint from which a scan may have had to find commits up to `ts` in a range that was
+  /// already destroyed, if there is such a scan.
+  OptionalLong scanAfterDestruction(DestroyedRange destroyed, long ts) {
+    return scansAcross(ts)
+        .filter(flush -> destroyed.ts() < flush.flushTs() + DESTRUCTION_DELAY_MAX)
+        .filter(flush ->
+            flush.images().stream().anyMatch(image -> image.range().overlaps(destroyed.range())))
+        .mapToLong(FlushManifest::scannedFromTs)
+        .min();
+  }
+
+  /// The flushes with a scan that ran after `ts` and started from a checkpoint before it.
+  Stream<FlushManifest> scansAcross(long ts) {
+    return flushes.stream()
+        .filter(
+            flush -> flush.scannedFromTs() != 0 && Timestamps.isBefore(flush.scannedFromTs(), ts))
+        .filter(flush ->
+            flush.images().stream().anyMatch(image -> Timestamps.isAfter(image.stamp(), ts)));
   }
 
   /// Whether the raw writes just before `ts` may be missing for some keys, because an image follows

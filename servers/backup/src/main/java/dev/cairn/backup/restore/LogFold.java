@@ -87,9 +87,21 @@ final class LogFold {
     fold.winners.flush();
     manifest.segments().forEach(segment -> fold.plan(segment, partBytes));
     index.rawGapStart(ts).ifPresent(start -> fold.warnOfRawGap(start, ts));
+    if (index.scansAcross(ts).findAny().isPresent()) {
+      log.destroyedRanges(index, ts, Timestamps.MAX).stream()
+          .flatMapToLong(destroyed -> index.scanAfterDestruction(destroyed, ts).stream())
+          .min()
+          .ifPresent(fold::warnOfDestroyedCommits);
+    }
     index.undetectableLoss(manifest.backupTs(), ts).ifPresent(fold.warnings::add);
     window.describeBreak().ifPresent(fold.warnings::add);
     return fold;
+  }
+
+  private void warnOfDestroyedCommits(long since) {
+    warnings.add(
+        "a range that UnsafeDestroyRange removed soon afterwards is complete only up to %s, because its Region had to be scanned again; this matters only if it was written to until then"
+            .formatted(RestoreWindow.describe(since)));
   }
 
   private void warnOfRawGap(long start, long ts) {

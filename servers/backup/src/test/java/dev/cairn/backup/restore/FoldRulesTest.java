@@ -13,6 +13,7 @@ import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.DestroyedRange;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.LogEvents;
+import dev.cairn.backup.format.Position;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.KeyRange;
 import java.util.List;
@@ -120,6 +121,30 @@ final class FoldRulesTest {
 
     assertThat(backup.restore(149)).contains("a@50=1", "b/default=1", "c@120=1");
     assertThat(backup.restore(200)).containsExactly("d@160=1", "e@40=1", "z@50=1");
+  }
+
+  @Test
+  void aScanThatCameAfterADestructionIsReported() {
+    backup.fullBackup(version("a", 50, "1"));
+    backup.flush(1, 120);
+    backup.scanFrom(120);
+    var image = new FlushManifest.Image(range("a", "m"), Position.ofSnapshot(1, 200), 160);
+    backup.publish(
+        2,
+        170,
+        List.of(),
+        List.of(image),
+        List.of(new FlushManifest.Checkpoint(KeyRange.ALL, 170)));
+    LogEvents.DESTROYED.write(backup.log, 150, new DestroyedRange(range("x", "y"), 150));
+    assertThat(backup.warnings(140)).noneMatch(text -> text.contains("UnsafeDestroyRange"));
+
+    LogEvents.DESTROYED.write(backup.log, 151, new DestroyedRange(range("a", "b"), 151));
+
+    assertThat(backup.warnings(140))
+        .anyMatch(text -> text.matches(".*UnsafeDestroyRange.*TSO 120.*"));
+    for (long complete : List.of(120L, 155L)) {
+      assertThat(backup.warnings(complete)).noneMatch(text -> text.contains("UnsafeDestroyRange"));
+    }
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.engine.replicated.RegionError;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,10 @@ public final class BreakRecorder {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final long BACKOFF_MILLIS = 500;
 
+  /// Without PD, each refused change leaves a report that is retried.
+  private static final int UNREPORTED_MAX = 256;
+
+  private final AtomicInteger unreported = new AtomicInteger();
   private final BreakGateway pd;
   private final Loop loop;
   private final RandomSource random;
@@ -59,10 +64,19 @@ public final class BreakRecorder {
   /// Records a break and runs `change`. If PD does not answer, the change gets ServerIsBusy.
   public void run(
       HistoryBreak.Cause cause, KeyRange range, long commitTs, Change change, Listener listener) {
+    if (unreported.get() >= UNREPORTED_MAX) {
+      listener.accept(busy("it has not answered " + UNREPORTED_MAX + " reports"), OpenBreak.NONE);
+      return;
+    }
     loop.execute(() -> {
       var info = HistoryBreak.open(random.nextLong() | 1, cause, range, commitTs);
       new Run(info, change, listener).open();
     });
+  }
+
+  private static RegionError busy(String failure) {
+    return new RegionError.ServerBusy(
+        "a change outside transactions must first be recorded in PD: " + failure, BACKOFF_MILLIS);
   }
 
   /// Thread: the loop, except for [#end].
@@ -82,7 +96,7 @@ public final class BreakRecorder {
     }
 
     void open() {
-      timer = loop.schedule(OPEN_TIMEOUT, () -> onOpened("PD has not answered"));
+      timer = loop.schedule(OPEN_TIMEOUT, () -> onOpened("it has not answered"));
       var _ =
           pd.report(info, Stage.OPEN)
               .whenComplete((_, failure) ->
@@ -100,10 +114,7 @@ public final class BreakRecorder {
         renewLater();
         waiting.run(this::onOutcome);
       } else {
-        onOutcome(
-            new RegionError.ServerBusy(
-                "a change outside transactions must first be recorded in PD: " + failure,
-                BACKOFF_MILLIS));
+        onOutcome(busy(failure));
       }
     }
 
@@ -140,15 +151,21 @@ public final class BreakRecorder {
 
     private CompletableFuture<?> close(HistoryBreak last, Stage stage) {
       loop.execute(this::stopTimer);
+      unreported.incrementAndGet();
+      return report(last, stage);
+    }
+
+    private CompletableFuture<?> report(HistoryBreak last, Stage stage) {
+      Runnable retry =
+          () -> {
+            var _ = report(last, stage);
+          };
       return pd.report(last, stage)
           .handle((_, failure) -> {
-            if (failure != null) {
-              loop.execute(() ->
-                  loop.schedule(
-                      RETRY_DELAY,
-                      () -> {
-                        var _ = close(last, stage);
-                      }));
+            if (failure == null) {
+              unreported.decrementAndGet();
+            } else {
+              loop.execute(() -> loop.schedule(RETRY_DELAY, retry));
             }
             return stage;
           });

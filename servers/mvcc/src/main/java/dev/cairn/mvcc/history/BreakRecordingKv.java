@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// Records a break around each write that adds or deletes versions. Transactions and GC must not
 /// write through it. Thread-safe.
 ///
-/// A write is acknowledged after its break has ended, so that its client can then start a watch.
+/// Unless PD fails, a write is acknowledged after its break has ended, so that its client can then
+/// start a watch.
 public record BreakRecordingKv(ReplicatedKv kv, BreakRecorder recorder, PairClassifier classifier)
     implements ReplicatedKv {
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 final class BreakRecorderTest implements BreakGateway {
   private final ManualLoop loop = new ManualLoop();
+  private final BreakRecorder recorder = new BreakRecorder(this, loop, SystemEnv.create().random());
   private final List<String> events = new ArrayList<>();
   private CompletableFuture<?> answer;
   private Consumer<RegionError> finish;
@@ -34,19 +35,18 @@ final class BreakRecorderTest implements BreakGateway {
   }
 
   private void start() {
-    new BreakRecorder(this, loop, SystemEnv.create().random())
-        .run(
-            HistoryBreak.Cause.RANGE_DELETION,
-            KeyRange.ALL,
-            0,
-            done -> {
-              events.add("change");
-              finish = done;
-            },
-            (error, open) -> {
-              var outcome = error == null ? "applied" : error.getClass().getSimpleName();
-              var _ = open.end(0).thenRun(() -> events.add(outcome));
-            });
+    recorder.run(
+        HistoryBreak.Cause.RANGE_DELETION,
+        KeyRange.ALL,
+        0,
+        done -> {
+          events.add("change");
+          finish = done;
+        },
+        (error, open) -> {
+          var outcome = error == null ? "applied" : error.getClass().getSimpleName();
+          var _ = open.end(0).thenRun(() -> events.add(outcome));
+        });
     loop.runReady();
   }
 
@@ -76,6 +76,20 @@ final class BreakRecorderTest implements BreakGateway {
     late.complete(null);
     loop.runReady();
     assertThat(events).containsExactly("OPEN", "CANCELLED", "ServerBusy");
+  }
+
+  @Test
+  void theReportsThatWaitForPdAreLimited() {
+    for (int i = 0; i < 300; i++) {
+      start();
+      loop.advance(Duration.ofSeconds(5));
+    }
+    assertThat(events).filteredOn("CANCELLED"::equals).hasSize(256);
+    assertThat(events).filteredOn("ServerBusy"::equals).hasSize(300);
+
+    answer();
+    start();
+    assertThat(events).endsWith("OPEN");
   }
 
   @Test

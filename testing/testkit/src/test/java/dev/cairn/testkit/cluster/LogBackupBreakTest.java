@@ -177,7 +177,13 @@ final class LogBackupBreakTest {
     // A PD that was recovered from older metadata knows of neither.
     backup.breaks.clear();
     backup.task = Optional.of(LogBackupFixture.task(false));
-    until(() -> flush().success() && LogBackupIndex.read(backup).checkpoint() > before);
+    until(() -> !flush().success() && backup.task.orElseThrow().paused());
+    // Nor may the store be able to list the storage.
+    backup.listFails = true;
+    backup.task = Optional.of(LogBackupFixture.task(false));
+    until(() -> flush().success());
+    backup.listFails = false;
+    assertThat(flushed()).isGreaterThan(before);
     var found = LogInspection.of(backup, LogBackupIndex.read(backup));
     assertThat(found.isIntact()).isFalse();
     assertThat(found.window().to()).isEqualTo(before);

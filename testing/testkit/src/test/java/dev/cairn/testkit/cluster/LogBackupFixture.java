@@ -53,6 +53,7 @@ final class LogBackupFixture implements LogTaskGateway, BreakGateway, ExternalSt
   volatile Runnable duringScan = () -> {};
   volatile boolean storageFails;
   volatile boolean tsoFails;
+  volatile boolean listFails;
 
   LogBackupFixture(Store store) {
     JsonFile.write(objects, LogHeader.NAME, new LogHeader(1, RawFormat.V1, "task", START_TS, 0));
@@ -164,6 +165,9 @@ final class LogBackupFixture implements LogTaskGateway, BreakGateway, ExternalSt
 
   @Override
   public List<String> list(String directory) {
+    if (listFails) {
+      throw new StorageException("access is denied");
+    }
     return objects.list(directory);
   }
 
