@@ -153,6 +153,14 @@ public final class Replicator {
 
   /// The standby's status, with what the primary knows of its chance to resume. Writes nothing.
   public StandbyStatus status() {
+    var checked = checkedStatus();
+    // A running replicator may have moved on while the primary was asked.
+    return checked.state().gap() == null || standby.state().hasPositionOf(checked.state())
+        ? checked
+        : checkedStatus();
+  }
+
+  private StandbyStatus checkedStatus() {
     var status = standby.status();
     var state = status.state();
     return state.gap() != null
