@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs three PD members and three stores on their own hosts, with mutual TLS, roles, API V2, log
-/// backup, quotas and GC, under every [Fault]. Then it destroys the cluster, restores it to the end
-/// and to a time during a fault, and checks what the clients of all roles saw and what was
-/// restored.
+/// backup, quotas and GC, under every [Fault] and [Break]. Then it destroys the cluster, restores
+/// it to the end and to a time during a fault, and checks what the clients of all roles saw and
+/// what was restored.
 ///
 /// The seed chooses the [Settings] and the faults. `-Dit.combined.minutes=N` repeats the faults for
 /// at least that long.
@@ -41,9 +41,16 @@ final class AllFeaturesIT {
   private final Settings settings = new Settings(seed);
   private String finalCount;
   private GatewayLoad gateway;
+  private FollowedLoad followed;
   private final Progress progress = new Progress();
   private final Map<Keyspace, History> histories =
-      Map.of(Keyspace.SHARED, new History(), Keyspace.TENANT, new History());
+      Map.of(
+          Keyspace.SHARED,
+          new History(),
+          Keyspace.TENANT,
+          new History(),
+          Keyspace.FOLLOWED,
+          new History());
 
   /// One during a fault, and one after the load.
   private final List<RestorePoint> restorePoints = new ArrayList<>();
@@ -64,8 +71,8 @@ final class AllFeaturesIT {
       } catch (AssertionError | RuntimeException failure) {
         var saved = saveEvidence(network.home());
         throw new AssertionError(
-            "-Dit.seed=%d failed; the logs and histories are in %s%n%s"
-                .formatted(seed, saved, cluster.servers().describe()),
+            "-Dit.seed=%d failed; the logs and histories are in %s%n%s%n%s"
+                .formatted(seed, saved, followed, cluster.servers().describe()),
             failure);
       } finally {
         progress.counts().forEach((event, count) -> Log.info(event + " " + count));
@@ -97,11 +104,14 @@ final class AllFeaturesIT {
       throws IOException {
     try (var shared = connect(cluster, Keyspace.SHARED);
         var tenant = connect(cluster, Keyspace.TENANT);
+        var ofFollowed = connect(cluster, Keyspace.FOLLOWED);
         var load = new Load(cluster, histories, progress, settings.random("load"))) {
-      var clients = Map.of(Keyspace.SHARED, shared, Keyspace.TENANT, tenant);
+      var clients =
+          Map.of(Keyspace.SHARED, shared, Keyspace.TENANT, tenant, Keyspace.FOLLOWED, ofFollowed);
       var nemesis = new Nemesis(network, cluster, load, progress, settings.random("faults"));
       Log.info("starting the load");
       load.start();
+      followed = load.followed();
       nemesis.awaitProgress();
       backups.backUpFully();
       // After the full backup, so that only the log has these keys.
@@ -114,6 +124,7 @@ final class AllFeaturesIT {
       runFaults(cluster, backups, nemesis, clients);
 
       Log.info("waiting for the remaining events, the checkpoint and GC");
+      followed.finish(nemesis);
       long afterFaults = shared.txn().timestamp();
       nemesis.awaitProgress();
       nemesis.await("every expected event", progress::missing, List::isEmpty);
@@ -143,6 +154,8 @@ final class AllFeaturesIT {
   private void runFaults(
       SecuredCluster cluster, Backups backups, Nemesis nemesis, Map<Keyspace, CairnClient> clients)
       throws IOException {
+    var breaks = followed.breaks();
+    nemesis.await("the first break is ready", () -> followed, _ -> breaks.ready().isPresent());
     long start = History.now();
     var random = settings.random("restore point");
     long pointFrom = start + (long) (length.toNanos() * 0.8 * random.nextDouble());
@@ -151,10 +164,13 @@ final class AllFeaturesIT {
       var rounds = nemesis.drawRounds();
       for (int i = 0; i < rounds.size(); i++) {
         if (restorePoints.isEmpty() && i == pointRound && History.now() >= pointFrom) {
+          // A break changes the past, so the scan of a restore point must not meet one.
+          nemesis.awaitEnd(breaks);
           long flushedAt = backups.flushLog();
           nemesis.run(rounds.get(i), () -> takeRestorePoint(nemesis, flushedAt, clients));
+          breaks.onRestorePoint(restorePoints.getFirst().ts());
         } else {
-          nemesis.run(rounds.get(i), () -> {});
+          nemesis.runWithBreak(rounds.get(i), breaks);
         }
       }
       // PD may have merged them.
@@ -191,6 +207,8 @@ final class AllFeaturesIT {
     assertThat(cluster.servers().members()).allMatch(member -> member.process().isAlive());
     assertConsistent();
     assertWrongResultsAreRejected(atEnd.get(Keyspace.SHARED), inPast.get(Keyspace.SHARED));
+    followed.assertWrongResultsAreRejected(
+        atEnd.get(Keyspace.FOLLOWED).transactional(), restorePoints.getLast().ts());
   }
 
   /// Restores the backups under `prefix`, and adds the result to the histories.
@@ -207,6 +225,7 @@ final class AllFeaturesIT {
         restored.put(keyspace, data);
       }
     }
+    followed.assertRestored(restored.get(Keyspace.FOLLOWED).transactional(), point.ts());
     return restored;
   }
 

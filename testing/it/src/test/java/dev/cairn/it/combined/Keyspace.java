@@ -5,7 +5,9 @@ import java.util.Locale;
 /// The keyspaces of the test, in the order of their creation.
 enum Keyspace {
   SHARED(1),
-  TENANT(2);
+  TENANT(2),
+  /// See [FollowedLoad].
+  FOLLOWED(3);
 
   private final int id;
 

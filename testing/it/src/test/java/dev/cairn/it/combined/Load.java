@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The clients of all roles, and the threads that run their workloads. Each thread pauses between
@@ -35,6 +36,7 @@ final class Load implements AutoCloseable {
   private final Pacer pacer = new Pacer();
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+  private @Nullable FollowedLoad followed;
   private volatile boolean isStopping;
   private int users;
 
@@ -72,6 +74,9 @@ final class Load implements AutoCloseable {
       var user = user(role, Keyspace.SHARED);
       add(user, PAUSE, new DeniedCalls(user, raw));
     }
+    open(Bank.MAIN, user(Role.PRODUCER, Keyspace.FOLLOWED));
+    add(Role.PRODUCER, Keyspace.FOLLOWED, PAUSE, Bank.MAIN::transfers);
+    followed = new FollowedLoad(cluster, this, progress);
     threads.forEach(Thread::start);
   }
 
@@ -99,7 +104,7 @@ final class Load implements AutoCloseable {
   }
 
   /// A new user on the role's client.
-  private User user(Role role, Keyspace keyspace) {
+  User user(Role role, Keyspace keyspace) {
     var client =
         clients.computeIfAbsent(
             new ClientKey(role, keyspace),
@@ -119,12 +124,21 @@ final class Load implements AutoCloseable {
   }
 
   private void add(User user, Duration pause, Runnable step) {
+    addThread(user, step, stepNanos -> pacer.pauseAfter(stepNanos, pause, user.random()));
+  }
+
+  /// For steps that wait for other things than the servers, and so say nothing about their load.
+  void addUnpaced(User user, Duration pause, Runnable step) {
+    addThread(user, step, _ -> Duration.ofNanos(user.random().nextLong(2 * pause.toNanos())));
+  }
+
+  private void addThread(User user, Runnable step, LongFunction<Duration> pauseAfter) {
     Runnable steps =
         () -> {
           while (!isStopping) {
             long start = History.now();
             attempt(user, step);
-            sleep(pacer.pauseAfter(History.now() - start, pause, user.random()));
+            sleep(pauseAfter.apply(History.now() - start));
           }
         };
     threads.add(
@@ -163,6 +177,11 @@ final class Load implements AutoCloseable {
     }
   }
 
+  /// Null before the start.
+  @Nullable FollowedLoad followed() {
+    return followed;
+  }
+
   GatewayLoad gateway() {
     return gateway;
   }
@@ -184,6 +203,9 @@ final class Load implements AutoCloseable {
     isStopping = true;
     RealCluster.awaiting("the load ends")
         .until(() -> threads.stream().filter(Thread::isAlive).toList(), List::isEmpty);
+    if (followed != null) {
+      followed.close();
+    }
   }
 
   @Override

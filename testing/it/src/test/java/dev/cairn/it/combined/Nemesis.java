@@ -8,6 +8,7 @@ import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.it.cluster.DiskFaults;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.combined.Break.Timing;
 import dev.cairn.it.hosts.HostCluster;
 import dev.cairn.it.hosts.Network;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,9 @@ final class Nemesis {
       List.of(
           SecuredCluster.stored(KeyCodec.raw(Keyspace.SHARED.id()), Registers.RAW + "1/0"),
           SecuredCluster.stored(KeyCodec.txn(Keyspace.SHARED.id()), Bank.MAIN.splitKey()));
+
+  private static final ByteString BREAK_KEY =
+      SecuredCluster.stored(KeyCodec.txn(Keyspace.FOLLOWED.id()), Break.PREFIX);
 
   /// A fault of a store, and one of PD's leader at the same time.
   record Round(Fault store, @Nullable Fault pd) {}
@@ -81,14 +86,68 @@ final class Nemesis {
     return rounds;
   }
 
-  /// Injects the faults, runs `meanwhile` once the cluster has failed over, and repairs them.
+  /// Runs a round, and in it the next break in history if that is ready.
+  void runWithBreak(Round round, Breaks breaks) throws IOException {
+    // PD ends the break of a killed store only after 30 s without a change of its own leader.
+    if (breaks.isOverdue()) {
+      awaitEnd(breaks);
+    }
+    if (breaks.ready().filter(next -> next.timing() == Timing.WITH_FAULT).isEmpty()) {
+      run(round, drawKey(), () -> {}, victim -> breakAfterFailover(breaks, victim));
+      return;
+    }
+    var lead = Duration.ofMillis(random.nextInt(150));
+    Runnable start =
+        () -> {
+          breaks.start(Timing.WITH_FAULT);
+          Load.sleep(lead);
+        };
+    run(round, BREAK_KEY, start, _ -> {});
+  }
+
+  private void breakAfterFailover(Breaks breaks, Member victim) {
+    var next = breaks.ready();
+    if (next.isEmpty()) {
+      return;
+    }
+    if (next.get().kind() != Break.Kind.DELETION) {
+      breaks.start(Timing.AFTER_FAILOVER);
+      Load.sleep(Duration.ofMillis(random.nextInt(1_000)));
+    } else if (!leader(BREAK_KEY).equals(victim)) {
+      // The log backup needs this leader until the deletion is flushed.
+      breaks.start(Timing.AFTER_FAILOVER);
+      awaitEnd(breaks);
+    }
+  }
+
+  /// Waits until no break is running.
+  void awaitEnd(Breaks breaks) {
+    await("the end of a break", () -> breaks, _ -> !breaks.isRunning());
+  }
+
+  /// Runs a round without a break, and `meanwhile` once the cluster has failed over.
   void run(Round round, Runnable meanwhile) throws IOException {
-    var key = BUSY_KEYS.get(random.nextInt(BUSY_KEYS.size()));
-    var store =
-        await("a Region leader", () -> cluster.regionLeader(key), Optional::isPresent)
-            .orElseThrow();
+    run(round, drawKey(), () -> {}, _ -> meanwhile.run());
+  }
+
+  private ByteString drawKey() {
+    return BUSY_KEYS.get(random.nextInt(BUSY_KEYS.size()));
+  }
+
+  private Member leader(ByteString key) {
+    return await("a Region leader", () -> cluster.regionLeader(key), Optional::isPresent)
+        .orElseThrow();
+  }
+
+  /// Injects the faults into the leaders of PD and of `key`, and repairs them.
+  ///
+  /// @param meanwhile gets the faulty store once the cluster has failed over
+  private void run(Round round, ByteString key, Runnable justBefore, Consumer<Member> meanwhile)
+      throws IOException {
+    var store = leader(key);
     var pd = servers.pdLeader();
     Log.info(round + " on " + store.name() + (round.pd() == null ? "" : " and " + pd.name()));
+    justBefore.run();
     inject(round.store(), store);
     if (round.pd() != null) {
       Load.sleep(Duration.ofMillis(random.nextInt(2_000)));
@@ -108,7 +167,7 @@ final class Nemesis {
     Log.info("failed over");
     Load.sleep(Duration.ofMillis(random.nextInt(2_000)));
     awaitProgress();
-    meanwhile.run();
+    meanwhile.accept(store);
 
     Log.info("repairing");
     network.heal();

@@ -10,6 +10,10 @@ enum Role {
   READER("\"read-only\""),
   /// May use only [Keyspace#TENANT].
   TENANT("{ read-write = [" + Keyspace.TENANT.id() + "] }"),
+  /// May use only [Keyspace#FOLLOWED].
+  PRODUCER("{ read-write = [" + Keyspace.FOLLOWED.id() + "] }"),
+  /// May only read [Keyspace#FOLLOWED].
+  WATCHER("{ read-only = [" + Keyspace.FOLLOWED.id() + "] }"),
   /// Has no access to data.
   MONITOR("{}");
 

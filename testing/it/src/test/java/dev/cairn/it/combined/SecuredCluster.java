@@ -1,5 +1,7 @@
 package dev.cairn.it.combined;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import dev.cairn.backup.cluster.LogTaskAdmin;
 import dev.cairn.base.error.CairnException;
@@ -14,9 +16,11 @@ import dev.cairn.it.cluster.Openssl;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.hosts.HostCluster;
 import dev.cairn.it.hosts.Network;
+import dev.cairn.net.placement.BreakClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.tools.transfer.ServiceSafePoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,9 +118,21 @@ final class SecuredCluster implements AutoCloseable {
     var line = new ArrayList<>(List.of(arguments));
     boolean takesDuration = line.contains("flush");
     line.add("--timeout=" + RealCluster.DEADLINE.toSeconds() + (takesDuration ? "s" : ""));
-    line.addAll(List.of("--pd", servers.pdAddresses(), "--ca-path", authorityFile()));
-    line.addAll(List.of("--cert-path", certificate(Role.ADMIN), "--key-path", key(Role.ADMIN)));
+    line.addAll(List.of("--pd", servers.pdAddresses()));
+    line.addAll(adminTlsFlags());
     return Command.cairn(line);
+  }
+
+  List<String> adminTlsFlags() {
+    return List.of(
+        "--ca-path=" + authorityFile(),
+        "--cert-path=" + certificate(Role.ADMIN),
+        "--key-path=" + key(Role.ADMIN));
+  }
+
+  /// The administrator's connection. Do not close it.
+  ClusterConnection admin() {
+    return admin;
   }
 
   /// Tries to split the Regions at the registers and accounts, and returns whether all are split.
@@ -128,6 +144,7 @@ final class SecuredCluster implements AutoCloseable {
     keys.add(stored(txn, Bank.ABANDONED.splitKey()));
     keys.add(stored(txn, Bank.MAIN.splitKey()));
     keys.add(stored(txn, Registers.splitKey(Registers.TRANSACTIONAL)));
+    keys.add(stored(KeyCodec.txn(Keyspace.FOLLOWED.id()), Bank.MAIN.splitKey()));
     try {
       return PdClient.await(admin.pd().splitRegions(keys, SPLIT_RETRIES, false)) == 100;
     } catch (CairnException _) {
@@ -155,8 +172,20 @@ final class SecuredCluster implements AutoCloseable {
     return PdClient.await(admin.pd().gcSafePoint());
   }
 
+  /// Keeps GC from passing `ts`. A `ttl` of zero ends that.
+  void holdGc(long ts, Duration ttl) {
+    ServiceSafePoint.update(admin, null, ByteString.copyFromUtf8("test"), ts, ttl);
+  }
+
+  boolean hasOpenBreak() {
+    return !PdClient.await(new BreakClient(admin.pd()).after(Long.MAX_VALUE)).isEmpty();
+  }
+
+  /// Fails if the task has failed.
   long logCheckpoint() {
-    return new LogTaskAdmin(admin.pd()).task().getCheckpoint();
+    var task = new LogTaskAdmin(admin.pd()).task();
+    assertThat(task.getError()).as("the error of the log backup task").isEmpty();
+    return task.getCheckpoint();
   }
 
   /// Whether GC has deleted records on a store since that store started.

@@ -1,5 +1,7 @@
 package dev.cairn.it.combined;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.KeyValue;
 import dev.cairn.client.KvSnapshot;
@@ -49,17 +51,19 @@ record User(
   static Map<String, String> names(Iterable<KeyValue> pairs) {
     var names = new TreeMap<String, String>();
     for (var pair : pairs) {
-      var name =
-          pair.keyString().contains(LockedCounter.PREFIX)
-                  || pair.keyString().contains(GatewayLoad.PREFIX)
-              ? HexFormat.of().formatHex(pair.value())
-              : pair.keyString().endsWith(FunctionCounter.KEY)
-                  ? pair.valueString()
-                  : Values.name(pair.valueString());
-      if (names.put(pair.keyString(), name) != null) {
+      if (names.put(pair.keyString(), name(pair.keyString(), pair.value())) != null) {
         throw new AssertionError("a scan returned " + pair.keyString() + " twice");
       }
     }
     return names;
+  }
+
+  /// The name of a key's value.
+  static String name(String key, byte[] value) {
+    if (key.contains(LockedCounter.PREFIX) || key.contains(GatewayLoad.PREFIX)) {
+      return HexFormat.of().formatHex(value);
+    }
+    var text = new String(value, UTF_8);
+    return key.endsWith(FunctionCounter.KEY) ? text : Values.name(text);
   }
 }
