@@ -4,7 +4,6 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.Region;
@@ -34,6 +33,7 @@ import java.util.TreeSet;
 public final class InvariantMonitor {
   private final SimulatedCluster cluster;
   private final PdInvariantMonitor pdMonitor;
+  private final ReplicaComparison replicas;
   private final Map<Long, TreeMap<Long, Long>> leaders = new TreeMap<>();
   private final Map<Long, TreeMap<Long, Applied>> applied = new TreeMap<>();
 
@@ -58,6 +58,7 @@ public final class InvariantMonitor {
   InvariantMonitor(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.pdMonitor = new PdInvariantMonitor(cluster);
+    this.replicas = new ReplicaComparison(cluster);
   }
 
   /// Called when PD sends a command.
@@ -187,7 +188,9 @@ public final class InvariantMonitor {
     if (at.equals(ApplyState.NONE)) {
       return;
     }
-    var observed = new Applied(at.term(), digest(node.memory(), state), node.machine().name());
+    var observed =
+        new Applied(
+            at.term(), replicas.digest(node.memory(), state.region()), node.machine().name());
     var known =
         applied.computeIfAbsent(region, _ -> new TreeMap<>()).putIfAbsent(at.index(), observed);
     if (known == null) {
@@ -224,7 +227,7 @@ public final class InvariantMonitor {
           checksums
               .computeIfAbsent(region, _ -> new TreeMap<>())
               .putIfAbsent(checksum.at().index(), checksum);
-      if (known != null && !known.equals(checksum)) {
+      if (known != null && !replicas.agree(region, known, checksum)) {
         cluster.reportViolation(
             "replicas have equal checksums",
             "region %d has %s on %s, %s elsewhere"
@@ -275,21 +278,14 @@ public final class InvariantMonitor {
     for (var peer : region.peers()) {
       var node = cluster.nodeOf(peer.store());
       var store = node == null ? null : node.store();
-      if (store == null || !store.inspection().checksums(region.id()).contains(newest)) {
+      if (store == null
+          || store.inspection().checksums(region.id()).stream()
+              .noneMatch(one -> replicas.agree(region.id(), newest, one))) {
         return false;
       }
     }
     compared.add(region.id());
     return true;
-  }
-
-  private static long digest(MemoryEngine engine, LocalPeerState state) {
-    long digest = state.region().hashCode();
-    var range = DataKeys.encode(state.region().range());
-    for (var family : List.of(ColumnFamily.DEFAULT, ColumnFamily.LOCK, ColumnFamily.WRITE)) {
-      digest = digest * 31 + engine.digest(family, range);
-    }
-    return digest;
   }
 
   /// Without a tombstone, a late message could recreate a peer that has forgotten its votes and its

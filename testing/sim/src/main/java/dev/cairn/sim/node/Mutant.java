@@ -65,7 +65,12 @@ public enum Mutant {
   FEED_ROLLBACK_LOST("a change feed omits a rollback at another transaction's commit ts"),
   LOCK_NOT_GUARDED("a lock holder checks its lease by its own clock only"),
   RECEIPT_LOST("a function call is applied without its receipt"),
-  READS_UNCHECKED("a function call is applied although what it read has changed");
+  READS_UNCHECKED("a function call is applied although what it read has changed"),
+  BREAK_AFTER_EFFECT("a break in history is recorded only after its effect"),
+  BREAK_ENDS_EARLY("a break in history ends before its effect"),
+  BREAKS_FORGOTTEN("a new PD leader forgets the breaks in history"),
+  ABANDONED_BREAK_DROPPED("PD drops a break whose store is silent, instead of ending it"),
+  LOG_IGNORES_BREAKS("the log backup ignores the breaks in history");
 
   private final String description;
   private final boolean needsTransactions;
@@ -88,12 +93,19 @@ public enum Mutant {
   public boolean needsBackup() {
     return this == FLUSH_ANSWERS_EARLY
         || this == CHECKPOINT_AHEAD_OF_DATA
-        || this == NO_INITIAL_SCAN;
+        || this == NO_INITIAL_SCAN
+        || this == LOG_IGNORES_BREAKS;
   }
 
   /// Whether only the feed workload can detect it.
   public boolean needsFeeds() {
-    return this == FEED_VALUE_LOST || this == FEED_RESOLVED_EARLY || this == FEED_ROLLBACK_LOST;
+    return this == FEED_VALUE_LOST
+        || this == FEED_RESOLVED_EARLY
+        || this == FEED_ROLLBACK_LOST
+        || this == BREAK_AFTER_EFFECT
+        || this == BREAK_ENDS_EARLY
+        || this == BREAKS_FORGOTTEN
+        || this == ABANDONED_BREAK_DROPPED;
   }
 
   /// Whether only the saga workload can detect it.

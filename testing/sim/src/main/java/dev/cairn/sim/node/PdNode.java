@@ -1,10 +1,12 @@
 package dev.cairn.sim.node;
 
+import dev.cairn.backup.log.LogTask;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
@@ -252,6 +254,10 @@ public final class PdNode implements RaftEndpoint {
           cluster.hasBackup()
               ? Optional.of(new SimLogTasks(cluster, leaderTerm, env.clock(), oracle))
               : Optional.<SimLogTasks>empty();
+      var breaks =
+          cluster.hasBreaks()
+              ? Optional.of(new PdBreaks(cluster, leaderTerm, env.clock(), oracle))
+              : Optional.<PdBreaks>empty();
       incarnation.etcd =
           SimEtcdService.open(env, leaderTerm, membership, cluster.mutant(), this::onLeaderError);
       var serving = env.loops().open("pd", this::onLeaderError);
@@ -259,7 +265,15 @@ public final class PdNode implements RaftEndpoint {
       int term = Math.toIntExact(leaderTerm.term());
       var services =
           new SimPdServices(
-              term, membership, membershipService, driver, oracle, ids, this::send, logTasks);
+              term,
+              membership,
+              membershipService,
+              driver,
+              oracle,
+              ids,
+              this::send,
+              logTasks,
+              breaks);
       serving.execute(() -> tick(services, serving));
       incarnation.serving = serving;
       incarnation.services = services;
@@ -272,7 +286,18 @@ public final class PdNode implements RaftEndpoint {
       services.oracle().updateBoundIfNeeded();
       services.membershipService().tick();
       services.backup().ifPresent(SimLogTasks::tick);
+      services.history().ifPresent(breaks -> tick(breaks, services));
       var _ = serving.schedule(TICK, () -> tick(services, serving));
+    }
+
+    /// The end of a break needs a timestamp, which fails while the lease has lapsed.
+    private void tick(PdBreaks breaks, SimPdServices services) {
+      var task = services.backup().flatMap(SimLogTasks::task);
+      try {
+        breaks.tick(task.map(LogTask::checkpoint).orElse(Timestamps.MAX));
+      } catch (CairnException e) {
+        onLeaderError(e);
+      }
     }
 
     private void send(List<ScheduleCommand> orders) {

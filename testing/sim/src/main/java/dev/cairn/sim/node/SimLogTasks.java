@@ -16,6 +16,7 @@ import dev.cairn.server.pd.PdLogTaskGateway;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import kvproto.cairnpb.LogTaskInfo;
 import kvproto.cairnpb.StartLogTaskRequest;
 
 /// A PD leader's production state of the log backup task and of GC, for one term. After each change
@@ -28,10 +29,14 @@ public final class SimLogTasks {
 
   private static final String FULL_BACKUP_BARRIER = "full-backup";
 
-  /// The worker retries after any exception, which would hide a bug. The last of these is about a
-  /// store that has not yet heard of a newer checkpoint.
+  /// The worker retries after any exception, which would hide a bug. The third of these is about a
+  /// store that has not yet heard of a newer checkpoint. The workload checks the last.
   private static final List<String> EXPECTED_ERRORS =
-      List.of(UnreliableStorage.INJECTED, "PD does not answer", "the GC safe point has passed");
+      List.of(
+          UnreliableStorage.INJECTED,
+          "PD does not answer",
+          "the GC safe point has passed",
+          "the log cannot continue");
 
   private final SimulatedCluster cluster;
   private final GcStateManager gc;
@@ -83,9 +88,14 @@ public final class SimLogTasks {
     return true;
   }
 
-  /// Pauses or resumes the task. Returns whether that changed it.
+  /// Why the task has failed; empty if it has not.
+  public String error() {
+    return tasks.task().map(LogTaskInfo::getError).orElse("");
+  }
+
+  /// Pauses or resumes the task, unless it has failed. Returns whether that changed it.
   public boolean setPaused(boolean paused) {
-    var task = task().filter(found -> found.paused() != paused);
+    var task = task().filter(found -> found.paused() != paused && error().isEmpty());
     task.map(LogTask::startTs).ifPresent(paused ? tasks::pause : tasks::resume);
     return task.isPresent();
   }

@@ -66,6 +66,11 @@ final class SimPdClient implements PdGateway {
     return response;
   }
 
+  /// Runs `task` where the callbacks for PD's responses run.
+  void execute(Runnable task) {
+    loop.accept(task);
+  }
+
   /// Requests a timestamp; fails if PD does not respond in time.
   CompletableFuture<Long> timestamp() {
     return request(services -> services.oracle().next(1));

@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 /// @param term the leader's Raft term
 /// @param commandSender sends commands to Region leaders
 /// @param backup present in a run with backups
+/// @param history present in a run with breaks in history
 public record SimPdServices(
     int term,
     Membership membership,
@@ -28,12 +29,18 @@ public record SimPdServices(
     TsoAllocator oracle,
     IdAllocator ids,
     Consumer<List<ScheduleCommand>> commandSender,
-    Optional<SimLogTasks> backup) {
+    Optional<SimLogTasks> backup,
+    Optional<PdBreaks> history) {
   private static final String SCATTER_GROUP = "g";
 
   /// Needs a run with backups.
   public SimLogTasks logTasks() {
     return backup.orElseThrow();
+  }
+
+  /// Needs a run with breaks in history.
+  public PdBreaks breaks() {
+    return history.orElseThrow();
   }
 
   /// Handles a Region heartbeat and sends the resulting command, if any.

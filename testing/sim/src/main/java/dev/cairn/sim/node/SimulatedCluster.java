@@ -70,7 +70,9 @@ public final class SimulatedCluster {
   private final double ingestedShare;
   private @Nullable Violation violation;
   private @Nullable SimBackup backup;
+  private @Nullable SimBreaks breaks;
   private GcSafePoints gcSafePoints = GcSafePoints.NONE;
+  private long gcSafePoint;
 
   /// Creates the machines without starting any process.
   public SimulatedCluster(
@@ -274,6 +276,21 @@ public final class SimulatedCluster {
     return Objects.requireNonNull(backup, "backup is not enabled");
   }
 
+  /// Makes PD and the stores record breaks in history. Call it before [#start], and after
+  /// [#enableBackup]: a lost end of a break can fail the log backup, so it is rarer then.
+  public void enableBreaks(SeededRandom breakRandom) {
+    breaks = new SimBreaks(breakRandom, trace, world::now, hasBackup() ? 0.15 : 0.3);
+  }
+
+  boolean hasBreaks() {
+    return breaks != null;
+  }
+
+  /// Needs [#enableBreaks].
+  public SimBreaks breaks() {
+    return Objects.requireNonNull(breaks, "breaks are not enabled");
+  }
+
   /// The node that hosts or hosted this store id, or null. Callable from any fiber.
   public @Nullable StoreNode nodeOf(long store) {
     return byStoreId.get(store);
@@ -461,6 +478,12 @@ public final class SimulatedCluster {
   /// Advances the GC safe point that the stores poll.
   public void advanceGcSafePoint(long safePoint) {
     gcSafePoints = gcSafePoints.merge(GcSafePoints.of(safePoint));
+    gcSafePoint = Math.max(gcSafePoint, safePoint);
+  }
+
+  /// The highest argument of [#advanceGcSafePoint].
+  public long gcSafePoint() {
+    return gcSafePoint;
   }
 
   GcSafePoints gcSafePoints() {

@@ -32,6 +32,7 @@ public final class StoreBackup {
       Store store,
       SimTxnService txn,
       SimPdClient pd,
+      StoreBreaks breaks,
       Consumer<Throwable> onFatal) {
     this.store = store;
     this.process = process;
@@ -43,11 +44,12 @@ public final class StoreBackup {
                 store,
                 txn.concurrencyManager(),
                 RawFormat.V1,
-                new SimLogTaskGateway(pd, backup),
+                new SimLogTaskGateway(pd, backup, breaks.gateway(), mutant),
                 _ -> openStorage(),
                 process.env(),
                 backup::limits,
                 onFatal));
+    breaks.attach(worker);
     this.fullWorker =
         new FullBackupWorker(
             new FullBackupWorker.Dependencies(

@@ -79,6 +79,7 @@ public final class StoreNode implements RaftEndpoint {
     private @Nullable ReplicatedKv kv;
     private @Nullable SimTxnService txnService;
     private @Nullable StoreBackup backup;
+    private @Nullable StoreBreaks breaks;
     private @Nullable FeedWorker feeds;
     private @Nullable FunctionScheduler functions;
 
@@ -197,14 +198,19 @@ public final class StoreNode implements RaftEndpoint {
           new Store.Dependencies(id, env, engine, log, transport, pdClient, this::onFatal);
       var store = new Store(dependencies, cluster.storeConfig(HOME, machine.number(), timers()));
       store.start();
+      if (cluster.hasBreaks()) {
+        started.breaks = new StoreBreaks(cluster, started.process, store, pdClient, this::onFatal);
+      }
       started.log = log;
       started.store = store;
       started.kv = withMutant(store, started.process);
       cluster.trace().event(machine.name(), Kind.SERVES, 0, id, "");
       if (cluster.hasBackup()) {
         serveTxn(service -> {
+          var breaks = Objects.requireNonNull(started.breaks);
           started.backup =
-              new StoreBackup(cluster, started.process, store, service, pdClient, this::onFatal);
+              new StoreBackup(
+                  cluster, started.process, store, service, pdClient, breaks, this::onFatal);
           started.backup.start();
         });
       }
@@ -265,6 +271,11 @@ public final class StoreNode implements RaftEndpoint {
           LOCK_NOT_GUARDED,
           RECEIPT_LOST,
           READS_UNCHECKED,
+          BREAK_AFTER_EFFECT,
+          BREAK_ENDS_EARLY,
+          BREAKS_FORGOTTEN,
+          ABANDONED_BREAK_DROPPED,
+          LOG_IGNORES_BREAKS,
           NO_INITIAL_SCAN ->
           store;
     };
@@ -356,6 +367,7 @@ public final class StoreNode implements RaftEndpoint {
                         0,
                         locks,
                         txn.maxTsLimit(),
+                        Objects.requireNonNull(current.breaks).gateway(),
                         RawFormat.V1,
                         limits,
                         env,
@@ -363,6 +375,12 @@ public final class StoreNode implements RaftEndpoint {
           }
           work.accept(current.feeds);
         });
+  }
+
+  /// Like [#serve], for changes outside transactions. Needs a run with breaks.
+  public boolean serveBreaks(Consumer<StoreBreaks> work) {
+    var breaks = incarnation == null ? null : incarnation.breaks;
+    return breaks != null && serve(_ -> work.accept(breaks));
   }
 
   /// Runs `work` on a new thread of the store, if its backup workers are running.

@@ -84,6 +84,9 @@ public final class Simulation implements AutoCloseable {
         && timerRandom.nextBoolean(MIXED_TIMERS_PROBABILITY)) {
       cluster.mixTimers(timerRandom);
     }
+    if (settings.workload() == WorkloadKind.BACKUP || settings.workload() == WorkloadKind.FEED) {
+      cluster.enableBreaks(random.fork());
+    }
   }
 
   /// Runs a simulation. `listener`, if not null, receives every trace event.

@@ -15,7 +15,11 @@ import dev.cairn.sim.node.SimLogTasks;
 import dev.cairn.sim.node.SimPdServices;
 import dev.cairn.sim.trace.TraceEvent.Kind;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /// Does what the backup commands do in a real cluster. Each method retries until it succeeds.
@@ -60,11 +64,36 @@ final class BackupOperator {
     trace("log backup is stopped");
   }
 
-  /// Waits until the checkpoint in PD has passed the present. An abandoned lock holds it back until
-  /// it has expired and someone reads its key.
+  /// Why the task has failed; empty if it has not.
+  String taskError() {
+    return callPd(pd -> pd.logTasks().error());
+  }
+
+  void awaitEndOfBreaks() {
+    while (!callPd(pd -> pd.breaks().open()).isEmpty()) {
+      pause();
+    }
+  }
+
+  /// The current values of transactional keys.
+  Map<String, Optional<String>> read(Collection<String> keys) {
+    var values = new TreeMap<String, Optional<String>>();
+    while (values.size() < keys.size()) {
+      var snapshot = txnClient.transactions().at(timestamp());
+      for (var key : keys) {
+        SimTxnClient.attempt(() -> snapshot.get(SimTxnClient.bytes(key)))
+            .ifPresent(value -> values.put(key, value.map(ByteString::toStringUtf8)));
+      }
+    }
+    return values;
+  }
+
+  /// Waits until the checkpoint in PD has passed the present, or the task has failed. An abandoned
+  /// lock holds it back until it has expired and someone reads its key.
   void awaitCheckpoint() {
     long now = timestamp();
-    while (callPd(pd -> pd.logTasks().task().map(LogTask::checkpoint)).orElse(0L) < now) {
+    while (callPd(pd -> pd.logTasks().task().map(LogTask::checkpoint)).orElse(0L) < now
+        && taskError().isEmpty()) {
       setPaused(false);
       tryResolveLocks(timestamp());
       pause();

@@ -1,15 +1,20 @@
 package dev.cairn.sim.workload;
 
+import dev.cairn.backup.format.FullManifest;
+import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.backup.restore.RestoreSource;
 import dev.cairn.backup.restore.RestoreWindow;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.base.history.HistoryBreak.Cause;
+import dev.cairn.sim.check.BreakKeyHistory;
 import dev.cairn.sim.check.CommitHistory;
 import dev.cairn.sim.check.RawWriteHistory;
 import dev.cairn.sim.history.RegisterCall;
 import dev.cairn.sim.history.RegisterOutcome;
 import dev.cairn.sim.node.SimBackup;
 import dev.cairn.sim.node.Violation;
+import dev.cairn.sim.trace.TraceEvent.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,22 +22,30 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /// The backup workload. While clients write, it starts a log backup, takes a full backup, and
 /// sometimes pauses the task. At the end it restores to many timestamps, from the final storage and
-/// from earlier states of it, and compares each result with the clients' histories.
+/// from earlier states of it, and compares each result with the clients' histories. If the task has
+/// failed at a break in history, only the timestamps before that break are restored.
 ///
 /// Used by the simulation thread and the fibers of one client process.
 public final class BackupScenario {
   private static final long SECOND = 1_000_000_000L;
   private static final int EARLIER_STATES = 8;
   private static final int RANDOM_TIMESTAMPS = 6;
+  private static final String FINAL_STORAGE = "the final storage";
+  private static final String WINDOW_INVARIANT =
+      "the window ends before a break exactly if the log backup has failed at it";
+  private static final Pattern DELETION_ERROR =
+      Pattern.compile("deleted with its history \\(timestamp (\\d+)\\)");
 
   private final Workload.Client client;
   private final SimBackup backup;
   private final BackupOperator operator;
   private final CommitHistory commits = new CommitHistory();
   private final RawWriteHistory raw = new RawWriteHistory();
+  private final BreakKeyHistory breakKeys = new BreakKeyHistory();
   private boolean clientsDone;
   private boolean done;
   private String step = "starting the task";
@@ -55,6 +68,11 @@ public final class BackupScenario {
 
   Workload newFlushWorkload(Workload.Client caller) {
     return new ForceFlushWorkload(caller, backup, raw);
+  }
+
+  /// It removes keys only after the full backup, since a restore could not undo that otherwise.
+  Workload newBreakWorkload(Workload.Client writer) {
+    return new BreakWorkload(writer, breakKeys, () -> windowStart != 0);
   }
 
   /// GC that goes through PD, whose barriers hold it back.
@@ -106,23 +124,50 @@ public final class BackupScenario {
     step = "taking the full backup";
     var earlier = raw.lastAcknowledged(_ -> true);
     var full = operator.takeFullBackup();
-    windowStart = RestoreWindow.of(full, LogBackupIndex.read(backup.log().storage())).from();
+    windowStart = window(full, backup.log().storage()).from();
     earlier.forEach(write -> write.markBackedUp(windowStart));
     boolean pauses = client.random().nextBoolean(0.3);
     while (!clientsDone) {
       fiber.sleep(client.random().between(SECOND, 4 * SECOND));
       operator.setPaused(pauses && client.random().nextBoolean(0.2));
     }
+    checkAtEnd(full);
+    step = "stopping the task";
+    operator.stopTask();
+    done = true;
+  }
+
+  private void checkAtEnd(FullManifest full) {
     step = "reading the raw keys";
     var finalRaw = readRaw();
+    step = "waiting for the breaks to end";
+    operator.setPaused(false);
+    operator.awaitEndOfBreaks();
+    var imported = readImported();
     step = "waiting for the checkpoint";
     // The first wait makes all raw writes durable; the second passes their stamps.
     operator.awaitCheckpoint();
     operator.awaitCheckpoint();
-    checkRestores(finalRaw);
-    step = "stopping the task";
-    operator.stopTask();
-    done = true;
+    // A request whose client has given up may have changed some meanwhile.
+    imported.entrySet().retainAll(readImported().entrySet());
+    var error = operator.taskError();
+    long windowEnd = windowEnd(full, backup.log().storage(), backup.log().checkpoint());
+    checkRestores(full, windowEnd);
+    var window = window(full, backup.log().storage());
+    if (!error.isEmpty()) {
+      checkFailure(error, window);
+    } else if (window.describeBreak().isPresent()) {
+      checkEndWithoutFailure(window);
+    } else {
+      check(
+          backup.log().storage(),
+          FINAL_STORAGE,
+          windowEnd,
+          restored -> {
+            restored.checkRawEquals(finalRaw);
+            restored.checkBreakKeysEqual(imported);
+          });
+    }
   }
 
   private Map<String, Optional<String>> readRaw() {
@@ -138,7 +183,51 @@ public final class BackupScenario {
     return values;
   }
 
-  private void checkRestores(Map<String, Optional<String>> finalRaw) {
+  private Map<String, Optional<String>> readImported() {
+    var destroyable = client.cluster().breaks().destroyablePrefix();
+    return operator.read(
+        breakKeys.keys().stream().filter(key -> !key.startsWith(destroyable)).toList());
+  }
+
+  private static RestoreWindow window(FullManifest full, ExternalStorage log) {
+    return RestoreWindow.of(full, LogBackupIndex.read(log));
+  }
+
+  /// Only a break may end the window before the checkpoint.
+  private static long windowEnd(FullManifest full, ExternalStorage log, long checkpoint) {
+    return LogEvents.BREAKS.list(log).isEmpty()
+        ? checkpoint
+        : Math.min(checkpoint, window(full, log).to());
+  }
+
+  private void checkFailure(String error, RestoreWindow window) {
+    var cluster = client.cluster();
+    cluster.trace().event(client.machine().name(), Kind.ORDER, 0, 0, "log backup fails: " + error);
+    var named = DELETION_ERROR.matcher(error);
+    if (!named.find() || !(hasDeletionTimedOut() || breakKeys.mayHaveUnloggedDeletion())) {
+      cluster.reportViolation("the log backup fails only at a deletion that it may lack", error);
+    } else if (window.describeBreak().isEmpty() || window.to() >= Long.parseLong(named.group(1))) {
+      cluster.reportViolation(WINDOW_INVARIANT, window + " after " + error);
+    }
+  }
+
+  private boolean hasDeletionTimedOut() {
+    return client.cluster().breaks().changes().stream()
+        .anyMatch(one -> one.info().cause() == Cause.RANGE_DELETION && one.hasTimedOut());
+  }
+
+  /// A store may end the log at a deletion that has timed out, and die before it tells PD. If that
+  /// deletion is then reported after all, the task goes on, and only the storage shows the end.
+  private void checkEndWithoutFailure(RestoreWindow window) {
+    if (!hasDeletionTimedOut()) {
+      client.cluster().reportViolation(WINDOW_INVARIANT, "the task runs, but has " + window);
+    }
+  }
+
+  private void checkRestores(FullManifest full, long windowEnd) {
+    if (windowEnd < windowStart) {
+      return;
+    }
     var log = backup.log();
     var random = client.random();
     // An earlier state is what a disaster at that moment would have left.
@@ -147,20 +236,24 @@ public final class BackupScenario {
     for (int i = 0; i < EARLIER_STATES && !earlier.isEmpty(); i++) {
       var advance = earlier.remove(random.nextInt(earlier.size()));
       var state = "the storage after " + advance.changes() + " changes";
-      check(
-          log.storageAt(advance), state, advance.checkpoint(), restored -> restored.checkRaw(raw));
+      var storage = log.storageAt(advance);
+      long ts = windowEnd(full, storage, advance.checkpoint());
+      if (ts >= windowStart) {
+        check(storage, state, ts, restored -> restored.checkRaw(raw));
+      }
     }
-    var state = "the final storage";
-    for (long ts : timestampsUpTo(log.checkpoint())) {
-      check(log.storage(), state, ts, restored -> restored.checkRaw(raw));
+    for (long ts : timestampsUpTo(windowEnd)) {
+      check(log.storage(), FINAL_STORAGE, ts, restored -> restored.checkRaw(raw));
     }
-    check(log.storage(), state, log.checkpoint(), restored -> restored.checkRawEquals(finalRaw));
   }
 
   /// The start of the window, and timestamps in it: at a commit, just before one, or anywhere.
   private List<Long> timestampsUpTo(long checkpoint) {
     var random = client.random();
-    var inWindow = commits.commitTimestamps().stream().filter(ts -> ts > windowStart).toList();
+    var inWindow =
+        commits.commitTimestamps().stream()
+            .filter(ts -> ts > windowStart && ts <= checkpoint)
+            .toList();
     var timestamps = new ArrayList<>(List.of(windowStart));
     for (int i = 0; i < RANDOM_TIMESTAMPS; i++) {
       timestamps.add(
@@ -174,7 +267,11 @@ public final class BackupScenario {
   private void check(
       ExternalStorage log, String state, long ts, Consumer<RestoreChecker> rawCheck) {
     try (var scratch = backup.newScratchEngine()) {
-      var checker = new RestoreChecker(RestoreSource.point(backup.fullStorage(), log, ts, scratch));
+      var checker =
+          new RestoreChecker(
+              RestoreSource.point(backup.fullStorage(), log, ts, scratch),
+              client.cluster().breaks().prefix());
+      checker.checkBreakKeys(breakKeys);
       checker.checkTransactions(
           commits, TxnBankWorkload.accounts(client.cluster().topology().regions()));
       rawCheck.accept(checker);

@@ -1,15 +1,18 @@
 package dev.cairn.sim.workload;
 
+import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.sim.check.CommitHistory;
 import java.util.List;
 import java.util.Objects;
 
 /// Two watches, of all keys and of a range that begins and ends inside Regions, while transactions
-/// run and GC follows the watches. In the end they must catch up and agree with the writers.
+/// run and GC follows the watches. The breaks in history of a run lie in the first range, and
+/// sometimes in both. In the end the watches must catch up and agree with the writers.
 public final class FeedScenario {
   private final CommitHistory written = new CommitHistory();
   private final Workload.Client client;
   private final List<WatchWorkload> watches;
+  private List<HistoryBreak> openBreaks = List.of();
   private long end = Long.MAX_VALUE;
   private int finished;
 
@@ -52,7 +55,7 @@ public final class FeedScenario {
     return written.commitTimestamps().size();
   }
 
-  /// Call it once the writers have stopped.
+  /// Call it once the writers have stopped. The watches end after all breaks have.
   public void finish() {
     Objects.requireNonNull(client.machine().process())
         .spawn(
@@ -60,7 +63,11 @@ public final class FeedScenario {
             () -> {
               while (end == Long.MAX_VALUE) {
                 client.think();
-                end = new SimTxnCluster(client, false).timestamp().orElse(Long.MAX_VALUE);
+                var open = client.session().callPd(pd -> pd.breaks().open());
+                openBreaks = open.orElse(openBreaks);
+                if (open.isPresent() && openBreaks.isEmpty()) {
+                  end = new SimTxnCluster(client, false).timestamp().orElse(Long.MAX_VALUE);
+                }
               }
             });
   }
@@ -70,6 +77,10 @@ public final class FeedScenario {
   }
 
   public String progress() {
-    return watches.stream().map(WatchWorkload::describe).toList() + ", end " + end;
+    return watches.stream().map(WatchWorkload::describe).toList()
+        + ", end "
+        + end
+        + ", open breaks "
+        + openBreaks;
   }
 }

@@ -6,6 +6,7 @@ import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.restore.RestoreSource;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.sim.check.Anomaly;
+import dev.cairn.sim.check.BreakKeyHistory;
 import dev.cairn.sim.check.CommitHistory;
 import dev.cairn.sim.check.RawWriteHistory;
 import java.util.ArrayList;
@@ -25,16 +26,21 @@ final class RestoreChecker {
   private final long ts;
   private final Map<String, String> versions = new TreeMap<>();
   private final Map<String, String> raw = new TreeMap<>();
+  private final Map<String, String> breakKeys = new TreeMap<>();
+  private final String breakPrefix;
   private final List<String> problems = new ArrayList<>();
 
-  RestoreChecker(RestoreSource source) {
+  /// @param breakPrefix that of the keys that breaks in history change
+  RestoreChecker(RestoreSource source, String breakPrefix) {
+    this.breakPrefix = breakPrefix;
     this.ts = source.timestamp();
     source.parts().forEach(part -> source.read(part, records -> records.forEach(this::add)));
   }
 
   private void add(BackupRecord record) {
     if (record instanceof BackupRecord.Version(var key, _, var value, _) && value != null) {
-      add(versions, StoredKeys.clientKey(key), value);
+      byte[] name = StoredKeys.clientKey(key);
+      add(new String(name, UTF_8).startsWith(breakPrefix) ? breakKeys : versions, name, value);
     } else if (record instanceof BackupRecord.Raw(_, var key, var value) && value != null) {
       add(raw, key.bytes(), value);
     } else {
@@ -58,6 +64,18 @@ final class RestoreChecker {
       problems.add("the balances " + balances + " do not add up to " + TxnBankWorkload.TOTAL);
     }
     compare(others, history.keys(), key -> history.valuesAt(key, ts));
+  }
+
+  void checkBreakKeys(BreakKeyHistory history) {
+    compare(breakKeys, history.keys(), key -> history.valuesAt(key, ts));
+  }
+
+  /// Checks only the keys in `expected`.
+  void checkBreakKeysEqual(Map<String, Optional<String>> expected) {
+    var restored = new TreeMap<>(breakKeys);
+    restored.keySet().retainAll(expected.keySet());
+    compare(
+        restored, expected.keySet(), key -> Set.of(expected.getOrDefault(key, Optional.empty())));
   }
 
   void checkRaw(RawWriteHistory history) {

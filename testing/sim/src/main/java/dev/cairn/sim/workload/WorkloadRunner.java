@@ -1,5 +1,6 @@
 package dev.cairn.sim.workload;
 
+import dev.cairn.sim.check.BreakKeyHistory;
 import dev.cairn.sim.history.RegisterCall;
 import dev.cairn.sim.history.RegisterOperation;
 import dev.cairn.sim.history.RegisterOutcome;
@@ -101,6 +102,7 @@ public final class WorkloadRunner {
     spawn(process, histories.transactional().newBankWorkload(client(first, think)));
     spawn(process, new OverlapWorkload(client(first, think)));
     spawn(process, scenario.newGcWorkload(client(first, think)));
+    spawn(process, new BreakWorkload(client(first, think), new BreakKeyHistory(), () -> true));
   }
 
   /// The watches of a run of [WorkloadKind#FEED].
@@ -150,6 +152,7 @@ public final class WorkloadRunner {
     spawn(process, histories.transactional().newBankWorkload(client(first, think)));
     spawn(process, scenario.newFlushWorkload(client(first, think)));
     spawn(process, scenario.newGcWorkload(client(first, think)));
+    spawn(process, scenario.newBreakWorkload(client(first, think)));
     scenario.start(lengthNanos);
   }
 

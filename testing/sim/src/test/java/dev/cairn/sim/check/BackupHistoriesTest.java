@@ -15,6 +15,31 @@ final class BackupHistoriesTest {
   private final RawWriteHistory raw = new RawWriteHistory();
 
   @Test
+  void anImportedKeyExistsFromItsAcknowledgementUntilItsDeletionBegins() {
+    var history = new BreakKeyHistory();
+    history.beginWrite("k", "v", 10);
+    history.acknowledgeWrite("k", 20);
+    history.beginRemoval("k"::equals, 30);
+    history.acknowledgeRemoval("k"::equals, 40);
+
+    assertThat(history.valuesAt("k", 9)).containsOnly(Optional.empty());
+    assertThat(history.valuesAt("k", 19)).containsOnly(Optional.empty(), Optional.of("v"));
+    assertThat(history.valuesAt("k", 29)).containsOnly(Optional.of("v"));
+    assertThat(history.valuesAt("k", 39)).containsOnly(Optional.empty(), Optional.of("v"));
+    assertThat(history.valuesAt("k", 40)).containsOnly(Optional.empty());
+  }
+
+  @Test
+  void anUndeterminedImportMayFollowALaterDeletion() {
+    var history = new BreakKeyHistory();
+    history.beginWrite("k", "v", 10);
+    history.beginRemoval("k"::equals, 30);
+    history.acknowledgeRemoval("k"::equals, 40);
+
+    assertThat(history.valuesAt("k", 50)).containsOnly(Optional.empty(), Optional.of("v"));
+  }
+
+  @Test
   void aCommitIsVisibleFromItsTimestampOn() {
     commits.addCommitted(20, Map.of("k", ABSENT));
     commits.addCommitted(10, Map.of("k", ONE));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.sim.fault.FaultKind;
 import dev.cairn.sim.workload.WorkloadKind;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,19 @@ final class BackupSimulationTest {
     SimulationAssertions.assertNoViolation(result);
     assertThat(result.stats().transactions()).isPositive();
     assertThat(result.stats().restores()).isGreaterThan(1);
+  }
+
+  @Tag("full")
+  @Test
+  void theLogMeetsEveryKindOfBreak() {
+    SimulationAssertions.assertReached(
+        SimulationSettings.of(105).with(WorkloadKind.BACKUP),
+        60,
+        List.of(
+            "break IMPORT .* ENDED",
+            "break RANGE_DELETION .* ENDED",
+            "break RANGE_DESTRUCTION .* ENDED",
+            "log backup fails: .*deleted with its history.*"));
   }
 
   @Tag("full")

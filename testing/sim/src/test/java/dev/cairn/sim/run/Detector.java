@@ -35,6 +35,8 @@ enum Detector {
   FEED_REPLAY("replaying a feed equals the history"),
   FEED_RESOLVED("no commit arrives below a resolved ts"),
   FEED_SETTLED("a prewrite is settled before a resolved ts passes it"),
+  BREAK_NOTICED("a watch does not pass a break that it has missed"),
+  BREAK_REAL("a watch fails only at a break, and names its cause"),
   LOCK_EXCLUSIVE("lock holders write one at a time, in the order of their tokens"),
   RECEIPT("a repeated call returns its first result"),
 
@@ -105,12 +107,15 @@ enum Detector {
       case UNDETERMINED_AS_STALE -> EnumSet.of(NO_ABORTED_READ);
       case TRANSFER_WAITS_FOR_LEADER -> EnumSet.of(SERVES_DURING_HANG);
       case FLUSH_ANSWERS_EARLY -> EnumSet.of(FLUSHED);
-      case CHECKPOINT_AHEAD_OF_DATA -> EnumSet.of(RESTORED);
+      case CHECKPOINT_AHEAD_OF_DATA, LOG_IGNORES_BREAKS -> EnumSet.of(RESTORED);
       case NO_INITIAL_SCAN -> EnumSet.of(FLUSHED, RESTORED);
       case SAGA_NOT_FENCED, EARLY_CANCEL_FORGOTTEN, SAGA_WITHOUT_BARRIER -> EnumSet.of(SAGA_ATOMIC);
       case FEED_VALUE_LOST -> EnumSet.of(FEED_REPLAY);
       case FEED_RESOLVED_EARLY -> EnumSet.of(FEED_RESOLVED);
       case FEED_ROLLBACK_LOST -> EnumSet.of(FEED_SETTLED);
+      case BREAK_AFTER_EFFECT, BREAKS_FORGOTTEN, ABANDONED_BREAK_DROPPED ->
+          EnumSet.of(BREAK_NOTICED);
+      case BREAK_ENDS_EARLY -> EnumSet.of(BREAK_NOTICED, BREAK_REAL);
       case LOCK_NOT_GUARDED -> EnumSet.of(LOCK_EXCLUSIVE);
       case RECEIPT_LOST -> EnumSet.of(RECEIPT);
       case READS_UNCHECKED -> EnumSet.of(COUNTER);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.sim.workload.WorkloadKind;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -25,6 +26,22 @@ final class FeedSimulationTest {
     var result = run(seed, 30);
     SimulationAssertions.assertNoViolation(result);
     assertThat(result.stats().transactions()).isPositive();
+  }
+
+  @Test
+  void watchesMeetEveryKindOfBreak() {
+    SimulationAssertions.assertReached(
+        SimulationSettings.of(105).with(WorkloadKind.FEED),
+        30,
+        List.of(
+            "a resumed watch fails: .*",
+            "a running watch fails: .*",
+            ".* watch fails: .*deleted with its history.*",
+            ".* watch fails: .*UnsafeDestroyRange.*",
+            ".* watch fails: .*keys were imported.*",
+            "a watch receives the import of .*",
+            "break .* CANCELLED",
+            "break .* TIMED_OUT"));
   }
 
   @Test

@@ -100,6 +100,10 @@ final class MutantsTest {
       case NO_INITIAL_SCAN -> new Bound(20, Set.of(FaultKind.TRANSFER, FaultKind.KILL));
       case SAGA_NOT_FENCED, EARLY_CANCEL_FORGOTTEN, SAGA_WITHOUT_BARRIER -> new Bound(5, Set.of());
       case FEED_VALUE_LOST, FEED_RESOLVED_EARLY, FEED_ROLLBACK_LOST -> new Bound(20, Set.of());
+      case BREAK_AFTER_EFFECT, BREAK_ENDS_EARLY -> new Bound(20, Set.of());
+      case BREAKS_FORGOTTEN -> new Bound(40, Set.of(FaultKind.PD_KILL));
+      case ABANDONED_BREAK_DROPPED -> new Bound(60, Set.of());
+      case LOG_IGNORES_BREAKS -> new Bound(40, Set.of(FaultKind.TRANSFER, FaultKind.KILL));
       case LOCK_NOT_GUARDED, RECEIPT_LOST, READS_UNCHECKED -> new Bound(5, Set.of());
       case ROLLBACK_LOST -> new Bound(30, Set.of(FaultKind.LOSS, FaultKind.PAUSE));
     };
@@ -116,11 +120,14 @@ final class MutantsTest {
           ROLLBACK_LOST,
           READ_WITHOUT_LOCK,
           CONFIRM_BEFORE_READ,
-          UNDETERMINED_AS_STALE ->
+          UNDETERMINED_AS_STALE,
+          FLUSH_ANSWERS_EARLY,
+          FEED_RESOLVED_EARLY,
+          BREAK_AFTER_EFFECT ->
           2;
       case PROMISE_ASSUMED, TSO_RESET, NEVER_WAKES, GUARD_NOT_ASKED, TRANSFER_WAITS_FOR_LEADER -> 3;
-      case INGEST_WITHOUT_FILE -> 5;
-      case LOCKS_LEFT_BEHIND -> 6;
+      case INGEST_WITHOUT_FILE, BREAKS_FORGOTTEN -> 5;
+      case LOCKS_LEFT_BEHIND, ABANDONED_BREAK_DROPPED, LOG_IGNORES_BREAKS -> 6;
       case OWN_TIMEOUT_ONLY, ETCD_WITHOUT_LEASE -> 7;
       default -> 1;
     };
