@@ -126,7 +126,9 @@ public final class BenchPdCommand implements Callable<Integer> {
                   pages.loadNextPage();
                 }
               });
-      printResults(load.stats(seconds), pages == null ? null : pages.report());
+      var stats = load.stats(seconds);
+      printResults(stats, pages == null ? null : pages.report());
+      OperationStats.requireSuccess(stats);
     }
     return Exit.OK;
   }

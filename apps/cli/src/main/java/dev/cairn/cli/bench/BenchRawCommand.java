@@ -188,12 +188,13 @@ public final class BenchRawCommand implements Callable<Integer> {
       if (gets > 0 && !noLoad) {
         load(system, workload);
       }
-      show(
+      var report =
           pace == null
               ? runClosedLoop(system, workload, warmUpTime, measured)
-              : runOpenLoop(system, workload, pace, warmUpTime, measured));
-      long done = puts.total().getTotalCount() + getRecorder.total().getTotalCount();
-      return done == 0 ? Exit.FAILED : Exit.OK;
+              : runOpenLoop(system, workload, pace, warmUpTime, measured);
+      show(report);
+      report.requireSuccess();
+      return Exit.OK;
     }
   }
 
@@ -201,7 +202,7 @@ public final class BenchRawCommand implements Callable<Integer> {
     printProgress("writing " + keys + " keys");
     var clients = new ClosedLoopDriver(system, workload, puts, getRecorder, System.nanoTime());
     long startNanos = System.nanoTime();
-    clients.load(Math.max(callers, 64));
+    clients.load(Math.max(callers, 64), flags.timeout().plus(CONNECT_TIME));
     double took = (System.nanoTime() - startNanos) / 1e9;
     printProgress(
         String.format(

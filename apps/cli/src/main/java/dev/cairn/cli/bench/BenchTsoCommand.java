@@ -97,9 +97,8 @@ public final class BenchTsoCommand implements Callable<Integer> {
         new TsoBenchmark(flags.address(), shape, quiet ? _ -> {} : console::note)
             .run(warmUpTime, measured);
     show(shape, stats);
-    var recorder = stats.recorder();
-    boolean passed = recorder.total().getTotalCount() > 0 && recorder.failureCount() == 0;
-    return passed ? Exit.OK : Exit.FAILED;
+    OperationStats.requireSuccess(List.of(stats));
+    return stats.recorder().failureCount() == 0 ? Exit.OK : Exit.FAILED;
   }
 
   private void show(RequestLayout shape, OperationStats stats) {

@@ -39,8 +39,8 @@ public final class BankBenchmark {
     this.quiet = quiet;
   }
 
-  /// Runs for `time` and writes the results to `report`. Returns whether the total was always right
-  /// and at least one transfer committed.
+  /// Runs for `time` and writes the results to `report`. Returns whether the total was always
+  /// right. Throws [CairnException] if no transfer committed.
   public boolean run(Duration time, Consumer<String> report) throws InterruptedException {
     // The timestamp makes the keys unique to this run.
     var load = new BankWorkload(client, "bench-bank/%d/".formatted(client.now()), accounts, lock);
@@ -54,14 +54,15 @@ public final class BankBenchmark {
                 new OperationStats("transfer", run.transfers, seconds),
                 new OperationStats("sum", run.sums, seconds)))
         .forEach(report);
-    boolean passed =
-        missing == 0 && run.wrongSums.get() == 0 && run.transfers.total().getTotalCount() > 0;
+    boolean passed = missing == 0 && run.wrongSums.get() == 0;
     report.accept(
-        missing == 0 && run.wrongSums.get() == 0
+        passed
             ? "the total balance was always correct"
             : "TOTAL BALANCE WRONG: %d missing at the end, %d earlier checks failed"
                 .formatted(missing, run.wrongSums.get()));
     if (passed) {
+      OperationStats.requireSuccess(
+          List.of(new OperationStats("transfer", run.transfers, seconds)));
       load.deleteAccounts();
     }
     return passed;

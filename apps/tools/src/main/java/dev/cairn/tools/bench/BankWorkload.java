@@ -74,10 +74,14 @@ final class BankWorkload {
   private void commit(Consumer<Transaction> work) {
     var transaction = client.begin();
     work.accept(transaction);
-    if (!(transaction.commit() instanceof CommitOutcome.Committed)) {
-      throw new CairnException(
-          ErrorCode.REQUEST_FAILED,
-          "cannot write the accounts; check the cluster with 'cairn ctl store'");
+    switch (transaction.commit()) {
+      case CommitOutcome.Committed _ -> {}
+      case CommitOutcome.RolledBack(var reason) ->
+          throw new CairnException(
+              ErrorCode.REQUEST_FAILED, "cannot write the accounts: " + reason);
+      case CommitOutcome.Unknown(var reason) ->
+          throw new CairnException(
+              ErrorCode.REQUEST_FAILED, "cannot tell whether the accounts were written: " + reason);
     }
   }
 

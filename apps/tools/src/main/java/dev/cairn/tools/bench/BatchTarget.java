@@ -9,6 +9,7 @@ import dev.cairn.client.internal.transport.StoreTransport;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.Target;
+import dev.cairn.net.placement.PdClient;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +64,7 @@ public final class BatchTarget implements BenchmarkTarget {
   @Override
   public void open() {
     RegionErrorHandler.warmUp();
-    cluster.regions().locate(ByteString.EMPTY).join();
+    var _ = PdClient.await(cluster.regions().locate(ByteString.EMPTY));
   }
 
   @Override

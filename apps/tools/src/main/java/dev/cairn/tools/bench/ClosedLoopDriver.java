@@ -1,7 +1,12 @@
 package dev.cairn.tools.bench;
 
+import dev.cairn.base.config.DurationText;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -32,14 +37,34 @@ public final class ClosedLoopDriver {
     this.values = workload.values(new SplittableRandom(seed));
   }
 
-  /// Writes every key once and waits until all are written.
-  public void load(int callers) throws InterruptedException {
+  /// Writes every key once and waits until all are written. Throws [CairnException] if one is
+  /// refused, or none succeeds for `stallTimeout`.
+  public void load(int callers, Duration stallTimeout) throws InterruptedException {
     var next = new AtomicInteger();
     var running = new CountDownLatch(callers);
     for (int i = 0; i < callers; i++) {
       new Loader(i, next, running).step();
     }
-    running.await();
+    int before = next.get();
+    while (!running.await(stallTimeout.toNanos(), TimeUnit.NANOSECONDS)) {
+      int now = next.get();
+      if (now == before) {
+        stop();
+        throw loadFailure("no put succeeded for " + DurationText.of(stallTimeout));
+      }
+      before = now;
+    }
+    if (stopping) {
+      throw loadFailure("a put failed");
+    }
+  }
+
+  private CairnException loadFailure(String reason) {
+    var causes = puts.failures().keySet();
+    return new CairnException(
+        ErrorCode.REQUEST_FAILED,
+        "cannot load the keys: %s: %s"
+            .formatted(reason, causes.isEmpty() ? "no response" : String.join("; ", causes)));
   }
 
   /// Starts `callers` clients. The latch opens when all have finished after [#stop].
@@ -76,6 +101,10 @@ public final class ClosedLoopDriver {
     }
 
     private void put(int number) {
+      if (stopping) {
+        running.countDown();
+        return;
+      }
       target.put(
           id,
           workload.key(number),
@@ -85,6 +114,9 @@ public final class ClosedLoopDriver {
               step();
             } else {
               puts.failure(error);
+              if (error.startsWith(RegionErrorHandler.REFUSED)) {
+                stop();
+              }
               target.schedule(RETRY_MILLIS, () -> put(number));
             }
           });

@@ -2,13 +2,17 @@ package dev.cairn.tools.bench;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /// The latencies and failures of one kind of operation over `seconds` of measurement.
 public record OperationStats(String name, LatencyRecorder recorder, double seconds) {
+  private static final int CAUSES_MAX = 3;
   private static final String HEADER =
       "      operations     per second  mean µs   p50 µs   p99 µs p99.9 µs    max µs  errors";
 
@@ -26,6 +30,25 @@ public record OperationStats(String name, LatencyRecorder recorder, double secon
       }
     }
     return lines;
+  }
+
+  /// Throws [CairnException] if none of these operations has succeeded.
+  public static void requireSuccess(List<OperationStats> all) {
+    if (all.stream().allMatch(entry -> entry.recorder.total().getTotalCount() == 0)) {
+      var names = all.stream().map(OperationStats::name).collect(Collectors.joining(" or "));
+      var causes =
+          all.stream()
+              .flatMap(entry -> entry.recorder.failures().keySet().stream())
+              .distinct()
+              .limit(CAUSES_MAX)
+              .collect(Collectors.joining("; "));
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "no "
+              + names
+              + " succeeded during the measurement: "
+              + (causes.isEmpty() ? "no response" : causes));
+    }
   }
 
   private String line(int width) {

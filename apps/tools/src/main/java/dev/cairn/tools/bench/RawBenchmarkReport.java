@@ -31,6 +31,11 @@ public record RawBenchmarkReport(
     return lines;
   }
 
+  /// Throws if no operation has succeeded.
+  public void requireSuccess() {
+    OperationStats.requireSuccess(List.of(stats("put", puts), stats("get", gets)));
+  }
+
   private OperationStats stats(String name, LatencyRecorder recorder) {
     return new OperationStats(name, recorder, period.seconds());
   }

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Names Region errors for the report, and updates the Region cache from them.
 final class RegionErrorHandler {
+  /// Starts the name of an error that a retry does not cure.
+  static final String REFUSED = "refused: ";
+
   private RegionErrorHandler() {}
 
   /// Loads the classes that [#errorName] needs. Otherwise the first error would stall all clients
@@ -18,7 +21,7 @@ final class RegionErrorHandler {
 
   static @Nullable String errorName(@Nullable Error regionError, String failure) {
     if (regionError == null) {
-      return failure.isEmpty() ? null : "refused: " + failure;
+      return failure.isEmpty() ? null : REFUSED + failure;
     }
     if (regionError.hasServerIsBusy()) {
       // Most responses of an overloaded store, for which reflection is too slow.

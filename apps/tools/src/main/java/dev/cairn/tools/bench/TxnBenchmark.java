@@ -82,6 +82,9 @@ public final class TxnBenchmark {
         .forEach(report);
     completed.forEach(entry -> printResult(entry.label, entry.result.getAsDouble(), entry.target));
     KeyValueWorkload.clear(client);
+    completed.stream()
+        .flatMap(entry -> entry.sides.stream())
+        .forEach(side -> OperationStats.requireSuccess(List.of(side.stats())));
   }
 
   /// One comparison.

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.RegionRoute;
+import dev.cairn.net.placement.PdClient;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +28,7 @@ public final class UnaryTarget implements BenchmarkTarget {
   @Override
   public void open() {
     RegionErrorHandler.warmUp();
-    cluster.regions().locate(ByteString.EMPTY).join();
+    var _ = PdClient.await(cluster.regions().locate(ByteString.EMPTY));
   }
 
   @Override

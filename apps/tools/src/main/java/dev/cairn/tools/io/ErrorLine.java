@@ -2,6 +2,8 @@ package dev.cairn.tools.io;
 
 import dev.cairn.base.error.CairnException;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /// Formats a failure as one line of text.
@@ -10,6 +12,9 @@ public final class ErrorLine {
 
   /// The message with its causes, except for a [CairnException], whose message is complete.
   public static String of(Throwable thrown) {
+    if (thrown instanceof CompletionException && thrown.getCause() != null) {
+      return of(thrown.getCause());
+    }
     var message = message(thrown);
     if (thrown instanceof CairnException) {
       return message;
@@ -22,14 +27,23 @@ public final class ErrorLine {
       }
       cause = cause.getCause();
     }
-    return thrown instanceof UncheckedIOException || thrown.getMessage() != null
+    return thrown instanceof UncheckedIOException
+            || isInterrupt(thrown)
+            || thrown.getMessage() != null
         ? message
         : message + " (run it again with --debug for the stack trace)";
   }
 
   private static String message(Throwable thrown) {
+    if (isInterrupt(thrown)) {
+      return "interrupted";
+    }
     @Nullable String message = thrown.getMessage();
     return message == null ? thrown.getClass().getSimpleName() : joinLines(message);
+  }
+
+  private static boolean isInterrupt(Throwable thrown) {
+    return thrown instanceof InterruptedException || thrown instanceof ClosedByInterruptException;
   }
 
   /// Joins the lines of `text` with spaces.

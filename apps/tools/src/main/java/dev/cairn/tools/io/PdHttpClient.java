@@ -8,12 +8,18 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.http.HttpConnectTimeoutException;
 import java.util.List;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /// A client of PD's HTTP API.
 public final class PdHttpClient {
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  /// Starts the response of a member that has not passed the request on.
+  private static final String NO_LEADER = "no leader:";
 
   private final List<String> endpoints;
   private final JsonHttpClient http;
@@ -30,8 +36,10 @@ public final class PdHttpClient {
     return send("GET", path, null);
   }
 
-  /// Like [#get], with any method and an optional body.
+  /// Like [#get], with any method and an optional body. If a member may have received a change
+  /// without responding, the error says that the change may have been applied.
   public JsonNode send(String method, String path, @Nullable JsonNode body) {
+    var caveat = "";
     var json = body == null ? null : body.toString();
     var failures = new StringBuilder();
     for (var endpoint : endpoints) {
@@ -49,27 +57,39 @@ public final class PdHttpClient {
               ErrorCode.REQUEST_FAILED,
               address + " rejected the request: " + response.body().strip());
         }
-        // A member without a leader answers in plain text.
-        if (response.statusCode() == 503
-            && method.equals("GET")
-            && !response.body().startsWith("\"")) {
-          throw new IOException(response.body().strip());
+        // A member that has no leader, or gets no response from it, answers in plain text.
+        if (response.statusCode() == 503 && !response.body().startsWith("\"")) {
+          throw new IOException(ErrorLine.joinLines(response.body()));
         }
         var parsed = JSON.readTree(response.body());
         if (response.statusCode() == 200) {
           return parsed;
         }
         throw new CairnException(
-            ErrorCode.REQUEST_FAILED, "PD rejected the request: " + parsed.asText());
+            ErrorCode.REQUEST_FAILED, "PD rejected the request: " + parsed.asText() + caveat);
       } catch (JsonProcessingException e) {
         throw new CairnException(
             ErrorCode.PD_UNREACHABLE, uri + " is not a PD: its response is not JSON", e);
       } catch (IOException failed) {
         failures.append(failures.isEmpty() ? "" : "; ").append(address).append(": ");
         failures.append(failed.getMessage());
+        if (!method.equals("GET") && mayHaveArrived(failed)) {
+          caveat = "; " + address + " did not respond, so the change may have been applied";
+        }
       }
     }
-    throw new CairnException(ErrorCode.PD_UNREACHABLE, "PD is unreachable: " + failures);
+    throw new CairnException(ErrorCode.PD_UNREACHABLE, "PD is unreachable: " + failures + caveat);
+  }
+
+  private static boolean mayHaveArrived(IOException failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof ConnectException
+          || cause instanceof HttpConnectTimeoutException
+          || cause instanceof SSLHandshakeException) {
+        return false;
+      }
+    }
+    return !String.valueOf(failure.getMessage()).startsWith(NO_LEADER);
   }
 
   /// Parses a response body.

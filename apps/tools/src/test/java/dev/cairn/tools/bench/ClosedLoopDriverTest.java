@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,7 @@ final class ClosedLoopDriverTest {
       var callers =
           new ClosedLoopDriver(
               target, new RawWorkloadSpec(1000, 8, 4, 0), puts, new LatencyRecorder(), 1);
-      callers.load(7);
+      callers.load(7, Duration.ofMinutes(1));
       assertThat(target.pairs).hasSize(1000).containsKeys("00000000", "00000999");
       assertThat(puts.failures()).containsOnlyKeys("not_leader");
     }
@@ -91,7 +92,7 @@ final class ClosedLoopDriverTest {
       var puts = new LatencyRecorder();
       var gets = new LatencyRecorder();
       var callers = new ClosedLoopDriver(target, new RawWorkloadSpec(100, 8, 4, 50), puts, gets, 1);
-      callers.load(3);
+      callers.load(3, Duration.ofMinutes(1));
       var left = callers.start(5, 1);
       while (target.operations.get() < 10_000) {
         Thread.onSpinWait();
