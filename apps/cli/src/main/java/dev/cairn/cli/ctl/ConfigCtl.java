@@ -6,6 +6,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.util.concurrent.Callable;
@@ -159,15 +160,26 @@ final class ConfigCtl extends CommandGroup {
             ErrorCode.CONFIG_INVALID,
             "--store must be a store ID or 'all', not '" + selector + "'");
       }
+      if (seconds != null) {
+        throw new CairnException(
+            ErrorCode.CONFIG_INVALID,
+            "--for cannot be combined with --store: a store has no temporary settings");
+      }
+      int exit = Exit.OK;
       var body = NODES.objectNode();
       body.put(setting, value.equals("default") ? null : value);
       for (var entry : flags().stores(selector.equals("all") ? null : Long.valueOf(selector))) {
-        var response = PdHttpClient.parse(entry.post("/config", body));
-        boolean needsRestart = !response.path("after_restart").isEmpty();
-        var result = needsRestart ? "takes effect after a restart" : "done";
-        console().say("store " + entry.id() + ": " + response.path("warning").asText(result));
+        try {
+          var response = PdHttpClient.parse(entry.post("/config", body));
+          boolean needsRestart = !response.path("after_restart").isEmpty();
+          var result = needsRestart ? "takes effect after a restart" : "done";
+          console().say("store " + entry.id() + ": " + response.path("warning").asText(result));
+        } catch (CairnException failure) {
+          console().note("cairn: " + ErrorLine.of(failure));
+          exit = Exit.FAILED;
+        }
       }
-      return Exit.OK;
+      return exit;
     }
 
     @Override

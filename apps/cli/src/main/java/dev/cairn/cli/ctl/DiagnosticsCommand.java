@@ -34,9 +34,11 @@ import picocli.CommandLine.Parameters;
       "Saves PD's state and each server's readiness, metrics, settings and threads in a ZIP file.",
       "",
       "It contains Region bounds, which are keys, but no values and no log files.",
+      "If a server does not answer, the file has the rest, and the command exits with 1.",
       ""
     })
 public final class DiagnosticsCommand implements Callable<Integer> {
+  private static final String READY = "/ready?verbose";
   private static final List<String> PD_ROUTES =
       List.of(
           "/members",
@@ -83,11 +85,10 @@ public final class DiagnosticsCommand implements Callable<Integer> {
         }
       }
       for (var member : members.isEmpty() ? cluster.pd() : members) {
-        addServer(zip, http, member, List.of("/ready?verbose", "/metrics", "/debug/threads"));
+        addServer(zip, http, member, List.of(READY, "/metrics", "/debug/threads"));
       }
       for (var store : stores) {
-        addServer(
-            zip, http, store, List.of("/ready?verbose", "/metrics", "/debug/threads", "/config"));
+        addServer(zip, http, store, List.of(READY, "/metrics", "/debug/threads", "/config"));
       }
       add(zip, "cluster", "/failures", String.join("\n", failures));
     } catch (IOException e) {
@@ -95,6 +96,11 @@ public final class DiagnosticsCommand implements Callable<Integer> {
     }
     failures.forEach(failure -> console.note("warning: " + failure));
     console.say("wrote " + file);
+    if (!failures.isEmpty()) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          file + " is incomplete; it lists the failed requests in cluster/failures.txt");
+    }
     return Exit.OK;
   }
 
@@ -110,7 +116,8 @@ public final class DiagnosticsCommand implements Callable<Integer> {
         failures.add(address + ": " + e.getMessage());
         return;
       }
-      if (response.statusCode() != 200) {
+      // A server that is not ready has still answered.
+      if (response.statusCode() != 200 && !(route.equals(READY) && response.statusCode() == 503)) {
         failures.add(address + route + ": status " + response.statusCode());
       }
       add(zip, address.toString(), route, response.body());

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -149,7 +150,7 @@ final class MemberCtl implements Callable<Integer> {
       name = "leader",
       mixinStandardHelpOptions = true,
       description = {
-        "Shows or changes the PD leader.",
+        "Shows the PD leader, or changes it and waits up to --timeout for the new one.",
         "",
         "'resign' lets PD choose the next leader; 'transfer' names it. A member with a higher"
             + " priority takes the leadership back after 30 seconds.",
@@ -196,14 +197,34 @@ final class MemberCtl implements Callable<Integer> {
         return Exit.OK;
       }
       if (action.equals("resign") && transferee == null) {
-        return printResponse(console, flags, http.send("POST", "/leader/resign", null));
+        var before = leaderName(http);
+        return changeLeader(http, "/leader/resign", name -> !name.equals(before));
       }
       if (action.equals("transfer") && transferee != null) {
-        var path = "/leader/transfer/" + urlEncode(transferee);
-        return printResponse(console, flags, http.send("POST", path, null));
+        return changeLeader(http, "/leader/transfer/" + urlEncode(transferee), transferee::equals);
       }
       throw new ParameterException(
           spec.commandLine(), "expected one of: leader show, leader resign, leader transfer NAME");
+    }
+
+    private int changeLeader(PdHttpClient http, String path, Predicate<String> isWanted) {
+      var response = http.send("POST", path, null);
+      Confirmation.await(
+          "the change of its leader",
+          flags.cluster().timeout(),
+          () -> {
+            var name = leaderName(http);
+            if (name.isEmpty() || !isWanted.test(name)) {
+              return name.isEmpty() ? "PD has no leader" : "the leader is " + name;
+            }
+            console.note(name + " is the PD leader");
+            return "";
+          });
+      return printResponse(console, flags, response);
+    }
+
+    private static String leaderName(PdHttpClient http) {
+      return http.get("/leader").path("name").asText();
     }
   }
 

@@ -134,7 +134,12 @@ final class OperatorCtl extends CommandGroup {
       for (int i = 0; i < ids.size(); i++) {
         body.put(fields.get(i), ids.get(i));
       }
-      return pd.send("POST", PATH, body);
+      var response = pd.send("POST", PATH, body);
+      console()
+          .note(
+              "the change is only requested and can still fail; follow it with 'cairn ctl operator list' and 'cairn ctl region %d'"
+                  .formatted(ids.getFirst()));
+      return response;
     }
   }
 

@@ -201,7 +201,7 @@ final class RuleCtl implements Runnable {
 
     @Override
     public Integer call() {
-      var path = "/config/rule/" + group + "/" + name;
+      var path = "/config/rule/" + MemberCtl.urlEncode(group) + "/" + MemberCtl.urlEncode(name);
       var _ = flags.http().get(path);
       console.say(flags.http().send("DELETE", path, null).asText());
       return Exit.OK;

@@ -108,7 +108,10 @@ final class SchedulerCtl extends CommandGroup {
       var table = new TextTable("SCHEDULER", "STATE", "SETTINGS");
       for (var entry : response) {
         var name = entry.asText();
-        var settings = flags.json() ? "" : http.get("/scheduler-config/" + name).toString();
+        var settings =
+            flags.json()
+                ? ""
+                : http.get("/scheduler-config/" + MemberCtl.urlEncode(name)).toString();
         table.row(name, paused.contains(name) ? "paused" : "on", settings);
       }
       return flags.show(console, response, table);
@@ -127,6 +130,10 @@ final class SchedulerCtl extends CommandGroup {
 
     String name() {
       return name;
+    }
+
+    String encodedName() {
+      return MemberCtl.urlEncode(name);
     }
   }
 
@@ -202,7 +209,7 @@ final class SchedulerCtl extends CommandGroup {
     @Override
     JsonNode send(PdHttpClient pd) {
       var body = NODES.objectNode().put(setting, value);
-      return pd.send("POST", "/scheduler-config/" + name() + "/config", body);
+      return pd.send("POST", "/scheduler-config/" + encodedName() + "/config", body);
     }
   }
 
@@ -222,7 +229,8 @@ final class SchedulerCtl extends CommandGroup {
 
     @Override
     JsonNode send(PdHttpClient pd) {
-      return pd.send("DELETE", PATH + "/" + name() + (store == null ? "" : "-" + store), null);
+      return pd.send(
+          "DELETE", PATH + "/" + encodedName() + (store == null ? "" : "-" + store), null);
     }
   }
 
@@ -244,7 +252,7 @@ final class SchedulerCtl extends CommandGroup {
 
     @Override
     JsonNode send(PdHttpClient pd) {
-      return pd.send("POST", PATH + "/" + name(), NODES.objectNode().put("delay", seconds));
+      return pd.send("POST", PATH + "/" + encodedName(), NODES.objectNode().put("delay", seconds));
     }
   }
 }

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.bytes.RegionBounds;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
@@ -120,9 +122,11 @@ final class SplitCtl implements Callable<Integer> {
     warnIfUndecodable(splitKeys);
     int done = 0;
     try (var cluster = flags.cluster().connect(1)) {
+      // After this, a timeout is more likely the fault of a Region than of PD.
+      var _ = PdClient.await(cluster.pd().clusterId());
       for (int offset = 0; offset < splitKeys.size(); offset += BATCH_KEYS) {
         var batch = splitKeys.subList(offset, Math.min(splitKeys.size(), offset + BATCH_KEYS));
-        long percent = PdClient.await(cluster.pd().splitRegions(batch, RETRIES, scatter));
+        long percent = split(cluster.pd(), batch, done);
         if (percent < 100) {
           console.note(
               "split at %,d of %,d keys, then PD completed only %d %% of the next %d; run 'cairn ctl region --check', then repeat this command"
@@ -136,7 +140,23 @@ final class SplitCtl implements Callable<Integer> {
       }
     }
     console.say("Regions are split at %,d keys".formatted(done));
+    if (scatter) {
+      console.note("scattering is only requested; follow it with 'cairn ctl operator list'");
+    }
     return Exit.OK;
+  }
+
+  private long split(PdClient pd, List<ByteString> batch, int done) {
+    try {
+      return PdClient.await(pd.splitRegions(batch, RETRIES, scatter));
+    } catch (CairnException e) {
+      if (e.code() == ErrorCode.PD_UNREACHABLE) {
+        console.note(
+            "split at %,d keys; the next %d are not confirmed. PD responds only once their Regions have split, so check them with 'cairn ctl region --check'"
+                .formatted(done, batch.size()));
+      }
+      throw e;
+    }
   }
 
   private static boolean isUndecodable(ByteString key) {

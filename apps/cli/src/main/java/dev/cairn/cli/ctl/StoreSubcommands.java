@@ -2,6 +2,8 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.PdHttpClient;
@@ -320,7 +322,10 @@ final class StoreSubcommands {
       }
       int equals = store.indexOf('=');
       if (equals > 0) {
-        body.putObject("labels").put(store.substring(0, equals), store.substring(equals + 1));
+        var key = store.substring(0, equals);
+        var value = store.substring(equals + 1);
+        requireStoreWithLabel(pd, key, value);
+        body.putObject("labels").put(key, value);
       } else if (!store.equals("all") && !store.matches("\\d+")) {
         throw new ParameterException(
             spec.commandLine(),
@@ -328,6 +333,17 @@ final class StoreSubcommands {
       }
       var path = store.matches("\\d+") ? "/store/" + store + "/limit" : "/stores/limit";
       pd.send("POST", path + (seconds == null ? "" : "?ttlSecond=" + seconds), body);
+    }
+
+    /// PD reports success also if the label matches no store.
+    private static void requireStoreWithLabel(PdHttpClient pd, String key, String value) {
+      var label = NODES.objectNode().put("key", key).put("value", value);
+      if (pd.get("/stores").findValues("labels").stream()
+          .flatMap(JsonNode::valueStream)
+          .noneMatch(label::equals)) {
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED, "no store has the label " + key + "=" + value);
+      }
     }
 
     private static TextTable table(JsonNode limits) {

@@ -4,11 +4,14 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.TextTable;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,7 @@ final class TopCtl implements Callable<Integer> {
   private static final int PERCENT = 100;
 
   private final Console console;
+  private final Set<String> failures = new LinkedHashSet<>();
 
   @Mixin private final CtlFlags flags = new CtlFlags();
 
@@ -47,7 +51,8 @@ final class TopCtl implements Callable<Integer> {
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "Exit after this many refreshes. Default: run until Ctrl-C.")
+      description =
+          "Exit after this many refreshes, with 1 if the last one lacks a store. Default: run until Ctrl-C.")
   private int rounds = Integer.MAX_VALUE;
 
   TopCtl(Console console) {
@@ -62,16 +67,20 @@ final class TopCtl implements Callable<Integer> {
     }
     boolean clearsScreen = rounds > 1 && Console.isTerminal();
     var before = scrapes();
+    boolean isComplete = true;
     for (int round = 0; round < rounds; round++) {
       pause();
       var now = scrapes();
+      isComplete = !before.containsValue(null) && !now.containsValue(null);
       var lines = new ArrayList<>(stores(before, now).lines());
       lines.add("");
       lines.addAll(requests(before, now).lines());
       console.say((clearsScreen ? CLEAR : "") + String.join("\n", lines) + "\n");
+      failures.forEach(failure -> console.note("cairn: " + failure));
+      failures.clear();
       before = now;
     }
-    return Exit.OK;
+    return isComplete ? Exit.OK : Exit.FAILED;
   }
 
   private void pause() {
@@ -91,6 +100,7 @@ final class TopCtl implements Callable<Integer> {
         found.put(store.id(), MetricsScrape.parse(System.nanoTime(), store.get("/metrics")));
       } catch (CairnException unreachable) {
         found.put(store.id(), null);
+        failures.add(ErrorLine.of(unreachable));
       }
     }
     return found;

@@ -23,7 +23,7 @@ import picocli.CommandLine.ParentCommand;
     name = "transfer-region-leader",
     mixinStandardHelpOptions = true,
     description = {
-      "Transfers a Region's leader to another store.",
+      "Transfers a Region's leader to another store, and waits up to --timeout until it leads.",
       "",
       "The transfer goes through PD, so --pd must be set correctly. With --host before the"
           + " command name, it happens only if that store is the current leader.",
@@ -57,12 +57,29 @@ final class TransferCtl implements Callable<Integer> {
     }
     var operator = JsonNodeFactory.instance.objectNode().put("name", "transfer-leader");
     operator.put("region_id", region).put("to_store_id", target);
-    console.say(http.send("POST", "/operators", operator).asText());
+    var response = http.send("POST", "/operators", operator);
+    Confirmation.await(
+        "the transfer",
+        flags.cluster().timeout(),
+        () -> {
+          long leader = leader(http);
+          return leader == target
+              ? ""
+              : "the leader of Region %d is %s"
+                  .formatted(region, leader == 0 ? "unknown" : "store " + leader);
+        });
+    console.say(response.asText());
+    console.note("store %d leads Region %d".formatted(target, region));
     return Exit.OK;
   }
 
+  /// The store that leads the Region; 0 if PD knows none.
+  private long leader(PdHttpClient http) {
+    return http.get("/region/id/" + region).path("leader").path("store_id").asLong();
+  }
+
   private void checkHostIsLeader(PdHttpClient http) {
-    var leader = http.get("/region/id/" + region).path("leader").path("store_id").asLong();
+    long leader = leader(http);
     if (leader == 0) {
       throw failure("PD has no known leader for Region " + region);
     }

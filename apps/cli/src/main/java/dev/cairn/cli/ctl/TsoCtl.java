@@ -60,6 +60,8 @@ final class TsoCtl implements Callable<Integer> {
 
   private long fetchTimestamp() {
     try (var cluster = flags.cluster().connect(1)) {
+      // A denial fails here; the request for a timestamp would retry until the timeout.
+      var _ = PdClient.await(cluster.pd().clusterId());
       return PdClient.await(cluster.pd().timestamp());
     }
   }

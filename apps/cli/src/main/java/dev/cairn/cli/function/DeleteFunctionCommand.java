@@ -36,6 +36,7 @@ final class DeleteFunctionCommand implements Callable<Integer> {
       }
     }
     console.say(name + " is deleted.");
+    console.note("a store may still run it until its next contact with PD");
     return Exit.OK;
   }
 }

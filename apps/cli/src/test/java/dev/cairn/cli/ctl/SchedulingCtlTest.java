@@ -102,6 +102,28 @@ final class SchedulingCtlTest {
   }
 
   @Test
+  void aSchedulerNameIsNotReadAsAUrl() {
+    var _ = ctl(Exit.FAILED, "scheduler", "remove", "balance-leader-scheduler?");
+    assertThat(ctl(Exit.OK, "scheduler", "list")).contains("balance-leader-scheduler");
+  }
+
+  @Test
+  void aStoreSettingCannotBeTemporary() {
+    assertThat(
+            ctl(
+                Exit.FAILED,
+                "config",
+                "set",
+                "--store",
+                "all",
+                "log.level",
+                "debug",
+                "--for",
+                "60"))
+        .contains("--for cannot be combined with --store");
+  }
+
+  @Test
   void leaderTransferAcceptsUpstreamSyntax() {
     assertThat(ctl(Exit.FAILED, "transfer-region-leader", "2", "1")).contains("region 2 not found");
     assertThat(ctl(Exit.FAILED, "--host", "h1:20160", "transfer-region-leader", "2", "1"))

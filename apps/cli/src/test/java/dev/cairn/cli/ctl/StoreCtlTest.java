@@ -149,6 +149,8 @@ final class StoreCtlTest {
         .contains("must be one of add-peer, remove-peer");
     assertThat(store(Exit.USAGE, "limit", "every", "5"))
         .contains("not a store ID, 'all', or a label");
+    assertThat(store(Exit.FAILED, "limit", "zone=b", "7"))
+        .contains("no store has the label zone=b");
     assertThat(store(Exit.OK, "limit", "zone=a", "7").lines().toList().getLast())
         .isEqualTo("4      7             7");
     assertThat(store(Exit.OK, "limit", "4", "9", "--for", "600").lines().toList().getLast())
