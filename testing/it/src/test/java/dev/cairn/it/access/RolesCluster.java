@@ -51,7 +51,7 @@ import org.tikv.common.TiSession;
 
 /// Two PD members and an API V2 store with roles, and connections to them under each name. The
 /// keyspaces `one` and `two` have the ids 1 and 2.
-final class RolesCluster implements AutoCloseable {
+public final class RolesCluster implements AutoCloseable {
   /// Stands for a caller without a certificate.
   static final String ANONYMOUS = "";
 
@@ -89,7 +89,7 @@ final class RolesCluster implements AutoCloseable {
   private final Map<String, ChannelPool> channels = new HashMap<>();
   private final Map<String, Http> httpClients = new HashMap<>();
 
-  RolesCluster(Path home) throws IOException {
+  public RolesCluster(Path home) throws IOException {
     this.home = home;
     var openssl = new Openssl(home);
     for (var name :
@@ -186,7 +186,7 @@ final class RolesCluster implements AutoCloseable {
         });
   }
 
-  String file(String name) {
+  public String file(String name) {
     return home.resolve(name).toString();
   }
 
@@ -196,7 +196,7 @@ final class RolesCluster implements AutoCloseable {
         : new TlsConfig(file("ca.pem"), file(name + ".pem"), file(name + ".key"), List.of());
   }
 
-  PdServer leader() {
+  public PdServer leader() {
     return RealCluster.awaiting("a PD leader")
         .until(() -> pds.stream().filter(PdServer::leads).findAny(), Optional::isPresent)
         .orElseThrow();

@@ -2,6 +2,7 @@ package dev.cairn.it.cluster;
 
 import com.google.common.base.Throwables;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.cli.log.LogLevelRoute;
 import dev.cairn.cli.server.ServerCommandLines;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.pd.PdServer;
@@ -82,7 +83,9 @@ final class InProcessServer extends Process {
   }
 
   private void runPd(List<String> flags) {
-    try (var pd = PdServer.start(SystemEnv.create(), ServerCommandLines.pd(flags))) {
+    try (var pd =
+        PdServer.start(
+            SystemEnv.create(), ServerCommandLines.pd(flags), List.of(LogLevelRoute.of(false)))) {
       var _ = pd.failure().whenComplete((_, cause) -> stop.completeExceptionally(cause));
       awaitStop();
     }
