@@ -126,8 +126,14 @@ public final class LogTaskStarter {
     } while (!allDone);
     throw new CairnException(
         ErrorCode.REQUEST_FAILED,
-        "cannot start the log backup: no store responds at "
-            + stores.stream().map(Store::getAddress).toList());
+        "cannot start the log backup: the calls to the stores at %s failed: %s"
+            .formatted(
+                stores.stream().map(Store::getAddress).toList(),
+                calls.stream()
+                    .filter(call -> call.state() == Future.State.FAILED)
+                    .map(call -> String.valueOf(call.exceptionNow().getMessage()))
+                    .distinct()
+                    .toList()));
   }
 
   private void create(StartLogTaskRequest request) {

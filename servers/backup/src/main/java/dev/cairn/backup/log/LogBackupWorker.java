@@ -8,6 +8,7 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.engine.replicated.Region;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.store.Store;
 import java.time.Duration;
@@ -328,6 +329,14 @@ public final class LogBackupWorker implements AutoCloseable {
   /// not block.
   public void onFlush(Consumer<List<RegionCheckpoint>> listener) {
     flushListener = listener;
+  }
+
+  /// Runs one of two actions on the loop, depending on whether the Region's changes are buffered.
+  void checkSubscribed(Region region, Runnable ifSubscribed, Runnable otherwise) {
+    loop.execute(() -> {
+      var running = session;
+      (running != null && running.isSubscribed(region) ? ifSubscribed : otherwise).run();
+    });
   }
 
   /// The start ts of the running task, or 0.

@@ -180,6 +180,10 @@ final class LogSession implements Subscriptions.Scanner {
         : "";
   }
 
+  boolean isSubscribed(Region region) {
+    return subscriptions.isReady(region);
+  }
+
   FlushWaiters waiters() {
     return waiters;
   }

@@ -152,8 +152,7 @@ public final class RangeDeletionGuard implements ReplicatedKv {
     var watch = attached.deletions().watch(range);
     kv.deleteRange(
         range,
-        context,
-        command,
+        done -> writeIfSubscribed(attached, context, command, done),
         (error, open) -> {
           if (error != null && !(error instanceof RegionError.Undetermined)) {
             watch.close();
@@ -178,6 +177,29 @@ public final class RangeDeletionGuard implements ReplicatedKv {
                       listener.accept(new WriteOutcome.Refused(error == null ? NOT_LOGGED : error));
                     }
                   });
+        });
+  }
+
+  /// The Region may have split, merged or come to this store since the first flush. The log would
+  /// miss a deletion in it, which would end the task.
+  private void writeIfSubscribed(
+      LogBackupWorker attached,
+      RegionContext context,
+      WriteCommand command,
+      WriteListener listener) {
+    kv.read(
+        context,
+        outcome -> {
+          switch (outcome) {
+            case ReadOutcome.Refused(var error) -> listener.accept(new WriteOutcome.Refused(error));
+            case ReadOutcome.Granted(var view) ->
+                attached.checkSubscribed(
+                    view.region(),
+                    () -> kv.kv().write(context, command, listener),
+                    () ->
+                        listener.accept(
+                            new WriteOutcome.Refused(busy("its Region is being scanned"))));
+          }
         });
   }
 

@@ -181,6 +181,12 @@ final class Subscriptions {
     return scanning.values().stream().mapToLong(Subscription::bufferedBytes).sum();
   }
 
+  /// Whether the Region's scan has finished, and every change since is buffered.
+  boolean isReady(Region region) {
+    var subscription = ready.get(region.id());
+    return subscription != null && subscription.isComplete(region);
+  }
+
   List<Subscription> ready() {
     return List.copyOf(ready.values());
   }

@@ -56,14 +56,11 @@ public record BreakRecordingKv(ReplicatedKv kv, BreakRecorder recorder, PairClas
     }
   }
 
-  /// Writes a deletion of the versions in `range`, and leaves it to `listener` to end its break.
+  /// Runs a `write` to [#kv] that deletes the versions in `range`, and leaves it to `listener` to
+  /// end its break.
   public void deleteRange(
-      KeyRange range,
-      RegionContext context,
-      WriteCommand command,
-      BreakRecorder.Listener listener) {
-    recorder.run(
-        Cause.RANGE_DELETION, range, 0, change(done -> kv.write(context, command, done)), listener);
+      KeyRange range, Consumer<WriteListener> write, BreakRecorder.Listener listener) {
+    recorder.run(Cause.RANGE_DELETION, range, 0, change(write), listener);
   }
 
   private void run(Extent extent, Consumer<WriteListener> write, WriteListener listener) {

@@ -161,8 +161,7 @@ final class ExitCodeIT {
       var sweep = new Sweep(DENIED).failing(reports, row -> runInKeyspace(stranger, row));
       // A viewer passes the reads that precede a change, and some of those end the command.
       var viewerSweep =
-          new Sweep(
-                  DENIED + "|no log backup task|no store has the label|not found|no store responds")
+          new Sweep(DENIED + "|no log backup task|no store has the label|not found")
               .failing(changes, row -> runInKeyspace(viewer, row));
       sweep.assertNoViolation();
       viewerSweep.assertNoViolation();

@@ -68,6 +68,7 @@ final class LogBackupBreakTest {
   @AfterEach
   void stop() {
     backup.gate.complete(null);
+    backup.scanGate.complete(null);
     backup.worker.close();
     loop.close();
     cluster.close();
@@ -161,6 +162,23 @@ final class LogBackupBreakTest {
 
     until(() -> !flush().success() && backup.task.orElseThrow().paused());
     assertThat(LogEvents.BREAKS.list(backup)).hasSize(1);
+  }
+
+  @Test
+  void aDeletionIsRefusedIfItsRegionHasLostItsSubscriptionSinceTheFirstFlush() {
+    flushed();
+    backup.limits = new LogBackupLimits(1_000, Duration.ofSeconds(5), true);
+    backup.scanGate = new CompletableFuture<>();
+    backup.duringOpen = () -> cluster.put(1, "large", "x".repeat(2_000));
+
+    assertThat(deleteVersions().join().toString()).contains("ServerBusy", "being scanned");
+
+    backup.duringOpen = () -> {};
+    backup.limits = new LogBackupLimits(1 << 20, Duration.ofMinutes(1), true);
+    backup.scanGate.complete(null);
+    assertThat(deleteVersions().join()).isEqualTo(WriteOutcome.Applied.INSTANCE);
+    long afterDeletion = backup.tso.get();
+    assertThat(flushed()).isGreaterThan(afterDeletion);
   }
 
   @Test

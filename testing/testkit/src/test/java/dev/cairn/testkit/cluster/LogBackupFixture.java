@@ -51,6 +51,7 @@ final class LogBackupFixture implements LogTaskGateway, BreakGateway, ExternalSt
   volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
   volatile CompletableFuture<Void> scanGate = CompletableFuture.completedFuture(null);
   volatile Runnable duringScan = () -> {};
+  volatile Runnable duringOpen = () -> {};
   volatile boolean storageFails;
   volatile boolean tsoFails;
   volatile boolean listFails;
@@ -120,7 +121,10 @@ final class LogBackupFixture implements LogTaskGateway, BreakGateway, ExternalSt
   @Override
   public CompletableFuture<?> report(HistoryBreak change, Stage stage) {
     switch (stage) {
-      case OPEN -> breaks.putIfAbsent(change.id(), change);
+      case OPEN -> {
+        breaks.putIfAbsent(change.id(), change);
+        duringOpen.run();
+      }
       case ENDED ->
           breaks.put(
               change.id(), change.endedAt(tso.incrementAndGet(), HistoryBreak.Ending.REPORTED));
