@@ -51,7 +51,7 @@ public final class StandbyStatus {
         + state.describe()
         + ", lag "
         + (beat == null ? "unknown" : seconds(lagMillis(beat)))
-        + (beat == null || beat.hasFailed() || beat.obstacle().isEmpty()
+        + (beat == null || beat.hasFailed() || beat.obstacle().isEmpty() || state.gap() != null
             ? ""
             : "; waiting: " + beat.obstacle());
   }
