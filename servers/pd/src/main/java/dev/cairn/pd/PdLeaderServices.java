@@ -282,9 +282,7 @@ final class PdLeaderServices implements LeadershipListener {
     extraServices.add(new ClusterTimeService(components, threads, dependencies.onFatal()));
     extraServices.add(openLogTaskService(logTasks, driver, threads));
     var breaks = new BreakStore(meta, env.clock(), () -> oracle.next(1));
-    extraServices.add(
-        new HistoryService(
-            breaks, meta::hasLease, membership.clusterId(), threads, dependencies.onFatal()));
+    extraServices.add(openHistoryService(breaks, meta, threads));
     extraServices.add(
         new KeyspaceService(
             keyspaces, service, components, threads, jobLoop, dependencies.onFatal()));
@@ -341,6 +339,12 @@ final class PdLeaderServices implements LeadershipListener {
     var verifier = dependencies.probes().storeVerifier(driver);
     return new LogBackupTaskService(
         tasks, verifier, dependencies.membership().clusterId(), threads, dependencies.onFatal());
+  }
+
+  private HistoryService openHistoryService(
+      BreakStore breaks, FencedMetaStore meta, PdService.Threads threads) {
+    long clusterId = dependencies.membership().clusterId();
+    return new HistoryService(breaks, meta::hasLease, clusterId, threads, dependencies.onFatal());
   }
 
   private void scheduleStatistics(Loop timer, GroupUsage usage, HttpApi http) {

@@ -57,8 +57,8 @@ public final class CutOver {
     var state = Standby.copiedState(snapshot);
     var beat = state.heartbeat();
     long estimate = beat == null ? state.checkpoint() : beat.primaryNow(snapshot.timestamp());
-    var last = finish(state, estimate + MARGIN, _ -> {});
     var warnings = new ArrayList<String>();
+    var last = finish(state, estimate + MARGIN, _ -> {}, warnings::add);
     if (beat == null && !sharesTimestamps(state)) {
       warnings.add(
           "a replicator of release 0.3 does not record the primary's time, so new timestamps are only known to exceed those in the standby's data");
@@ -79,7 +79,10 @@ public final class CutOver {
   /// @param primaryNow a timestamp that all new ones of the standby must exceed
   /// @param check throws if the last state must not be cut over
   ReplicationState finish(
-      ReplicationState state, long primaryNow, Consumer<ReplicationState> check) {
+      ReplicationState state,
+      long primaryNow,
+      Consumer<ReplicationState> check,
+      Consumer<String> warnings) {
     boolean advances = !sharesTimestamps(state);
     if (advances) {
       advancePast(primaryNow, "the standby was not cut over");
@@ -92,8 +95,8 @@ public final class CutOver {
           last.checkpoint(),
           "the standby was cut over, but must get no clients before its timestamps have passed that");
     }
-    reports.accept(
-        "cairn: start the primary's watches again with a snapshot. The standby cannot recognise the primary's plain timestamps"
+    warnings.accept(
+        "start the primary's watches again with a snapshot. The standby cannot recognise the primary's plain timestamps"
             + (isRecorded
                 ? " from after now"
                 : ", since recording the cut-over needs an admin certificate and a PD of release 0.4"));

@@ -101,7 +101,12 @@ public final class Replicator {
     // Also before the timestamps advance, which cannot be undone.
     requireIntact(standby.state());
     requireNoCommitAfter(stoppedTs);
-    var last = cutOver.finish(first, primary.client.txn().timestamp(), Replicator::requireIntact);
+    var last =
+        cutOver.finish(
+            first,
+            primary.client.txn().timestamp(),
+            Replicator::requireIntact,
+            warning -> reports.accept("cairn: " + warning));
     release();
     return last.describe();
   }
