@@ -7,11 +7,13 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.gateway.config.GatewayConfig;
 import dev.cairn.gateway.mapping.Mapping;
 import dev.cairn.gateway.source.Connection;
+import dev.cairn.gateway.source.Intake;
 import dev.cairn.gateway.source.MqttSource;
 import dev.cairn.gateway.source.OpcuaSource;
 import dev.cairn.gateway.source.OtlpSource;
-import dev.cairn.gateway.storage.DeviceStore;
+import dev.cairn.gateway.storage.GatewayClock;
 import dev.cairn.gateway.storage.Inbox;
+import dev.cairn.gateway.storage.KeptLimits;
 import dev.cairn.gateway.storage.LatestValues;
 import dev.cairn.gateway.storage.ReadingWriter;
 import dev.cairn.gateway.storage.Retention;
@@ -25,6 +27,7 @@ import dev.cairn.net.status.StatusServer;
 import dev.cairn.net.tls.Tls;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
@@ -32,35 +35,46 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A running gateway. It starts without Cairn and without its sources, and `/ready` says what it
 /// waits for.
 public final class Gateway implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(Gateway.class);
+  private static final Duration TIME_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
+
   private final GatewayConfig config;
   private final Env env = SystemEnv.create();
   private final CompletableFuture<Throwable> fatal = new CompletableFuture<>();
   private final PrometheusRegistry metrics = new PrometheusRegistry();
   private final Tally tally = new Tally(metrics);
-  private final Inbox inbox = new Inbox();
+  private final GatewayClock clock = new GatewayClock(env.clock());
+  private final Inbox inbox = new Inbox(clock);
+  private final ClusterAccess cluster;
+  private final Intake intake;
   private final LatestValues latest;
   private final List<Reconnector> connections = new ArrayList<>();
   private final Deque<Runnable> closers = new ConcurrentLinkedDeque<>();
-  private @Nullable DeviceStore store;
+  private boolean hasBegunRetention;
 
   /// Checks the settings, and opens nothing. Throws [CairnException] (CONFIG_INVALID).
   public Gateway(GatewayConfig config, Mapping mapping) {
     this.config = config;
+    this.cluster = new ClusterAccess(config.cairn());
+    this.intake = new Intake(inbox, tally, clock, cluster, fatal::complete);
     this.latest =
         new LatestValues(
             config.maxSeries(),
             mapping.nodes().stream().map(Mapping.Node::device).collect(Collectors.toSet()));
     if (!config.mqtt().addr().isEmpty()) {
-      add(MqttSource.NAME, new MqttSource(config.mqtt(), mapping, inbox, tally, fatal::complete));
+      add(MqttSource.NAME, new MqttSource(config.mqtt(), mapping, intake));
     }
     if (!config.opcua().url().isEmpty()) {
-      add(OpcuaSource.NAME, new OpcuaSource(config.opcua(), mapping.nodes(), inbox, tally));
+      add(OpcuaSource.NAME, new OpcuaSource(config.opcua(), mapping.nodes(), intake));
     }
     if (connections.isEmpty() && !hasOtlp()) {
       throw new CairnException(
@@ -69,18 +83,52 @@ public final class Gateway implements AutoCloseable {
     }
     config.cairn().pd().forEach(address -> HostPort.parseTarget(address, "cairn.pd"));
     Tls.once(config.cairn().tls().toConfig()).close();
-    var writer = new ReadingWriter(inbox, latest, tally, config.retention());
-    add(
-        "cairn",
-        report -> {
-          while (true) {
-            writer.step(store());
-            report.accept("");
-          }
-        });
-    var retention = new Retention(config.retention());
-    add("retention", report -> retention.run(store(), report));
+    var retention =
+        new Retention(config.retention(), new KeptLimits(config.kept(), metrics), clock);
+    var writer = new ReadingWriter(inbox, latest, tally, retention, clock);
+    add("cairn", report -> write(writer, report));
+    add("retention", report -> retain(retention, report));
+    add("time", this::followTime);
     registerGauges();
+  }
+
+  private void write(ReadingWriter writer, Consumer<String> report) throws InterruptedException {
+    if (!clock.isKnown()) {
+      clock.synchronize(cluster::time);
+    }
+    while (true) {
+      writer.step(cluster.store());
+      report.accept("");
+    }
+  }
+
+  private void retain(Retention retention, Consumer<String> report) throws InterruptedException {
+    while (true) {
+      clock.synchronize(cluster::time);
+      // The first pass can be long, and readiness does not wait for it.
+      if (!hasBegunRetention) {
+        hasBegunRetention = true;
+        report.accept("");
+      }
+      retention.apply(cluster.store());
+      report.accept("");
+      Thread.sleep(retention.pause());
+    }
+  }
+
+  private void followTime(Consumer<String> report) throws InterruptedException {
+    while (true) {
+      try {
+        clock.synchronize(cluster::time);
+      } catch (CairnException e) {
+        // A known time continues without PD.
+        if (!clock.isKnown()) {
+          throw e;
+        }
+      }
+      report.accept("");
+      Thread.sleep(TIME_INTERVAL);
+    }
   }
 
   private void add(String name, Connection connection) {
@@ -96,7 +144,7 @@ public final class Gateway implements AutoCloseable {
     if (hasOtlp()) {
       var tls = Tls.open(config.otlp().tls().toConfig().forServer(), env, fatal::complete);
       closers.push(tls::close);
-      closers.push(new OtlpSource(config.otlp(), tls, inbox, tally)::close);
+      closers.push(new OtlpSource(config.otlp(), tls, intake)::close);
     }
     var address = HostPort.parse(config.statusAddr(), "status-addr");
     var routes =
@@ -117,15 +165,6 @@ public final class Gateway implements AutoCloseable {
   /// Completes with a bug, after which the process must end.
   public CompletableFuture<Throwable> fatal() {
     return fatal;
-  }
-
-  private synchronized DeviceStore store() {
-    if (store == null) {
-      var client = config.cairn().client().connect();
-      closers.push(client::close);
-      store = new DeviceStore(client.raw(), config.cairn().prefix());
-    }
-    return store;
   }
 
   /// Empty for each part that works.
@@ -184,12 +223,18 @@ public final class Gateway implements AutoCloseable {
         .register(metrics);
   }
 
-  /// What is not stored by now is not acknowledged either.
+  /// Writes what the sources have queued, if Cairn answers. The rest is not acknowledged.
   @Override
   public void close() {
+    connections.forEach(Reconnector::stopIntake);
+    if (!fatal.isDone() && !inbox.drain(DRAIN_TIMEOUT)) {
+      log.atWarn()
+          .log("stopping without having written the queue; those messages are not acknowledged");
+    }
     connections.forEach(Reconnector::close);
     for (var closer = closers.poll(); closer != null; closer = closers.poll()) {
       closer.run();
     }
+    cluster.close();
   }
 }

@@ -20,21 +20,27 @@ final class Reconnector implements AutoCloseable {
   private static final Duration DELAY_MIN = Duration.ofMillis(200);
   private static final Duration DELAY_MAX = Duration.ofSeconds(10);
 
+  private final Connection connection;
   private final Thread thread;
   private volatile String problem = "connecting";
   private volatile boolean isClosed;
 
   Reconnector(String name, Connection connection, Consumer<Throwable> onFatal) {
+    this.connection = connection;
     thread =
         Thread.ofPlatform()
             .daemon()
             .name(name)
             .uncaughtExceptionHandler((_, bug) -> onFatal.accept(bug))
-            .unstarted(() -> run(connection));
+            .unstarted(this::run);
   }
 
   void start() {
     thread.start();
+  }
+
+  void stopIntake() {
+    connection.stopIntake();
   }
 
   String name() {
@@ -46,7 +52,7 @@ final class Reconnector implements AutoCloseable {
     return problem;
   }
 
-  private void run(Connection connection) {
+  private void run() {
     var backoff = new Backoff(DELAY_MIN, DELAY_MAX, SystemEnv.create().random());
     try {
       while (!isClosed) {

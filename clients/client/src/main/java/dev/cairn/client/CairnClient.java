@@ -6,6 +6,7 @@ import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.feed.GrpcFeedTransport;
 import dev.cairn.client.internal.AsyncCalls;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.ClusterTimeReader;
 import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.internal.raw.FunctionCommands;
@@ -17,6 +18,7 @@ import dev.cairn.client.policy.RetryPolicy;
 import dev.cairn.client.routing.ClientMetrics;
 import dev.cairn.client.txn.TxnClient;
 import dev.cairn.client.txn.TxnConfig;
+import dev.cairn.net.placement.PdRetries;
 import io.opentelemetry.api.trace.Tracer;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -101,6 +103,20 @@ public final class CairnClient implements AutoCloseable {
   /// Transactions and snapshots.
   public Transactions txn() {
     return transactions;
+  }
+
+  /// Asks PD for the cluster's time, which does not depend on this host's clock. If the two differ,
+  /// it waits until PD's leader has heard from the stores, for up to 10 s.
+  public ClusterTime clusterTime() {
+    var timeout = connection.timeout();
+    var retries = PdRetries.forJob(timeout, connection.router().attemptTimeout());
+    var reader =
+        new ClusterTimeReader(
+            () -> connection.awaitPd(ClusterTimeReader.ask(connection.pd(), retries), timeout),
+            transactions::timestamp,
+            connection.router().clock(),
+            txnCluster::pause);
+    return transactions.context().call("cluster_time", reader::read);
   }
 
   /// Watches the transactional keys in `range` from now on.

@@ -21,7 +21,12 @@ import picocli.CommandLine.ScopeType;
     mixinStandardHelpOptions = true,
     description =
         "Stores device values from MQTT, OPC UA and OpenTelemetry, and serves them to Prometheus.",
-    subcommands = HistoryCommand.class)
+    subcommands = {
+      HistoryCommand.class,
+      KeptCommand.class,
+      ReplayCommand.class,
+      DiscardCommand.class
+    })
 public final class GatewayCommand implements Callable<Integer> {
   private final Console console;
 
@@ -49,14 +54,18 @@ public final class GatewayCommand implements Callable<Integer> {
     return GatewayConfig.of(ConfigSourceBuilder.read(file, "--config").getFirst());
   }
 
+  Mapping mapping(GatewayConfig config) {
+    return new Mapping(
+        config.mapping().isEmpty()
+            ? ConfigSource.toml("mapping", "")
+            : ConfigSourceBuilder.read(file.resolveSibling(config.mapping()), "mapping")
+                .getFirst());
+  }
+
   @Override
   public Integer call() {
     var config = config();
-    var mapping =
-        config.mapping().isEmpty()
-            ? ConfigSource.toml("mapping", "")
-            : ConfigSourceBuilder.read(file.resolveSibling(config.mapping()), "mapping").getFirst();
-    try (var gateway = new Gateway(config, new Mapping(mapping))) {
+    try (var gateway = new Gateway(config, mapping(config))) {
       if (configCheck) {
         console.say("config check successful");
         return Exit.OK;

@@ -1,6 +1,7 @@
 package dev.cairn.cli.gateway;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.common.base.Suppliers;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -12,6 +13,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -40,25 +42,33 @@ final class HistoryCommand implements Callable<Integer> {
       converter = TimeConverter.class,
       description =
           "Start, inclusive: 2026-03-01T14:30:00Z, or an age such as 15m. Default: the first value.")
-  private Instant from = Instant.EPOCH;
+  private Time from = _ -> Instant.EPOCH;
 
   @Option(
       names = "--to",
       paramLabel = "TIME",
       converter = TimeConverter.class,
       description = "End, exclusive. Default: no limit.")
-  private Instant to = Instant.MAX;
+  private Time to = _ -> Instant.MAX;
 
   @Option(names = "--json", description = "Print JSON Lines.")
   private boolean json;
 
-  static final class TimeConverter implements ITypeConverter<Instant> {
+  /// A time, or an age by the cluster's time.
+  interface Time {
+    Instant resolve(Supplier<Instant> now);
+  }
+
+  static final class TimeConverter implements ITypeConverter<Time> {
     @Override
-    public Instant convert(String text) {
+    public Time convert(String text) {
       try {
-        return text.contains(":")
-            ? Instant.parse(text)
-            : Instant.now().minus(DurationText.parse(text));
+        if (text.contains(":")) {
+          var time = Instant.parse(text);
+          return _ -> time;
+        }
+        var age = DurationText.parse(text);
+        return now -> now.get().minus(age);
       } catch (DateTimeException | IllegalArgumentException e) {
         var invalid =
             new TypeConversionException(
@@ -77,17 +87,20 @@ final class HistoryCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (!from.isBefore(to)) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, "--from must be before --to");
-    }
     var cairn = Objects.requireNonNull(parent).config().cairn();
     try (var client = cairn.client().connect()) {
+      var now = Suppliers.memoize(() -> client.clusterTime().time());
+      var start = from.resolve(now);
+      var end = to.resolve(now);
+      if (!start.isBefore(end)) {
+        throw new CairnException(ErrorCode.CONFIG_INVALID, "--from must be before --to");
+      }
       var store = new DeviceStore(client.raw(), cairn.prefix());
       if (!store.contains(device)) {
         console.note("cairn: nothing is stored for the device '" + device + "'");
         return Exit.FAILED;
       }
-      store.history(device, Reading.toNanos(from), Reading.toNanos(to)).forEach(this::print);
+      store.history(device, Reading.toNanos(start), Reading.toNanos(end)).forEach(this::print);
       return Exit.OK;
     }
   }

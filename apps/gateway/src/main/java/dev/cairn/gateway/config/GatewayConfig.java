@@ -20,6 +20,7 @@ public record GatewayConfig(
     @Default("127.0.0.1:9464") String statusAddr,
     @Default("168h") Duration retention,
     @Default("20000") int maxSeries,
+    Kept kept,
     Cairn cairn,
     Mqtt mqtt,
     Opcua opcua,
@@ -33,6 +34,16 @@ public record GatewayConfig(
 
   public static GatewayConfig of(ConfigSource file) {
     return ConfigBinder.bind(ConfigRecords.defaults(GatewayConfig.class), file);
+  }
+
+  /// The limits on the messages that gave no value, or not all of their values.
+  public record Kept(@Default("256MiB") ByteSize maxSize, @Default("168h") Duration maxAge) {
+    public Kept {
+      checkArgument(maxSize.bytes() >= 1 << 10, "max-size must be at least 1KiB");
+      checkArgument(
+          maxAge.toSeconds() >= 1 && maxAge.toDays() <= 36_500,
+          "max-age must be between a second and 100 years");
+    }
   }
 
   /// Where readings are stored.

@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.tomlj.TomlTable;
 
 /// A mapping file, which has the tables `[mqtt.NAME]` and `[opcua.DEVICE]`. Immutable.
@@ -98,18 +100,44 @@ public final class Mapping {
     return rules.stream().map(TopicRule::filter).distinct().toList();
   }
 
+  /// The filters of the rules with `time = "arrival"`, for which each delivery is a new reading.
+  public Set<String> arrivalFilters() {
+    return rules.stream()
+        .filter(TopicRule::usesArrival)
+        .map(TopicRule::filter)
+        .collect(Collectors.toSet());
+  }
+
   public List<Node> nodes() {
     return List.copyOf(nodes);
   }
 
-  /// Applies the first rule that matches the topic.
-  public Reading map(String topic, byte[] payload) {
+  /// Applies the first rule that matches the topic. Does not throw.
+  public Decoded map(DeviceMessage message, long payloadBytesMax) {
+    var rule = ruleFor(message.topic());
+    if (rule == null) {
+      return Decoded.failed(Problem.Reason.UNMAPPED, "no rule has this topic");
+    }
+    int size = message.payload().length;
+    if (size > payloadBytesMax) {
+      return Decoded.failed(Problem.Reason.OVERSIZED, size + " bytes exceed mqtt.max-payload");
+    }
+    try {
+      return rule.map(message).rejectFuture(message.arrival());
+    } catch (RuntimeException | StackOverflowError e) {
+      // A plug-in may throw anything.
+      return Decoded.failed(
+          Problem.Reason.UNDECODABLE,
+          e instanceof IllegalArgumentException ? String.valueOf(e.getMessage()) : e.toString());
+    }
+  }
+
+  private @Nullable TopicRule ruleFor(String topic) {
     for (var rule : rules) {
-      var reading = rule.map(topic, payload);
-      if (reading != null) {
-        return reading;
+      if (rule.matches(topic)) {
+        return rule;
       }
     }
-    throw new IllegalArgumentException("no mapping has this topic");
+    return null;
   }
 }

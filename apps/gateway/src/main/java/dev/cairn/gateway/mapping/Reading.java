@@ -7,7 +7,9 @@ import com.google.common.hash.Hashing;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /// The values that a device measured at one time.
 ///
@@ -49,13 +51,18 @@ public record Reading(String device, long nanos, long id, List<Value> values) {
 
   /// Whether a time is too far ahead. It would stay the latest, and hide the real values until
   /// then.
-  public static boolean isInFuture(long nanos) {
-    return nanos > toNanos(Instant.now().plus(CLOCK_LEAD_MAX));
+  public static boolean isInFuture(long nanos, Instant now) {
+    return nanos > toNanos(now.plus(CLOCK_LEAD_MAX));
   }
 
   /// Saturates outside the years 1678 to 2262.
   public static long toNanos(Instant time) {
     return TimeUnit.NANOSECONDS.convert(Duration.ofSeconds(time.getEpochSecond(), time.getNano()));
+  }
+
+  /// The names of its values.
+  public Set<String> names() {
+    return values.stream().map(value -> value.series.name()).collect(Collectors.toSet());
   }
 
   public Instant time() {

@@ -2,7 +2,6 @@ package dev.cairn.gateway.mapping;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.hash.Hashing;
 import dev.cairn.base.config.Default;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Maps the messages of some MQTT topics. Immutable.
 final class TopicRule {
@@ -105,12 +103,21 @@ final class TopicRule {
     return topics.filter();
   }
 
-  /// Null if the topic is not this rule's.
-  @Nullable Reading map(String topic, byte[] payload) {
-    var labels = topics.match(topic);
-    if (labels == null) {
-      return null;
+  boolean usesArrival() {
+    return settings.time.equals(ARRIVAL);
+  }
+
+  boolean matches(String topic) {
+    return topics.match(topic) != null;
+  }
+
+  /// The topic must match.
+  Decoded map(DeviceMessage message) {
+    var labels = Objects.requireNonNull(topics.match(message.topic()));
+    if (message.isRetained() && usesArrival()) {
+      return Decoded.failed(Problem.Reason.RETAINED, "it is a retained message of unknown age");
     }
+    var payload = message.payload();
     checkArgument(
         settings.size == 0 || payload.length == settings.size,
         "it has %s bytes instead of %s",
@@ -127,14 +134,12 @@ final class TopicRule {
         values.add(new Reading.Value(new Series(field.name, labels), number(text, field)));
       }
     }
-    long id =
-        Hashing.murmur3_128()
-            .newHasher()
-            .putBytes(payload)
-            .putUnencodedChars(topic)
-            .hash()
-            .asLong();
-    return new Reading(device, nanos(decoded), id, values);
+    return Decoded.of(
+        new Reading(
+            device,
+            usesArrival() ? Reading.toNanos(message.arrival()) : nanos(decoded),
+            message.id(),
+            values));
   }
 
   private static double number(String text, Field field) {
@@ -152,9 +157,7 @@ final class TopicRule {
   }
 
   private long nanos(Decoder.Fields decoded) {
-    if (settings.time.equals(ARRIVAL)) {
-      return Reading.toNanos(Instant.now());
-    }
+
     var text = decoded.get(settings.time);
     if (text == null) {
       throw new IllegalArgumentException("it has no time at " + settings.time);

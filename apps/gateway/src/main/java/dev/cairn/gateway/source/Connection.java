@@ -11,4 +11,9 @@ public interface Connection {
   ///
   /// @param report takes an empty string once it works, or a problem that does not end it
   void run(Consumer<String> report) throws IOException, ExecutionException, InterruptedException;
+
+  /// Begins a clean stop, on another thread while [#run] goes on. Once it returns, the source
+  /// queues nothing more. The gateway then writes the inbox, and interrupts [#run]. Takes a few
+  /// seconds at most.
+  default void stopIntake() {}
 }

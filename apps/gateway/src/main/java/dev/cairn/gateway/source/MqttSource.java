@@ -2,40 +2,37 @@ package dev.cairn.gateway.source;
 
 import com.google.common.base.Throwables;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
-import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
-import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.gateway.config.GatewayConfig;
+import dev.cairn.gateway.mapping.DeviceMessage;
 import dev.cairn.gateway.mapping.Mapping;
-import dev.cairn.gateway.mapping.Reading;
+import dev.cairn.gateway.mapping.Problem;
+import dev.cairn.gateway.storage.Content;
 import dev.cairn.gateway.storage.Inbox;
-import dev.cairn.gateway.storage.Tally;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.Tls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Subscribes with QoS 1 in a persistent MQTT 5 session, and acknowledges each message after its
 /// write.
 ///
 /// Messages are handled on the client's network thread. A full inbox blocks that thread, so the
 /// broker keeps the rest, whatever their size and QoS.
-public record MqttSource(
-    GatewayConfig.Mqtt config,
-    Mapping mapping,
-    Inbox inbox,
-    Tally tally,
-    Consumer<Throwable> onFatal)
-    implements Connection {
+public final class MqttSource implements Connection {
+  private static final Logger log = LoggerFactory.getLogger(MqttSource.class);
+
   public static final String NAME = "mqtt";
 
   /// The inbox is the real limit. Mosquitto 2.0.11 exceeds a low one when it has a backlog, for
@@ -54,8 +51,20 @@ public record MqttSource(
   /// The client keeps text both as bytes and as a string.
   private static final int COPIES = 3;
 
+  /// One in the client, and one for the writer.
+  private static final int PAYLOAD_COPIES = 2;
+
+  private final GatewayConfig.Mqtt config;
+  private final Mapping mapping;
+  private final Intake intake;
+  private final MqttSession session;
+  private volatile boolean isStopping;
+
+  /// What the client holds for the messages that arrived during a stop.
+  private final AtomicLong ignoredBytes = new AtomicLong();
+
   /// Throws [CairnException] for an unusable setting.
-  public MqttSource {
+  public MqttSource(GatewayConfig.Mqtt config, Mapping mapping, Intake intake) {
     var _ = HostPort.parse(config.addr(), "mqtt.addr");
     var _ = SecretFile.read(config.passwordPath());
     Tls.once(config.tls().toConfig()).close();
@@ -63,6 +72,16 @@ public record MqttSource(
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "mqtt.addr needs a mapping with a table [mqtt.NAME]");
     }
+    this.config = config;
+    this.mapping = mapping;
+    this.intake = intake;
+    this.session = new MqttSession(config.clientId(), mapping, intake);
+  }
+
+  /// Further messages are not acknowledged, so the broker keeps them.
+  @Override
+  public void stopIntake() {
+    isStopping = true;
   }
 
   /// Each connection has a new client. A reused one drops its listener when the broker has lost the
@@ -70,6 +89,9 @@ public record MqttSource(
   @Override
   public void run(Consumer<String> report)
       throws IOException, ExecutionException, InterruptedException {
+    if (isStopping) {
+      return;
+    }
     try {
       subscribe(report);
     } catch (ExecutionException e) {
@@ -97,17 +119,16 @@ public record MqttSource(
                     receive(
                         message.getTopic().toString(),
                         message.getPayload().orElse(EMPTY),
+                        message.isRetain(),
                         0,
-                        message::acknowledge),
+                        message::acknowledge,
+                        lost),
                 lost::completeExceptionally);
     try {
-      if (client
-          .connectWith()
-          .cleanSession(false)
-          .keepAlive(KEEP_ALIVE_SECONDS)
-          .send()
-          .get()
-          .isSessionPresent()) {
+      var answer =
+          client.connectWith().cleanSession(false).keepAlive(KEEP_ALIVE_SECONDS).send().get();
+      session.onConnected(answer.isSessionPresent());
+      if (answer.isSessionPresent()) {
         report.accept("");
         lost.get(FALLBACK_SECONDS, TimeUnit.SECONDS);
       }
@@ -131,51 +152,102 @@ public record MqttSource(
                     receive(
                         message.getTopic().toString(),
                         message.getPayload().orElse(EMPTY),
+                        message.isRetain(),
                         propertyBytes(message),
-                        message::acknowledge),
+                        message::acknowledge,
+                        lost),
                 lost::completeExceptionally);
+    var maintenance =
+        Thread.ofVirtual()
+            .uncaughtExceptionHandler((_, bug) -> onMaintenanceFailure(bug))
+            .unstarted(() -> session.maintain(client));
     try {
-      client
-          .connectWith()
-          .cleanStart(false)
-          .noSessionExpiry()
-          .keepAlive(KEEP_ALIVE_SECONDS)
-          .restrictions()
-          .receiveMaximum(UNACKNOWLEDGED_MAX)
-          .maximumPacketSize(PACKET_BYTES_MAX)
-          .applyRestrictions()
-          .send()
-          .get();
-      for (var filter : mapping.topicFilters()) {
-        var granted =
-            client
-                .subscribeWith()
-                .topicFilter(filter)
-                .qos(MqttQos.AT_LEAST_ONCE)
-                .retainHandling(Mqtt5RetainHandling.SEND_IF_SUBSCRIPTION_DOES_NOT_EXIST)
-                .send();
-        CompletableFuture.anyOf(granted, lost).get();
-        if (!granted.get().getReasonCodes().contains(Mqtt5SubAckReasonCode.GRANTED_QOS_1)) {
-          throw new IOException("the broker does not grant QoS 1 for " + filter);
-        }
-      }
+      var answer =
+          client
+              .connectWith()
+              .cleanStart(false)
+              .noSessionExpiry()
+              .keepAlive(KEEP_ALIVE_SECONDS)
+              .restrictions()
+              .receiveMaximum(UNACKNOWLEDGED_MAX)
+              .maximumPacketSize(PACKET_BYTES_MAX)
+              .applyRestrictions()
+              .send()
+              .get();
+      session.onConnected(answer.isSessionPresent());
+      answer.getSessionExpiryInterval().ifPresent(MqttSource::warnIfLimited);
+      session.subscribe(client, lost);
+      maintenance.start();
       report.accept("");
       lost.get();
     } finally {
-      var _ = client.disconnect();
+      maintenance.interrupt();
+      // It follows the acknowledgements, which a stopping process must still send.
+      client
+          .disconnect()
+          .handle((_, _) -> true)
+          .completeOnTimeout(false, 1, TimeUnit.SECONDS)
+          .join();
     }
   }
 
-  private void receive(String topic, ByteBuffer payload, int propertyBytes, Runnable acknowledge) {
-    int heldBytes = payload.remaining() + COPIES * (topic.length() + propertyBytes);
+  private void onMaintenanceFailure(Throwable bug) {
+    // During a stop, the client of Cairn may be closed under it.
+    if (!isStopping) {
+      intake.onFatal().accept(bug);
+    }
+  }
+
+  private static void warnIfLimited(long expirySeconds) {
+    if (expirySeconds != Mqtt5Connect.NO_SESSION_EXPIRY) {
+      log.atWarn()
+          .addKeyValue("seconds", expirySeconds)
+          .log(
+              "the broker limits the session's life; after a longer absence, its messages are lost");
+    }
+  }
+
+  private void receive(
+      String topic,
+      ByteBuffer payload,
+      boolean isRetained,
+      int propertyBytes,
+      Runnable acknowledge,
+      CompletableFuture<Void> lost) {
+    int heldBytes =
+        PAYLOAD_COPIES * payload.remaining() + COPIES * (topic.length() + propertyBytes);
+    if (isStopping) {
+      if (ignoredBytes.addAndGet(heldBytes) > Inbox.BYTES_MAX) {
+        lost.completeExceptionally(new IOException("the gateway is stopping"));
+      }
+      return;
+    }
     try {
-      // A skipped message is queued too: acknowledgements go in order, so the client holds it as
-      // long.
-      inbox.put(new Inbox.Message(NAME, map(topic, payload), heldBytes, acknowledge));
+      var bytes = new byte[payload.remaining()];
+      payload.get(payload.position(), bytes);
+      intake
+          .inbox()
+          .put(
+              NAME,
+              arrival -> map(new DeviceMessage(topic, bytes, arrival, isRetained)),
+              heldBytes,
+              acknowledge);
     } catch (Throwable bug) {
       // If this listener threw, the client would acknowledge the following messages by itself.
-      onFatal.accept(bug);
+      intake.onFatal().accept(bug);
     }
+  }
+
+  private Content map(DeviceMessage message) {
+    var decoded = mapping.map(message, config.maxPayload().bytes());
+    var problem = decoded.problem();
+    if (problem != null && problem.reason() == Problem.Reason.UNMAPPED) {
+      if (session.isFromWiderFilter(message.topic())) {
+        return Content.NONE;
+      }
+      session.onStrayTopic(message.topic());
+    }
+    return new Content.Mapped(message, decoded);
   }
 
   private static int propertyBytes(Mqtt5Publish message) {
@@ -187,26 +259,5 @@ public record MqttSource(
       bytes += PROPERTY_BYTES + property.toString().length();
     }
     return bytes;
-  }
-
-  private List<Reading> map(String topic, ByteBuffer payload) {
-    int size = payload.remaining();
-    if (size > config.maxPayload().bytes()) {
-      tally.skip(
-          NAME, Tally.Reason.OVERSIZED, topic + ": " + size + " bytes exceed mqtt.max-payload");
-      return List.of();
-    }
-    var bytes = new byte[size];
-    payload.get(payload.position(), bytes);
-    try {
-      return List.of(mapping.map(topic, bytes));
-    } catch (RuntimeException | StackOverflowError e) {
-      // A plug-in may throw anything.
-      tally.skip(
-          NAME,
-          Tally.Reason.UNDECODABLE,
-          topic + ": " + (e instanceof IllegalArgumentException ? e.getMessage() : e));
-      return List.of();
-    }
   }
 }

@@ -4,9 +4,10 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.gateway.config.GatewayConfig;
 import dev.cairn.gateway.mapping.Mapping;
+import dev.cairn.gateway.mapping.Problem;
 import dev.cairn.gateway.mapping.Reading;
+import dev.cairn.gateway.storage.Content;
 import dev.cairn.gateway.storage.Inbox;
-import dev.cairn.gateway.storage.Tally;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,8 +32,7 @@ import org.eclipse.milo.opcua.stack.core.types.builtin.unsigned.UInteger;
 
 /// Subscribes to the mapped variables of an OPC UA server. A full inbox delays the next publish
 /// request, so the server queues the changes.
-public record OpcuaSource(
-    GatewayConfig.Opcua config, List<Mapping.Node> nodes, Inbox inbox, Tally tally)
+public record OpcuaSource(GatewayConfig.Opcua config, List<Mapping.Node> nodes, Intake intake)
     implements Connection {
   public static final String NAME = "opcua";
 
@@ -88,7 +88,7 @@ public record OpcuaSource(
     client.addSessionActivityListener(listener);
     client.connectAsync().get();
     // While the inbox is full, each new subscription would hold further values.
-    inbox.put(new Inbox.Message(NAME, List.of(), 0, () -> {}));
+    intake.inbox().put(Inbox.Message.of(NAME, Content.NONE, 0, () -> {}));
     var subscription = new OpcUaSubscription(client, (double) config.interval().toMillis());
     subscription.setMaxNotificationsPerPublish(UInteger.valueOf(NOTIFICATIONS_PER_PUBLISH_MAX));
     subscription.setSubscriptionListener(listener);
@@ -124,7 +124,9 @@ public record OpcuaSource(
               .orElse(""));
       end = listener.ends.poll(NODE_RETRY_INTERVAL.toSeconds(), TimeUnit.SECONDS);
     }
-    tally.skip(NAME, Tally.Reason.LOST, "changes are missed until the next subscription");
+    intake
+        .tally()
+        .skip(NAME, Problem.Reason.LOST, "changes are missed until the next subscription");
     throw new IOException(end);
   }
 
@@ -134,7 +136,9 @@ public record OpcuaSource(
 
   private void receive(Mapping.Node node, DataValue value) {
     if ((value.statusCode().value() & OVERFLOW) == OVERFLOW) {
-      tally.skip(NAME, Tally.Reason.LOST, "the server's queue for " + node.id() + " overflowed");
+      intake
+          .tally()
+          .skip(NAME, Problem.Reason.LOST, "the server's queue for " + node.id() + " overflowed");
     }
     try {
       var reading =
@@ -142,9 +146,9 @@ public record OpcuaSource(
               node.device(),
               Reading.toNanos(time(value)),
               List.of(new Reading.Value(node.series(), number(value))));
-      inbox.put(new Inbox.Message(NAME, List.of(reading), 0, () -> {}));
+      intake.inbox().put(Inbox.Message.of(NAME, new Content.Export(List.of(reading)), 0, () -> {}));
     } catch (IllegalArgumentException e) {
-      tally.skip(NAME, Tally.Reason.UNDECODABLE, node.id() + ": " + e.getMessage());
+      intake.tally().skip(NAME, Problem.Reason.UNDECODABLE, node.id() + ": " + e.getMessage());
     }
   }
 
@@ -188,7 +192,7 @@ public record OpcuaSource(
     @Override
     public void onWatchdogTimerElapsed(
         OpcUaSubscription subscription) { // Silence is expected while the gateway pushes back.
-      if (!source.inbox.isFull()) {
+      if (!source.intake.inbox().isFull()) {
         ends.offer("the subscription is silent");
       }
     }

@@ -15,6 +15,7 @@ import io.opentelemetry.proto.metrics.v1.DataPointFlags;
 import io.opentelemetry.proto.metrics.v1.HistogramDataPoint;
 import io.opentelemetry.proto.metrics.v1.Metric;
 import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +32,7 @@ final class OtlpReadings {
   private final Map<Long, List<Reading.Value>> valuesByTime = new TreeMap<>();
   private final ExportMetricsPartialSuccess.Builder rejected =
       ExportMetricsPartialSuccess.newBuilder();
+  private final Instant now;
   private int valueCount;
 
   /// A data point of any type.
@@ -40,7 +42,8 @@ final class OtlpReadings {
   /// One series of a point.
   private record Part(String suffix, Map<String, String> labels, double number) {}
 
-  OtlpReadings(ExportMetricsServiceRequest request, List<String> deviceAttributes) {
+  OtlpReadings(ExportMetricsServiceRequest request, List<String> deviceAttributes, Instant now) {
+    this.now = now;
     for (var resource : request.getResourceMetricsList()) {
       var device =
           deviceAttributes.stream()
@@ -76,7 +79,7 @@ final class OtlpReadings {
       checkArgument(!device.isEmpty(), "the resource has none of otlp.device-attributes");
       Reading.checkDevice(device);
       checkArgument(point.nanos > 0, "a point has no valid time");
-      checkArgument(!Reading.isInFuture(point.nanos), "a point's time is in the future");
+      checkArgument(!Reading.isInFuture(point.nanos, now), "a point's time is in the future");
       checkArgument(
           !isDelta(metric), "delta temporality is not supported; export cumulative metrics");
       var parts = point.parts.get();

@@ -3,6 +3,9 @@ package dev.cairn.gateway.source;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.gateway.config.GatewayConfig;
+import dev.cairn.gateway.mapping.Problem;
+import dev.cairn.gateway.storage.Content;
+import dev.cairn.gateway.storage.GatewayClock;
 import dev.cairn.gateway.storage.Inbox;
 import dev.cairn.gateway.storage.Tally;
 import dev.cairn.net.channel.HostPort;
@@ -58,6 +61,7 @@ public final class OtlpSource implements AutoCloseable {
   private final GatewayConfig.Otlp config;
   private final Inbox inbox;
   private final Tally tally;
+  private final GatewayClock clock;
   private final String token;
   private final Semaphore arriving = new Semaphore(ARRIVING_MAX);
 
@@ -67,10 +71,11 @@ public final class OtlpSource implements AutoCloseable {
   private final Server server;
 
   /// Opens the port. The caller keeps ownership of `tls`.
-  public OtlpSource(GatewayConfig.Otlp config, Tls tls, Inbox inbox, Tally tally) {
+  public OtlpSource(GatewayConfig.Otlp config, Tls tls, Intake intake) {
+    this.clock = intake.clock();
     this.config = config;
-    this.inbox = inbox;
-    this.tally = tally;
+    this.inbox = intake.inbox();
+    this.tally = intake.tally();
     this.token = SecretFile.read(config.tokenPath());
     parser.setRemoveOnCancelPolicy(true);
     NOISY_LOGS.forEach(log -> log.setLevel(Level.OFF));
@@ -139,11 +144,14 @@ public final class OtlpSource implements AutoCloseable {
         return;
       }
       endArrival();
-      var converted = new OtlpReadings(request, config.deviceAttributes());
+      var converted = new OtlpReadings(request, config.deviceAttributes(), clock.now());
       var rejected = converted.rejected();
       if (!inbox.offer(
-          new Inbox.Message(
-              NAME, converted.readings(), rejected.getSerializedSize(), () -> respond(rejected)),
+          Inbox.Message.of(
+              NAME,
+              new Content.Export(converted.readings()),
+              rejected.getSerializedSize(),
+              () -> respond(rejected)),
           INBOX_WAIT)) {
         call.close(BUSY, new Metadata());
       }
@@ -152,7 +160,7 @@ public final class OtlpSource implements AutoCloseable {
     private void respond(ExportMetricsPartialSuccess rejected) {
       var response = ExportMetricsServiceResponse.newBuilder();
       if (rejected.getRejectedDataPoints() > 0) {
-        tally.skip(NAME, Tally.Reason.UNDECODABLE, rejected.getErrorMessage());
+        tally.skip(NAME, Problem.Reason.UNDECODABLE, rejected.getErrorMessage());
         response.setPartialSuccess(rejected);
       }
       call.sendHeaders(new Metadata());
@@ -200,9 +208,9 @@ public final class OtlpSource implements AutoCloseable {
         public void streamClosed(Status status) {
           switch (status.getCode()) {
             case RESOURCE_EXHAUSTED ->
-                tally.skip(NAME, Tally.Reason.OVERSIZED, StatusText.of(status));
+                tally.skip(NAME, Problem.Reason.OVERSIZED, StatusText.of(status));
             case UNKNOWN, INTERNAL, INVALID_ARGUMENT ->
-                tally.skip(NAME, Tally.Reason.UNDECODABLE, StatusText.of(status));
+                tally.skip(NAME, Problem.Reason.UNDECODABLE, StatusText.of(status));
             default -> {}
           }
         }

@@ -1,18 +1,12 @@
 package dev.cairn.gateway.storage;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
-import dev.cairn.base.bytes.Printable;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.KeyValue;
 import dev.cairn.client.Range;
 import dev.cairn.client.RawKv;
 import dev.cairn.gateway.mapping.Reading;
 import dev.cairn.gateway.mapping.Series;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,6 +25,9 @@ import java.util.stream.Stream;
 /// PREFIX "v1/" hash "/" device 0x00 "h" nanos id    [value, ...]
 /// PREFIX "v1/" hash "/" device 0x00 "l"             [{"value", "nanos", "ids"}, ...]
 /// PREFIX "v1/index/" device                         "1"
+/// PREFIX "v1/replayed/" nanos id device             {"device", "nanos", "id", "values"}
+/// PREFIX "v1/state/" source                         see SourceStates
+/// PREFIX "v1/kept/" ...                             see KeptStore
 /// value = {"series": {"name", "labels"}, "number"}
 /// ```
 ///
@@ -37,10 +35,11 @@ import java.util.stream.Stream;
 /// latest values lie beside the device's history, since together they would be one small, hot
 /// Region.
 public record DeviceStore(RawKv raw, String prefix) {
-  private static final JsonMapper JSON = new JsonMapper();
   private static final HexFormat HEX = HexFormat.of();
   private static final int LONG_DIGITS = 16;
   private static final int BATCH_KEYS = 1_024;
+  private static final String REPLAYED = "v1/replayed/";
+  private static final int REPLAYED_PER_READ = 256;
 
   /// The readings from `fromNanos` up to `toNanos`, oldest first, read as they are used.
   public Stream<Reading> history(String device, long fromNanos, long toNanos) {
@@ -52,16 +51,38 @@ public record DeviceStore(RawKv raw, String prefix) {
                 device,
                 HexFormat.fromHexDigitsToLong(pair.keyString(), time, id),
                 HexFormat.fromHexDigitsToLong(pair.keyString().substring(id)),
-                List.of(decode(pair, Reading.Value[].class))));
+                List.of(Records.decode(pair, Reading.Value[].class))));
   }
 
   public boolean contains(String device) {
     return !raw.scanKeys(Range.prefix(base(device))).limit(1).toList().isEmpty();
   }
 
-  /// Fails unless Cairn answers.
-  void ping() {
-    var _ = raw.get(indexKey(""));
+  public KeptStore kept() {
+    return new KeptStore(raw, prefix);
+  }
+
+  public Optional<String> readState(String source) {
+    return raw.get(stateKey(source));
+  }
+
+  public void writeState(String source, String state) {
+    raw.put(stateKey(source), state);
+  }
+
+  /// Leaves readings for the gateway, since only it may write the latest values.
+  void putReplayed(List<Reading> readings) {
+    raw.batchPut(readings.stream().map(each -> Records.encode(replayedKey(each), each)).toList());
+  }
+
+  List<Reading> someReplayed() {
+    return raw.scan(Range.prefix(prefix + REPLAYED)).limit(REPLAYED_PER_READ).stream()
+        .map(pair -> Records.decode(pair, Reading.class))
+        .toList();
+  }
+
+  void deleteReplayed(List<Reading> readings) {
+    raw.batchDelete(readings.stream().map(this::replayedKey).toArray(String[]::new));
   }
 
   Iterable<String> devices() {
@@ -76,7 +97,7 @@ public record DeviceStore(RawKv raw, String prefix) {
       for (var pair :
           raw.batchGet(
               byKey.keySet().stream().map(key -> key.getBytes(StandardCharsets.UTF_8)).toList())) {
-        for (var latest : decode(pair, Latest[].class)) {
+        for (var latest : Records.decode(pair, Latest[].class)) {
           action.accept(Objects.requireNonNull(byKey.get(pair.keyString())), latest);
         }
       }
@@ -88,14 +109,14 @@ public record DeviceStore(RawKv raw, String prefix) {
     var emptied = new ArrayList<String>();
     history.forEach(reading ->
         pairs.add(
-            encode(
+            Records.encode(
                 historyKey(reading.device(), reading.nanos()) + HEX.toHexDigits(reading.id()),
                 reading.values())));
     latest.forEach((device, values) -> {
       if (values.isEmpty()) {
         emptied.add(latestKey(device));
       } else {
-        pairs.add(encode(latestKey(device), values.values()));
+        pairs.add(Records.encode(latestKey(device), values.values()));
       }
     });
     raw.batchPut(pairs);
@@ -144,28 +165,19 @@ public record DeviceStore(RawKv raw, String prefix) {
     return base(device) + "l";
   }
 
+  private String stateKey(String source) {
+    return prefix + "v1/state/" + source;
+  }
+
+  private String replayedKey(Reading reading) {
+    return prefix
+        + REPLAYED
+        + HEX.toHexDigits(reading.nanos())
+        + HEX.toHexDigits(reading.id())
+        + reading.device();
+  }
+
   private String indexKey(String device) {
     return prefix + "v1/index/" + device;
-  }
-
-  private static KeyValue encode(String key, Collection<? extends Record> values) {
-    try {
-      return KeyValue.of(key.getBytes(StandardCharsets.UTF_8), JSON.writeValueAsBytes(values));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static <T> T decode(KeyValue pair, Class<T> type) {
-    try {
-      return JSON.readValue(pair.value(), type);
-    } catch (IOException e) {
-      throw new CairnException(
-          ErrorCode.REQUEST_FAILED,
-          "the value of "
-              + Printable.of(pair.key())
-              + " is not a gateway's record; delete it, or use another prefix",
-          e);
-    }
   }
 }

@@ -1,14 +1,16 @@
 package dev.cairn.gateway.storage;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import dev.cairn.gateway.mapping.Reading;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// The messages that wait for the writer, in bounded memory. Thread-safe.
 public final class Inbox {
@@ -23,17 +25,21 @@ public final class Inbox {
   private final Semaphore room = new Semaphore(BYTES_MAX, true);
   private final BlockingQueue<Message> queue = new LinkedBlockingQueue<>();
 
-  /// @param heldBytes what the source keeps in memory until `acknowledge`
-  /// @param acknowledge runs on the writer's thread once the readings are stored; must not block
+  private final GatewayClock clock;
+
+  /// @param weight its estimated memory
+  /// @param acknowledge runs on the writer's thread once the content is stored; must not block
   public record Message(
-      String source, List<Reading> readings, int heldBytes, Runnable acknowledge) {
-    int weight() {
-      long values = 1;
-      for (var reading : readings) {
-        values += reading.values().size();
-      }
-      return Math.clamp(heldBytes + values * VALUE_BYTES, 0, BYTES_MAX);
+      String source, Supplier<Content> content, int weight, Runnable acknowledge) {
+    /// `heldBytes` is what the source keeps in memory until `acknowledge`.
+    public static Message of(String source, Content content, int heldBytes, Runnable acknowledge) {
+      int weight = Math.clamp(heldBytes + (1L + content.valueCount()) * VALUE_BYTES, 0, BYTES_MAX);
+      return new Message(source, () -> content, weight, acknowledge);
     }
+  }
+
+  public Inbox(GatewayClock clock) {
+    this.clock = clock;
   }
 
   /// Waits for room.
@@ -42,10 +48,32 @@ public final class Inbox {
     queue.add(message);
   }
 
+  /// Puts a message that has just arrived. `decode` takes the time of that. If the cluster's time
+  /// is not known yet, the writer calls it again.
+  public void put(
+      String source, Function<Instant, Content> decode, int heldBytes, Runnable acknowledge) {
+    long arrived = clock.monotonicNanos();
+    if (clock.isKnown()) {
+      put(Message.of(source, decode.apply(clock.nextArrival()), heldBytes, acknowledge));
+    } else {
+      int weight = Message.of(source, decode.apply(clock.now()), heldBytes, acknowledge).weight;
+      put(new Message(source, () -> decode.apply(clock.at(arrived)), weight, acknowledge));
+    }
+  }
+
   /// Returns false if there is no room within `wait`.
   public boolean offer(Message message, Duration wait) {
     return Uninterruptibles.tryAcquireUninterruptibly(room, message.weight(), wait)
         && queue.add(message);
+  }
+
+  /// Waits until all that was put is acknowledged, and returns false if that takes over `wait`.
+  public boolean drain(Duration wait) {
+    if (!Uninterruptibles.tryAcquireUninterruptibly(room, BYTES_MAX, wait)) {
+      return false;
+    }
+    room.release(BYTES_MAX);
+    return true;
   }
 
   /// Whether a source is waiting for room.

@@ -1,5 +1,6 @@
 package dev.cairn.gateway.storage;
 
+import dev.cairn.gateway.mapping.Problem;
 import dev.cairn.gateway.mapping.Reading;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,35 +14,33 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores the inbox in batches, one at a time, and then acknowledges them. For one thread.
 public final class ReadingWriter {
-
-  private static final Duration IDLE_CHECK_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
   private final Inbox inbox;
   private final LatestValues latest;
   private final Tally tally;
-  private final Duration retention;
+  private final Retention retention;
+  private final GatewayClock clock;
   private boolean isLoaded;
-  private Instant nextRoomCheck = Instant.EPOCH;
+
+  /// The monotonic time for the periodic work.
+  private long nextCheck;
 
   /// Kept after a failure, to be written again.
   private @Nullable Batch pending;
 
-  private record Batch(
-      List<Inbox.Message> messages,
-      List<Reading> history,
-      Map<String, Integer> countsBySource,
-      LatestValues.Update update,
-      Set<String> newDevices) {}
-
-  public ReadingWriter(Inbox inbox, LatestValues latest, Tally tally, Duration retention) {
+  public ReadingWriter(
+      Inbox inbox, LatestValues latest, Tally tally, Retention retention, GatewayClock clock) {
     this.inbox = inbox;
     this.latest = latest;
     this.tally = tally;
     this.retention = retention;
+    this.clock = clock;
+    this.nextCheck = clock.monotonicNanos();
   }
 
   /// Writes one batch, or checks that Cairn answers. Throws [dev.cairn.base.error.CairnException]
-  /// if it does not.
+  /// if it does not. The clock must be known.
   public void step(DeviceStore store) throws InterruptedException {
     if (!isLoaded) {
       var loaded = latest.update();
@@ -50,59 +49,97 @@ public final class ReadingWriter {
       isLoaded = true;
       return;
     }
-    var batch = pending == null ? prepare(inbox.take(IDLE_CHECK_INTERVAL)) : pending;
+    var batch = pending == null ? prepare(store) : pending;
     pending = batch;
-    if (batch.history.isEmpty()) {
-      store.ping();
-    }
     store.write(batch.history, batch.update.changed());
     store.index(batch.newDevices);
+    long keptBytes = store.kept().put(batch.kept);
+    store.deleteReplayed(batch.replayed);
     pending = null;
     batch.update.commit();
     batch.messages.forEach(inbox::acknowledge);
     batch.countsBySource.forEach(tally::stored);
+    retention.afterKeeping(store, keptBytes);
   }
 
-  private Batch prepare(List<Inbox.Message> messages) {
-    var batch =
-        new Batch(messages, new ArrayList<>(), new HashMap<>(), latest.update(), new HashSet<>());
-    var now = Instant.now();
-    if (now.isAfter(nextRoomCheck)) {
-      batch.update.makeRoom(Reading.toNanos(now.minus(retention)));
-      nextRoomCheck = now.plus(IDLE_CHECK_INTERVAL);
+  private Batch prepare(DeviceStore store) throws InterruptedException {
+    long now = clock.monotonicNanos();
+    boolean isCheckDue = now - nextCheck >= 0;
+    // This read also shows whether Cairn answers while there is nothing to write.
+    var replayed = isCheckDue ? store.someReplayed() : List.<Reading>of();
+    if (isCheckDue && replayed.isEmpty()) {
+      nextCheck = now + CHECK_INTERVAL.toNanos();
     }
-    messages.forEach(message ->
-        message.readings().forEach(reading -> add(batch, message.source(), reading, now)));
+    var batch =
+        new Batch(inbox.take(replayed.isEmpty() ? CHECK_INTERVAL : Duration.ZERO), replayed);
+    if (isCheckDue) {
+      batch.update.makeRoom(Reading.toNanos(batch.oldest));
+    }
+    replayed.forEach(batch.update::add);
+    for (var message : batch.messages) {
+      switch (message.content().get()) {
+        case Content.Mapped mapped -> batch.add(message.source(), mapped);
+        case Content.Export export -> batch.add(message.source(), export);
+      }
+    }
     return batch;
   }
 
-  private void add(Batch batch, String source, Reading reading, Instant now) {
-    var device = reading.device();
-    var time = reading.time();
-    if (Reading.isInFuture(reading.nanos())) {
-      tally.skip(
-          source,
-          Tally.Reason.FUTURE,
-          device + " reports the time " + time + "; check its clock and the time-unit");
-      return;
+  private final class Batch {
+    final List<Inbox.Message> messages;
+    final List<Reading> replayed;
+    final Instant oldest = retention.oldest();
+    final List<Reading> history = new ArrayList<>();
+    final List<KeptMessage> kept = new ArrayList<>();
+    final Map<String, Integer> countsBySource = new HashMap<>();
+    final LatestValues.Update update = latest.update();
+    final Set<String> newDevices = new HashSet<>();
+
+    Batch(List<Inbox.Message> messages, List<Reading> replayed) {
+      this.messages = messages;
+      this.replayed = replayed;
     }
-    if (!latest.contains(device)) {
-      batch.newDevices.add(device);
+
+    void add(String source, Content.Mapped mapped) {
+      var reading = mapped.decoded().reading();
+      var problem = mapped.decoded().problem();
+      var storedNames = Set.<String>of();
+      if (reading != null && !add(source, reading)) {
+        problem = Problem.expired(reading);
+      } else if (reading != null && problem != null) {
+        storedNames = reading.names();
+      }
+      if (problem != null) {
+        kept.add(new KeptMessage(source, mapped.original(), problem, storedNames));
+        tally.skip(source, problem.reason(), mapped.original().topic() + ": " + problem.detail());
+      }
     }
-    if (!batch.update.add(reading)) {
-      tally.skip(
-          source,
-          Tally.Reason.SERIES_LIMIT,
-          device + " has a value that goes only into the history; see max-series");
+
+    void add(String source, Content.Export export) {
+      for (var reading : export.readings()) {
+        if (!add(source, reading)) {
+          tally.skip(source, Problem.Reason.EXPIRED, Problem.expired(reading).detail());
+        }
+      }
     }
-    if (time.isBefore(now.minus(retention))) {
-      tally.skip(
-          source,
-          Tally.Reason.EXPIRED,
-          device + " reports the time " + time + ", which is too old for the history");
-    } else {
-      batch.history.add(reading);
-      batch.countsBySource.merge(source, 1, Integer::sum);
+
+    /// Returns false if it is too old for the history. It can still be the latest.
+    private boolean add(String source, Reading reading) {
+      if (!latest.contains(reading.device())) {
+        newDevices.add(reading.device());
+      }
+      if (!update.add(reading)) {
+        tally.skip(
+            source,
+            Problem.Reason.SERIES_LIMIT,
+            reading.device() + " has a value that goes only into the history; see max-series");
+      }
+      if (reading.time().isBefore(oldest)) {
+        return false;
+      }
+      history.add(reading);
+      countsBySource.merge(source, 1, Integer::sum);
+      return true;
     }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.config.ConfigSource;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -28,9 +29,16 @@ public final class MappingTest {
     }
   }
 
-  private static Reading map(String rule, String payload) {
+  private static final Instant ARRIVAL = Instant.parse("2027-01-01T00:00:00Z");
+
+  private static Decoded decode(String rule, String payload) {
+    var bytes = payload.replace('\'', '"').getBytes(UTF_8);
     return new Mapping(ConfigSource.toml("m.toml", rule))
-        .map("x/d", payload.replace('\'', '"').getBytes(UTF_8));
+        .map(new DeviceMessage("x/d", bytes, ARRIVAL, false), 1_000);
+  }
+
+  private static Reading map(String rule, String payload) {
+    return decode(rule, payload).reading();
   }
 
   @Test
@@ -92,9 +100,7 @@ public final class MappingTest {
         "{'t': 1, 'v': 1, 'l': '\\ud800'} | surrogate"
       })
   void aBadPayloadIsRefusedWithItsCause(String payload, String cause) {
-    assertThatThrownBy(() -> map(RULE, payload))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining(cause);
+    assertThat(decode(RULE, payload).problem().detail()).contains(cause);
   }
 
   @ParameterizedTest

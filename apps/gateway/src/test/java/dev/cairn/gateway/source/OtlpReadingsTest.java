@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +39,7 @@ final class OtlpReadingsTest {
         .addBucketCounts(2)
         .addBucketCounts(3);
 
-    var converted = new OtlpReadings(request.build(), List.of("id"));
+    var converted = new OtlpReadings(request.build(), List.of("id"), Instant.now());
 
     assertThat(converted.rejected().getErrorMessage()).contains("delta temporality");
     assertThat(converted.readings().getFirst().values())
@@ -46,7 +47,9 @@ final class OtlpReadingsTest {
         .containsExactly(
             "a_b_count{}5.0", "a_b_sum{}9.0", "a_b_bucket{le=1.0}2.0", "a_b_bucket{le=+Inf}5.0");
     assertThat(
-            new OtlpReadings(request.build(), List.of("other")).rejected().getRejectedDataPoints())
+            new OtlpReadings(request.build(), List.of("other"), Instant.now())
+                .rejected()
+                .getRejectedDataPoints())
         .isEqualTo(2);
   }
 }

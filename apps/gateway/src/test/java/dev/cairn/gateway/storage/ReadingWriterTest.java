@@ -3,8 +3,13 @@ package dev.cairn.gateway.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.embedded.EmbeddedCluster;
+import dev.cairn.gateway.config.GatewayConfig;
+import dev.cairn.gateway.mapping.Decoded;
+import dev.cairn.gateway.mapping.DeviceMessage;
 import dev.cairn.gateway.mapping.Reading;
 import dev.cairn.gateway.mapping.Series;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -29,7 +34,8 @@ final class ReadingWriterTest {
   private final Instant now = Instant.now();
   private final DeviceStore store =
       new DeviceStore(CLUSTER.client().raw(), UUID.randomUUID() + "/");
-  private final Inbox inbox = new Inbox();
+  private final GatewayClock clock = new GatewayClock(SystemEnv.create().clock());
+  private final Inbox inbox = new Inbox(clock);
   private LatestValues latest;
   private ReadingWriter writer;
   private int acknowledged;
@@ -37,19 +43,28 @@ final class ReadingWriterTest {
   @BeforeEach
   void restart() throws InterruptedException {
     latest = new LatestValues(2, Set.of());
+    clock.synchronize(CLUSTER.client()::clusterTime);
     writer =
-        new ReadingWriter(inbox, latest, new Tally(new PrometheusRegistry()), Duration.ofHours(1));
+        new ReadingWriter(inbox, latest, new Tally(new PrometheusRegistry()), retention(60), clock);
     writer.step(store);
   }
 
+  private Retention retention(int minutes) {
+    var limits = ConfigRecords.defaults(GatewayConfig.Kept.class);
+    return new Retention(
+        Duration.ofMinutes(minutes), new KeptLimits(limits, new PrometheusRegistry()), clock);
+  }
+
   private Inbox.Message message(String device, int minutesAgo, double number) {
-    return new Inbox.Message(
+    var reading =
+        Reading.of(
+            device,
+            Reading.toNanos(now.minusSeconds(60L * minutesAgo)),
+            List.of(new Reading.Value(new Series("v", Map.of()), number)));
+    var original = new DeviceMessage(device, new byte[0], now, false);
+    return Inbox.Message.of(
         "test",
-        List.of(
-            Reading.of(
-                device,
-                Reading.toNanos(now.minusSeconds(60L * minutesAgo)),
-                List.of(new Reading.Value(new Series("v", Map.of()), number)))),
+        new Content.Mapped(original, Decoded.of(reading).rejectFuture(now)),
         0,
         () -> acknowledged++);
   }
@@ -103,7 +118,7 @@ final class ReadingWriterTest {
     assertThat(latest.format().toStringUtf8())
         .isEqualTo("v{device=\"a\"} 1.0\nv{device=\"b\"} 3.0\n");
     assertThat(history("c")).containsExactly(4.0);
-    new Retention(Duration.ofHours(1)).apply(store);
+    retention(60).apply(store);
     assertThat(store.devices()).containsExactly("a", "b", "c");
   }
 
@@ -112,7 +127,7 @@ final class ReadingWriterTest {
     write("a", 50, 1);
     write("a", 0, 2);
     write("a/b", 50, 3);
-    new Retention(Duration.ofMinutes(40)).apply(store);
+    retention(40).apply(store);
     restart();
     assertThat(Stream.concat(history("a"), history("a/b"))).containsExactly(2.0);
     assertThat(latest.seriesCount()).isEqualTo(2);

@@ -1,20 +1,13 @@
 package dev.cairn.backup.cluster;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.placement.ClusterTimeClient;
+import dev.cairn.client.internal.ClusterTimeReader;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRetries;
-import io.grpc.Status;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import kvproto.cairnpb.GetClusterTimeResponse;
 import org.jspecify.annotations.Nullable;
 
 /// The time by which a cluster's raw pairs expire, for a command whose host may have a wrong clock.
@@ -24,11 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// wrong, so the user is warned and the caller takes the one that lets pairs live longer.
 /// Thread-safe.
 public final class ExpiryClock {
-  private static final long TOLERANCE_MILLIS = 5_000;
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-
-  private final Supplier<GetClusterTimeResponse> clusterTime;
-  private final LongSupplier timestamps;
+  private final ClusterTimeReader reader;
   private final Clock host;
   private final Consumer<String> warnings;
   private @Nullable Offsets offsets;
@@ -36,14 +25,9 @@ public final class ExpiryClock {
   /// Unix time minus monotonic time, in ms.
   private record Offsets(long earliest, long latest) {}
 
-  ExpiryClock(
-      Supplier<GetClusterTimeResponse> clusterTime,
-      LongSupplier timestamps,
-      Clock host,
-      Consumer<String> warnings) {
-    this.clusterTime = clusterTime;
-    this.timestamps = timestamps;
-    this.host = host;
+  ExpiryClock(ClusterTimeReader reader, Consumer<String> warnings) {
+    this.reader = reader;
+    this.host = reader.host();
     this.warnings = warnings;
   }
 
@@ -53,21 +37,13 @@ public final class ExpiryClock {
   }
 
   static ExpiryClock of(PdClient pd, PdRetries retries, Clock host, Consumer<String> warnings) {
-    return new ExpiryClock(
-        () -> ask(pd, retries), () -> PdClient.await(pd.timestamp()), host, warnings);
-  }
-
-  private static GetClusterTimeResponse ask(PdClient pd, PdRetries retries) {
-    try {
-      return PdClient.await(new ClusterTimeClient(pd).get(retries));
-    } catch (CairnException e) {
-      // With roles, release 0.3 denies a method that it does not know to all but administrators.
-      var code = Status.fromThrowable(e).getCode();
-      if (code == Status.Code.UNIMPLEMENTED || code == Status.Code.PERMISSION_DENIED) {
-        return GetClusterTimeResponse.getDefaultInstance();
-      }
-      throw e;
-    }
+    var reader =
+        new ClusterTimeReader(
+            () -> PdClient.await(ClusterTimeReader.ask(pd, retries)),
+            () -> PdClient.await(pd.timestamp()),
+            host,
+            BackupRound::sleep);
+    return new ExpiryClock(reader, warnings);
   }
 
   /// The Unix time for deciding whether a pair has expired, and what TTL it has left.
@@ -88,34 +64,25 @@ public final class ExpiryClock {
   }
 
   private Offsets measure() {
-    var time = clusterTime.get();
-    // A leader's time is provisional only during its first seconds.
-    while (time.getProvisional() && !agreesWithHost(time.getClusterUnixMs())) {
-      BackupRound.sleep(POLL_INTERVAL);
-      time = clusterTime.get();
+    var time = reader.read();
+    long millis = time.time().toEpochMilli();
+    if (time.isFromTimestamps()) {
+      return compareWithTimestamps(millis);
     }
-    if (time.getClusterUnixMs() == 0) {
-      return compareWithTimestamps();
-    }
-    long offset = time.getClusterUnixMs() - monotonicMillis();
+    long offset = millis - monotonicMillis();
     return new Offsets(offset, offset);
   }
 
-  private Offsets compareWithTimestamps() {
-    long pd = Timestamps.physicalMillis(timestamps.getAsLong());
+  private Offsets compareWithTimestamps(long pd) {
     long own = host.wallMillis();
     long now = monotonicMillis();
-    if (agreesWithHost(pd)) {
+    if (reader.agreesWithHost(pd)) {
       return new Offsets(own - now, own - now);
     }
     warnings.accept(
         "this cluster does not tell its time, and this host's clock (%s) differs from PD's timestamps (%s); raw pairs may expire later than they should by that difference"
             .formatted(Instant.ofEpochMilli(own), Instant.ofEpochMilli(pd)));
     return new Offsets(Math.min(own, pd) - now, Math.max(own, pd) - now);
-  }
-
-  private boolean agreesWithHost(long millis) {
-    return Math.abs(millis - host.wallMillis()) <= TOLERANCE_MILLIS;
   }
 
   private long monotonicMillis() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.testing.ManualClock;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.client.internal.ClusterTimeReader;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,9 +23,11 @@ final class ExpiryClockTest {
 
   private ExpiryClock clock(long timestampSeconds, GetClusterTimeResponse... responses) {
     return new ExpiryClock(
-        new ArrayDeque<>(List.of(responses))::remove,
-        () -> Timestamps.ofMillis(timestampSeconds * 1000),
-        host,
+        new ClusterTimeReader(
+            new ArrayDeque<>(List.of(responses))::remove,
+            () -> Timestamps.ofMillis(timestampSeconds * 1000),
+            host,
+            _ -> {}),
         warnings::add);
   }
 

@@ -3,20 +3,25 @@ package dev.cairn.compat.data;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.base.config.ConfigSource;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.client.CairnClient;
 import dev.cairn.gateway.config.GatewayConfig;
+import dev.cairn.gateway.mapping.DeviceMessage;
 import dev.cairn.gateway.mapping.Mapping;
+import dev.cairn.gateway.storage.Content;
 import dev.cairn.gateway.storage.DeviceStore;
+import dev.cairn.gateway.storage.GatewayClock;
 import dev.cairn.gateway.storage.Inbox;
+import dev.cairn.gateway.storage.KeptLimits;
 import dev.cairn.gateway.storage.LatestValues;
 import dev.cairn.gateway.storage.ReadingWriter;
+import dev.cairn.gateway.storage.Retention;
 import dev.cairn.gateway.storage.Tally;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Set;
 
 /// The storage side of a gateway, without its sources, on a fixture's `gateway.toml`.
@@ -77,7 +82,8 @@ final class GatewayData {
   final DeviceStore store;
   final LatestValues latest;
 
-  private final Inbox inbox = new Inbox();
+  private final GatewayClock clock = new GatewayClock(SystemEnv.create().clock());
+  private final Inbox inbox = new Inbox(clock);
   private final ReadingWriter writer;
 
   /// Reads the files and the stored latest values.
@@ -86,8 +92,11 @@ final class GatewayData {
     mapping = new Mapping(read(root.resolve(config.mapping())));
     store = new DeviceStore(client.raw(), config.cairn().prefix());
     latest = new LatestValues(config.maxSeries(), Set.of());
-    var tally = new Tally(new PrometheusRegistry());
-    writer = new ReadingWriter(inbox, latest, tally, config.retention());
+    var metrics = new PrometheusRegistry();
+    var retention =
+        new Retention(config.retention(), new KeptLimits(config.kept(), metrics), clock);
+    writer = new ReadingWriter(inbox, latest, new Tally(metrics), retention, clock);
+    clock.synchronize(client::clusterTime);
     writer.step(store);
   }
 
@@ -105,12 +114,15 @@ final class GatewayData {
     var press = "factory/a/press-1/state";
     var first = "{\"time\": 1577836802, \"temp\": 21.5, \"motor\": {\"on\": true}, \"sensor\": 4}";
     var late = "{\"time\": 1577836801, \"temp\": -3, \"sensor\": 4}";
-    var readings =
-        List.of(
-            mapping.map(press, first.getBytes(UTF_8)),
-            mapping.map(press, late.getBytes(UTF_8)),
-            mapping.map("meters/m1", HexFormat.of().parseHex("0000016f5e66e8000901")));
-    inbox.put(new Inbox.Message("mqtt", readings, 0, () -> {}));
+    put(press, first.getBytes(UTF_8));
+    put(press, late.getBytes(UTF_8));
+    put("meters/m1", HexFormat.of().parseHex("0000016f5e66e8000901"));
     writer.step(store);
+  }
+
+  private void put(String topic, byte[] payload) {
+    var message = new DeviceMessage(topic, payload, clock.now(), false);
+    var decoded = mapping.map(message, payload.length);
+    inbox.put(Inbox.Message.of("mqtt", new Content.Mapped(message, decoded), 0, () -> {}));
   }
 }

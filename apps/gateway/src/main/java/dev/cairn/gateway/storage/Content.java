@@ -1,0 +1,31 @@
+package dev.cairn.gateway.storage;
+
+import dev.cairn.gateway.mapping.Decoded;
+import dev.cairn.gateway.mapping.DeviceMessage;
+import dev.cairn.gateway.mapping.Reading;
+import java.util.List;
+
+/// What the writer stores for one message.
+public sealed interface Content {
+  /// Nothing to store.
+  Content NONE = new Export(List.of());
+
+  int valueCount();
+
+  /// A message that cannot be refused. The original is kept unless all of it enters the history.
+  record Mapped(DeviceMessage original, Decoded decoded) implements Content {
+    @Override
+    public int valueCount() {
+      var reading = decoded.reading();
+      return reading == null ? 0 : reading.values().size();
+    }
+  }
+
+  /// The accepted part of an OTLP export. Its sender is told of the rest.
+  record Export(List<Reading> readings) implements Content {
+    @Override
+    public int valueCount() {
+      return readings.stream().mapToInt(reading -> reading.values().size()).sum();
+    }
+  }
+}
