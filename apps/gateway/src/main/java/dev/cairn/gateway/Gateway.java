@@ -1,5 +1,6 @@
 package dev.cairn.gateway;
 
+import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
@@ -52,8 +53,8 @@ public final class Gateway implements AutoCloseable {
   private final CompletableFuture<Throwable> fatal = new CompletableFuture<>();
   private final PrometheusRegistry metrics = new PrometheusRegistry();
   private final Tally tally = new Tally(metrics);
-  private final GatewayClock clock = new GatewayClock(env.clock());
-  private final Inbox inbox = new Inbox(clock);
+  private final GatewayClock clock;
+  private final Inbox inbox;
   private final ClusterAccess cluster;
   private final Intake intake;
   private final LatestValues latest;
@@ -63,7 +64,14 @@ public final class Gateway implements AutoCloseable {
 
   /// Checks the settings, and opens nothing. Throws [CairnException] (CONFIG_INVALID).
   public Gateway(GatewayConfig config, Mapping mapping) {
+    this(config, mapping, SystemEnv.create().clock());
+  }
+
+  /// As above, with another clock of the host.
+  public Gateway(GatewayConfig config, Mapping mapping, Clock host) {
     this.config = config;
+    this.clock = new GatewayClock(host);
+    this.inbox = new Inbox(clock);
     this.cluster = new ClusterAccess(config.cairn());
     this.intake = new Intake(inbox, tally, clock, cluster, fatal::complete);
     this.latest =

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import dev.cairn.gateway.storage.DeviceStore;
+import dev.cairn.gateway.storage.KeptMessage;
 import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ClusterExtension;
@@ -30,6 +31,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -37,7 +39,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.eclipse.milo.opcua.stack.core.types.builtin.StatusCode;
 import org.eclipse.milo.opcua.stack.core.types.enumerated.MessageSecurityMode;
@@ -57,6 +61,8 @@ final class GatewayIT {
 
   private static final String PASSWORD = "pass word";
   private static final int DEVICES = 20;
+  private static final int LARGE_MESSAGES = 80;
+  private static final int LARGE_BYTES = 4 << 20;
 
   private final RealCluster cluster = CLUSTER.cluster();
   private final String status = "127.0.0.1:" + FreePorts.next();
@@ -106,6 +112,8 @@ final class GatewayIT {
             [cairn]
             pd = ['%s']
             prefix = '%s'
+            [kept]
+            max-size = '1GiB'
             """
                 .formatted(opcuaPort, otlpPort, cluster.pdAddresses(), prefix)
                 .replace("DIR", dir.toString()));
@@ -212,13 +220,18 @@ final class GatewayIT {
   }
 
   @Test
-  void everyAcknowledgedMessageIsStoredOnceThroughKillsAndAnOutage() {
+  void everyAcknowledgedMessageIsStoredOnceOrKeptThroughKillsAndAnOutage() {
     var count = new AtomicInteger();
+    var undecodable = new AtomicInteger();
     var isDone = new AtomicBoolean();
     var load =
         CompletableFuture.runAsync(() -> {
           while (!isDone.get()) {
             publishAll(count, DEVICES);
+            publish(
+                    "meters/bad",
+                    Integer.toString(undecodable.getAndIncrement()).repeat(11).getBytes(UTF_8))
+                .join();
             LockSupport.parkNanos(20_000_000);
           }
         });
@@ -253,6 +266,7 @@ final class GatewayIT {
                   .sorted()
                   .toList())
           .isEqualTo(IntStream.range(0, count.get()).boxed().toList());
+      assertKept(store, undecodable.get());
     }
     assertThat(
             Command.cairn(
@@ -265,6 +279,29 @@ final class GatewayIT {
                         "--to=" + time(2 * DEVICES)))
                 .checkedOutput())
         .isEqualTo(time(DEVICES) + "\ttemperature_celsius\t20.0\t{\"line\":\"a\"}\n");
+  }
+
+  /// A message that was redelivered after a kill may be kept twice.
+  private static void assertKept(DeviceStore store, int undecodable) {
+    var texts = new HashSet<String>();
+    var largeBytes = new AtomicLong();
+    store
+        .kept()
+        .list()
+        .map(KeptMessage::message)
+        .forEach(message -> {
+          if (message.topic().equals("meters/large")) {
+            largeBytes.addAndGet(message.payload().length);
+          } else {
+            texts.add(new String(message.payload(), UTF_8));
+          }
+        });
+    assertThat(texts)
+        .isEqualTo(
+            IntStream.range(0, undecodable)
+                .mapToObj(i -> Integer.toString(i).repeat(11))
+                .collect(Collectors.toSet()));
+    assertThat(largeBytes).hasValueGreaterThanOrEqualTo((long) LARGE_MESSAGES * LARGE_BYTES);
   }
 
   private void trust(String forMqtt, String forOpcua) throws IOException {
@@ -296,8 +333,8 @@ final class GatewayIT {
     awaiting("the outage is reported").until(() -> !get("/ready").contains("cairn: ok"));
     var full = "waiting for Cairn with a full queue";
     // More than the heap, behind messages that cannot be acknowledged.
-    for (int i = 0; i < 80; i++) {
-      publish("meters/large", new byte[4 << 20]).join();
+    for (int i = 0; i < LARGE_MESSAGES; i++) {
+      publish("meters/large", new byte[LARGE_BYTES]).join();
     }
     awaitText("/ready", full);
     gateway.kill();
