@@ -59,6 +59,7 @@ final class AllFeaturesIT {
   void theHistoryIsConsistentAndARestoreEqualsIt() throws IOException {
     Network.assumeAvailable();
     assumeTrue(ExternalProgram.isInstalled("cc"), "cc is not installed");
+    assumeTrue(ExternalProgram.isInstalled("mosquitto"), "mosquitto is not installed");
     Log.info("-Dit.seed=" + seed + ", PD: " + settings.pd());
     try (var network = Network.create();
         var cluster = new SecuredCluster(network, settings)) {

@@ -36,12 +36,14 @@ final class SecuredCluster implements AutoCloseable {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
   private static final int SPLIT_RETRIES = 8;
 
+  private final Path home;
   private final Openssl authority;
   private final HostCluster servers;
   private final ClusterConnection admin;
 
   /// Starts no server.
   SecuredCluster(Network network, Settings settings) throws IOException {
+    home = network.home();
     authority = network.certificateAuthority();
     for (var role : Role.values()) {
       authority.issue(role.toString(), role.toString());
@@ -87,6 +89,10 @@ final class SecuredCluster implements AutoCloseable {
         .tls(Path.of(authorityFile()), Path.of(certificate(role)), Path.of(key(role)))
         .connectTimeout(RealCluster.DEADLINE)
         .keyspace(keyspace.toString());
+  }
+
+  Path home() {
+    return home;
   }
 
   String gatewaySettings(Role role, Keyspace keyspace) {

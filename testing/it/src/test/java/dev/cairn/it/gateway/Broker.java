@@ -55,7 +55,7 @@ public final class Broker implements AutoCloseable {
     start();
   }
 
-  public static boolean isInstalled() {
+  static boolean isInstalled() {
     return ExternalProgram.isInstalled("mosquitto")
         && ExternalProgram.isInstalled("mosquitto_pub")
         && ExternalProgram.isInstalled("prometheus");
