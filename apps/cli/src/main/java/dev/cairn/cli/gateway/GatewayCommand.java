@@ -22,6 +22,7 @@ import picocli.CommandLine.ScopeType;
     description =
         "Stores device values from MQTT, OPC UA and OpenTelemetry, and serves them to Prometheus.",
     subcommands = {
+      MapCommand.class,
       HistoryCommand.class,
       KeptCommand.class,
       ReplayCommand.class,

@@ -11,16 +11,18 @@ import dev.cairn.base.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.tomlj.TomlTable;
 
 /// A mapping file, which has the tables `[mqtt.NAME]` and `[opcua.DEVICE]`. Immutable.
 public final class Mapping {
-  private final Map<String, Decoder> decoders = new TreeMap<>();
+  private static final String WORDS = "words";
+
+  private final Map<String, Decoder> plugIns = new TreeMap<>();
   private final List<TopicRule> rules = new ArrayList<>();
   private final List<Node> nodes = new ArrayList<>();
 
@@ -33,9 +35,7 @@ public final class Mapping {
 
   /// Throws [CairnException] (CONFIG_INVALID) with the file and line.
   public Mapping(ConfigSource source) {
-    List.of(new JsonDecoder(), new BinaryDecoder())
-        .forEach(decoder -> decoders.put(decoder.name(), decoder));
-    ServiceLoader.load(Decoder.class).forEach(decoder -> decoders.put(decoder.name(), decoder));
+    ServiceLoader.load(Decoder.class).forEach(decoder -> plugIns.put(decoder.name(), decoder));
     var file = (ConfigSource.Document) source;
     for (var kind : file.root().keySet()) {
       if (!Set.of("mqtt", "opcua").contains(kind)
@@ -53,11 +53,11 @@ public final class Mapping {
     if (!(file.root().get(path) instanceof TomlTable table)) {
       throw invalid(file, path, "expected a table [" + kind + ".NAME]");
     }
-    var settings = new ConfigSource.Document(file.name(), table);
     try {
       if (kind.equals("mqtt")) {
-        addRule(ConfigBinder.bind(ConfigRecords.defaults(TopicRule.Settings.class), settings));
+        addRule(name, file.name(), table);
       } else {
+        var settings = new ConfigSource.Document(file.name(), table);
         addDevice(name, ConfigBinder.bind(ConfigRecords.defaults(DeviceSettings.class), settings));
       }
     } catch (IllegalArgumentException e) {
@@ -67,13 +67,30 @@ public final class Mapping {
     }
   }
 
-  private void addRule(TopicRule.Settings settings) {
+  private void addRule(String name, String fileName, TomlTable table) {
+    var settings =
+        ConfigBinder.bind(
+            ConfigRecords.defaults(TopicRule.Settings.class),
+            new ConfigSource.Document(fileName, table, Set.of(WORDS)));
+    var words = Words.parse(table.get(WORDS), settings.values().keySet());
+    rules.add(new TopicRule(name, settings, words, decoder(settings)));
+  }
+
+  /// A plug-in replaces a built-in decoder of its name.
+  private Decoder decoder(TopicRule.Settings settings) {
+    var decoders = new TreeMap<String, Decoder>();
+    List.of(
+            new JsonDecoder(settings.selectsWholePayload()),
+            new TextDecoder(settings.separator()),
+            new BinaryDecoder())
+        .forEach(decoder -> decoders.put(decoder.name(), decoder));
+    decoders.putAll(plugIns);
     var decoder = decoders.get(settings.decoder());
     if (decoder == null) {
       throw new IllegalArgumentException(
           "unknown decoder '" + settings.decoder() + "'; available: " + decoders.keySet());
     }
-    rules.add(new TopicRule(settings, decoder));
+    return decoder;
   }
 
   private void addDevice(String device, DeviceSettings settings) {
@@ -112,32 +129,44 @@ public final class Mapping {
     return List.copyOf(nodes);
   }
 
+  /// The name of the first rule that matches `topic`.
+  public Optional<String> ruleName(String topic) {
+    var levels = topic.split("/", -1);
+    return rules.stream()
+        .filter(rule -> rule.match(levels) != null)
+        .map(TopicRule::name)
+        .findFirst();
+  }
+
   /// Applies the first rule that matches the topic. Does not throw.
   public Decoded map(DeviceMessage message, long payloadBytesMax) {
-    var rule = ruleFor(message.topic());
-    if (rule == null) {
-      return Decoded.failed(Problem.Reason.UNMAPPED, "no rule has this topic");
-    }
+    var levels = message.topic().split("/", -1);
     int size = message.payload().length;
-    if (size > payloadBytesMax) {
-      return Decoded.failed(Problem.Reason.OVERSIZED, size + " bytes exceed mqtt.max-payload");
+    for (var rule : rules) {
+      var labels = rule.match(levels);
+      if (labels == null) {
+        continue;
+      }
+      if (size > payloadBytesMax) {
+        return Decoded.failed(Problem.Reason.OVERSIZED, size + " bytes exceed mqtt.max-payload");
+      }
+      var decoded = apply(rule, message, labels);
+      // A plug-in may give values even for no bytes.
+      return size == 0 && decoded.reading() == null
+          ? Decoded.failed(Problem.Reason.EMPTY, "the payload is empty")
+          : decoded;
     }
+    return Decoded.failed(Problem.Reason.UNMAPPED, "no rule has this topic");
+  }
+
+  private static Decoded apply(TopicRule rule, DeviceMessage message, Map<String, String> labels) {
     try {
-      return rule.map(message).rejectFuture(message.arrival());
+      return rule.map(message, labels).rejectFuture(message.arrival());
     } catch (RuntimeException | StackOverflowError e) {
       // A plug-in may throw anything.
       return Decoded.failed(
           Problem.Reason.UNDECODABLE,
           e instanceof IllegalArgumentException ? String.valueOf(e.getMessage()) : e.toString());
     }
-  }
-
-  private @Nullable TopicRule ruleFor(String topic) {
-    for (var rule : rules) {
-      if (rule.matches(topic)) {
-        return rule;
-      }
-    }
-    return null;
   }
 }

@@ -3,84 +3,68 @@ package dev.cairn.gateway.mapping;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import dev.cairn.base.config.Default;
-import java.math.BigDecimal;
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
-import java.time.format.ResolverStyle;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Maps the messages of some MQTT topics. Immutable.
 final class TopicRule {
   private static final String ARRIVAL = "arrival";
 
-  /// The exponent is short, so that no number is expensive to convert.
-  private static final Pattern NUMBER =
-      Pattern.compile("[-+]?[0-9]{1,40}(\\.[0-9]{1,80})?([eE][-+]?[0-9]{1,3})?");
-
-  /// Also takes an offset without a colon.
-  private static final DateTimeFormatter DATE_TIME =
-      new DateTimeFormatterBuilder()
-          .parseCaseInsensitive()
-          .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
-          .parseLenient()
-          .appendOffset("+HH", "Z")
-          .toFormatter(Locale.ROOT)
-          .withResolverStyle(ResolverStyle.STRICT);
-
-  enum Unit {
-    S(9),
-    MS(6),
-    US(3),
-    NS(0);
-
-    private final int nanosExponent;
-
-    Unit(int nanosExponent) {
-      this.nanosExponent = nanosExponent;
-    }
-  }
-
   /// A table `[mqtt.NAME]`.
+  ///
+  /// @param words only makes the key known; [Words] reads it
   record Settings(
       @Default("") String topic,
       @Default("json") String decoder,
+      @Default("") String separator,
       @Default("0") int size,
       @Default("") String time,
-      @Default("ms") Unit timeUnit,
+      @Default("ms") DeviceTime.Unit timeUnit,
+      @Default("") String timeZone,
       @Default("") Map<String, String> values,
-      @Default("") Map<String, String> labels) {}
+      @Default("") Map<String, String> labels,
+      @Default("") Map<String, String> words) {
+    boolean selectsWholePayload() {
+      return values.values().stream().map(ValueRule::selector).anyMatch(String::isEmpty);
+    }
+  }
 
-  private record Field(String name, String selector, BigDecimal factor) {}
-
+  private final String name;
   private final Settings settings;
   private final TopicPattern topics;
   private final Decoder decoder;
-  private final List<Field> fields = new ArrayList<>();
+  private final DeviceTime time;
+  private final List<ValueRule> valueRules = new ArrayList<>();
 
-  TopicRule(Settings settings, Decoder decoder) {
+  /// `words` has an entry for each value.
+  TopicRule(String name, Settings settings, Map<String, Words> words, Decoder decoder) {
+    this.name = name;
     this.settings = settings;
     this.decoder = decoder;
     this.topics = TopicPattern.parse(settings.topic);
+    this.time = new DeviceTime(settings.timeUnit, settings.timeZone);
     checkArgument(
         !settings.time.isEmpty(),
         "time is required: the field with the device's time, by which a redelivery is recognized, or \"arrival\"");
+    checkArgument(
+        settings.separator.isEmpty() || decoder instanceof TextDecoder,
+        "separator needs decoder = \"text\"");
     if (!settings.time.equals(ARRIVAL)) {
       decoder.check(settings.time);
     }
     settings.labels.values().forEach(decoder::check);
     var labels = new HashMap<String, String>();
     Stream.concat(topics.names().stream(), settings.labels.keySet().stream())
-        .forEach(name ->
-            checkArgument(labels.put(name, name) == null, "the label '%s' is defined twice", name));
+        .forEach(label ->
+            checkArgument(
+                labels.put(label, label) == null, "the label '%s' is defined twice", label));
     checkArgument(
         labels.remove(Series.DEVICE) != null,
         "name the device with {device} in the topic, or with labels.device");
@@ -88,15 +72,13 @@ final class TopicRule {
         !settings.values.isEmpty() && settings.values.size() <= Reading.VALUES_MAX,
         "values needs 1 to %s entries",
         Reading.VALUES_MAX);
-    settings.values.forEach((name, text) -> {
-      var parts = text.split(" *\\* *", 2);
-      decoder.check(parts[0]);
-      fields.add(
-          new Field(
-              new Series(name, labels).name(),
-              parts[0],
-              parts.length == 1 ? BigDecimal.ONE : decimal(parts[1], "the factor of " + name)));
-    });
+    settings.values.forEach((value, text) ->
+        valueRules.add(
+            new ValueRule(value, text, Objects.requireNonNull(words.get(value)), decoder, labels)));
+  }
+
+  String name() {
+    return name;
   }
 
   String filter() {
@@ -107,13 +89,13 @@ final class TopicRule {
     return settings.time.equals(ARRIVAL);
   }
 
-  boolean matches(String topic) {
-    return topics.match(topic) != null;
+  /// The labels in a topic, or null if it does not match.
+  @Nullable Map<String, String> match(String[] levels) {
+    return topics.match(levels);
   }
 
-  /// The topic must match.
-  Decoded map(DeviceMessage message) {
-    var labels = Objects.requireNonNull(topics.match(message.topic()));
+  /// `labels` is the result of [#match], and is changed.
+  Decoded map(DeviceMessage message, Map<String, String> labels) {
     if (message.isRetained() && usesArrival()) {
       return Decoded.failed(Problem.Reason.RETAINED, "it is a retained message of unknown age");
     }
@@ -123,55 +105,47 @@ final class TopicRule {
         "it has %s bytes instead of %s",
         payload.length,
         settings.size);
-    var decoded = decoder.decode(payload);
-    settings.labels.forEach((name, selector) ->
-        labels.put(name, Objects.requireNonNullElse(decoded.get(selector), "")));
+    var fields = decoder.decode(payload);
+    settings.labels.forEach((label, selector) ->
+        labels.put(label, Objects.requireNonNullElse(fields.get(selector), "")));
     var device = Objects.requireNonNull(labels.remove(Series.DEVICE));
     var values = new ArrayList<Reading.Value>();
-    for (var field : fields) {
-      var text = decoded.get(field.selector);
-      if (text != null) {
-        values.add(new Reading.Value(new Series(field.name, labels), number(text, field)));
+    var causesByName = new LinkedHashMap<String, String>();
+    for (var rule : valueRules) {
+      try {
+        rule.read(fields, labels, values);
+      } catch (BadFieldException e) {
+        causesByName.put(rule.name(), String.valueOf(e.getMessage()));
       }
     }
-    return Decoded.of(
-        new Reading(
-            device,
-            usesArrival() ? Reading.toNanos(message.arrival()) : nanos(decoded),
-            message.id(),
-            values));
+    if (values.isEmpty()) {
+      return causesByName.isEmpty()
+          ? Decoded.failed(Problem.Reason.NO_VALUE, "it has none of the mapped values")
+          : Decoded.failed(Problem.Reason.UNDECODABLE, describe(causesByName));
+    }
+    return new Decoded(
+        new Reading(device, nanos(fields, message.arrival()), message.id(), values),
+        causesByName.isEmpty()
+            ? null
+            : new Problem(Problem.Reason.PARTIAL, describe(causesByName)));
   }
 
-  private static double number(String text, Field field) {
-    return switch (text) {
-      case "true" -> field.factor.doubleValue();
-      case "false" -> 0;
-      case "NaN", "Infinity", "-Infinity" -> Double.parseDouble(text) * field.factor.signum();
-      default -> decimal(text, field.name).multiply(field.factor).doubleValue();
-    };
+  /// The names come first, since a long detail is cut.
+  private static String describe(Map<String, String> causesByName) {
+    return "no value for "
+        + String.join(", ", causesByName.keySet())
+        + ": "
+        + String.join("; ", causesByName.values());
   }
 
-  private static BigDecimal decimal(String text, String what) {
-    checkArgument(NUMBER.matcher(text).matches(), "%s is not a number: %s", what, text);
-    return new BigDecimal(text);
-  }
-
-  private long nanos(Decoder.Fields decoded) {
-
-    var text = decoded.get(settings.time);
+  private long nanos(Decoder.Fields fields, Instant arrival) {
+    if (usesArrival()) {
+      return Reading.toNanos(arrival);
+    }
+    var text = fields.get(settings.time);
     if (text == null) {
       throw new IllegalArgumentException("it has no time at " + settings.time);
     }
-    try {
-      return NUMBER.matcher(text).matches()
-          ? new BigDecimal(text)
-              .movePointRight(settings.timeUnit.nanosExponent)
-              .toBigInteger()
-              .longValueExact()
-          : Reading.toNanos(DATE_TIME.parse(text.replace(' ', 'T'), Instant::from));
-    } catch (ArithmeticException | DateTimeException e) {
-      throw new IllegalArgumentException(
-          "the time is neither in RFC 3339 nor a number in the time-unit: " + text, e);
-    }
+    return time.nanos(text.strip(), arrival);
   }
 }
