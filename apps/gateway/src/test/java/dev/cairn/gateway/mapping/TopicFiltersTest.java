@@ -27,7 +27,7 @@ final class TopicFiltersTest {
 
   private static long copies(List<String> filters, String topic) {
     return filters.stream()
-        .filter(filter -> TopicPattern.parse(filter).match(topic) != null)
+        .filter(filter -> TopicPattern.parse(filter).match(topic.split("/", -1)) != null)
         .count();
   }
 
