@@ -91,9 +91,16 @@ public record GatewayConfig(
   public record Opcua(
       @Default("") String url,
       @Default("1s") Duration interval,
+      @Default("server") Time time,
       @Default("") String username,
       @Default("") String passwordPath,
       TlsFiles tls) {
+    /// Which time a value gets.
+    public enum Time {
+      SERVER,
+      ARRIVAL
+    }
+
     public Opcua {
       checkArgument(
           url.isEmpty() || url.matches("opc\\.tcp://[^/@\\s]+:[0-9]+(/.*)?"),

@@ -1,51 +1,67 @@
 package dev.cairn.gateway.source;
 
+import static org.eclipse.milo.opcua.stack.core.types.builtin.unsigned.Unsigned.uint;
+
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.gateway.config.GatewayConfig;
 import dev.cairn.gateway.mapping.Mapping;
 import dev.cairn.gateway.mapping.Problem;
-import dev.cairn.gateway.mapping.Reading;
-import dev.cairn.gateway.storage.Content;
-import dev.cairn.gateway.storage.Inbox;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.eclipse.milo.opcua.sdk.client.OpcUaClient;
-import org.eclipse.milo.opcua.sdk.client.SessionActivityListener;
-import org.eclipse.milo.opcua.sdk.client.UaSession;
-import org.eclipse.milo.opcua.sdk.client.subscriptions.OpcUaMonitoredItem;
-import org.eclipse.milo.opcua.sdk.client.subscriptions.OpcUaSubscription;
+import org.eclipse.milo.opcua.stack.core.StatusCodes;
 import org.eclipse.milo.opcua.stack.core.UaException;
 import org.eclipse.milo.opcua.stack.core.UaRuntimeException;
-import org.eclipse.milo.opcua.stack.core.types.builtin.DataValue;
 import org.eclipse.milo.opcua.stack.core.types.builtin.ExpandedNodeId;
 import org.eclipse.milo.opcua.stack.core.types.builtin.StatusCode;
+import org.eclipse.milo.opcua.stack.core.types.builtin.unsigned.UByte;
 import org.eclipse.milo.opcua.stack.core.types.builtin.unsigned.UInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Subscribes to the mapped variables of an OPC UA server. A full inbox delays the next publish
-/// request, so the server queues the changes.
-public record OpcuaSource(GatewayConfig.Opcua config, List<Mapping.Node> nodes, Intake intake)
-    implements Connection {
+/// Subscribes to the mapped variables of an OPC UA server. The subscription outlasts connections
+/// and gateway processes: a new session transfers it, and if the server refuses that, the old
+/// session is resumed. A full inbox delays the next publish request, so the server queues the
+/// changes.
+public final class OpcuaSource implements Connection {
   public static final String NAME = "opcua";
 
-  private static final int SERVER_QUEUE_VALUES = 1_000;
-  private static final int NOTIFICATIONS_PER_PUBLISH_MAX = 1_000;
-  private static final Duration LIFETIME = Duration.ofHours(1);
+  private static final Logger log = LoggerFactory.getLogger(OpcuaSource.class);
+  private static final UInteger NOTIFICATIONS_PER_PUBLISH_MAX = uint(1_000);
+  private static final double KEEP_ALIVE_MILLIS = 1_000;
+  private static final double LIFETIME_MILLIS = 3_600_000;
   private static final Duration NODE_RETRY_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(8);
+  private static final int RESUME_ATTEMPTS_MAX = 3;
 
-  /// The status bits of a value that follows discarded ones (OPC 10000-4, StatusCode).
-  private static final long OVERFLOW = 0x480;
+  private final GatewayConfig.Opcua config;
+  private final List<Mapping.Node> nodes;
+  private final Intake intake;
+  private final OpcuaValues values;
+  private final CountDownLatch stopped = new CountDownLatch(1);
+  private volatile boolean isStopping;
+  private volatile boolean isFollowing;
+  private volatile boolean isRunning;
+
+  private boolean isLoaded;
+  private int resumeAttempts;
+  private @Nullable OpcuaFeed feed;
+
+  /// The last session that had the subscription. It stays open between calls of [#run].
+  private volatile @Nullable OpcuaSession session;
 
   /// Throws [CairnException] for an unusable setting.
-  public OpcuaSource {
+  public OpcuaSource(GatewayConfig.Opcua config, List<Mapping.Node> nodes, Intake intake) {
     var _ = OpcuaClients.settings(config);
     if (nodes.isEmpty()) {
       throw new CairnException(
@@ -65,146 +81,240 @@ public record OpcuaSource(GatewayConfig.Opcua config, List<Mapping.Node> nodes, 
             e);
       }
     }
+    this.config = config;
+    this.nodes = nodes;
+    this.intake = intake;
+    this.values = new OpcuaValues(config, nodes);
+    if (!config.passwordPath().isEmpty() && !config.tls().toConfig().isOn()) {
+      log.atWarn().log("the OPC UA password goes to a server that is not verified; set opcua.tls");
+    }
   }
 
   @Override
   public void run(Consumer<String> report)
       throws IOException, ExecutionException, InterruptedException {
+    isRunning = true;
     try {
-      var client = OpcuaClients.create(config);
-      try {
-        follow(client, report);
-      } finally {
-        var _ = client.disconnectAsync();
+      if (!isStopping) {
+        load();
+        connect(report);
       }
+      stopped.countDown();
+      // The gateway writes the inbox, and then interrupts.
+      new CountDownLatch(1).await();
     } catch (UaException | UaRuntimeException e) {
       throw new ExecutionException(e);
+    } finally {
+      isFollowing = false;
+      isRunning = false;
+      if (isStopping) {
+        stopped.countDown();
+        leave();
+      }
     }
   }
 
-  private void follow(OpcUaClient client, Consumer<String> report)
+  /// Waits for Cairn, since a second subscription would store the same changes again.
+  private void load() {
+    if (!isLoaded) {
+      var states = intake.states();
+      feed =
+          OpcuaState.read(states)
+              .map(state -> feed(state, state.readPosition(states)))
+              .orElse(null);
+      isLoaded = true;
+    }
+  }
+
+  private OpcuaFeed feed(OpcuaState state, long position) {
+    return new OpcuaFeed(
+        intake, values, new OpcuaItems(config, nodes, intake.states(), state), position);
+  }
+
+  private void connect(Consumer<String> report)
       throws IOException, UaException, ExecutionException, InterruptedException {
-    var listener = new Listener(this, new ArrayBlockingQueue<>(1));
-    client.addSessionActivityListener(listener);
-    client.connectAsync().get();
-    // While the inbox is full, each new subscription would hold further values.
-    intake.inbox().put(Inbox.Message.of(NAME, Content.NONE, 0, () -> {}));
-    var subscription = new OpcUaSubscription(client, (double) config.interval().toMillis());
-    subscription.setMaxNotificationsPerPublish(UInteger.valueOf(NOTIFICATIONS_PER_PUBLISH_MAX));
-    subscription.setSubscriptionListener(listener);
-    long intervalMillis = config.interval().toMillis();
-    subscription.setLifetimeCount(
-        UInteger.valueOf(
-            Math.max(
-                subscription.getLifetimeCount().longValue(),
-                LIFETIME.toMillis() / intervalMillis)));
-    subscription.create();
-    for (var node : nodes) {
-      var id =
-          ExpandedNodeId.parse(node.id())
-              .toNodeId(client.getNamespaceTable())
-              .orElseThrow(() -> new IOException("the server lacks the namespace of " + node.id()));
-      var item = OpcUaMonitoredItem.newDataItem(id);
-      item.setSamplingInterval((double) config.interval().toMillis());
-      item.setQueueSize(UInteger.valueOf(SERVER_QUEUE_VALUES));
-      item.setUserObject(node);
-      subscription.addMonitoredItem(item);
-    }
-    String end = null;
-    while (end == null) {
-      report.accept(
-          subscription.createMonitoredItems().stream()
-              .filter(result -> !result.isGood())
-              .map(result ->
-                  "cannot monitor "
-                      + node(result.monitoredItem()).id()
-                      + ": "
-                      + result.operationResult().orElse(result.serviceResult()))
-              .findFirst()
-              .orElse(""));
-      end = listener.ends.poll(NODE_RETRY_INTERVAL.toSeconds(), TimeUnit.SECONDS);
-    }
-    intake
-        .tally()
-        .skip(NAME, Problem.Reason.LOST, "changes are missed until the next subscription");
-    throw new IOException(end);
-  }
-
-  private static Mapping.Node node(OpcUaMonitoredItem item) {
-    return (Mapping.Node) item.getUserObject().orElseThrow();
-  }
-
-  private void receive(Mapping.Node node, DataValue value) {
-    if ((value.statusCode().value() & OVERFLOW) == OVERFLOW) {
-      intake
-          .tally()
-          .skip(NAME, Problem.Reason.LOST, "the server's queue for " + node.id() + " overflowed");
-    }
+    var fresh = OpcuaSession.open(config);
     try {
-      var reading =
-          Reading.of(
-              node.device(),
-              Reading.toNanos(time(value)),
-              List.of(new Reading.Value(node.series(), number(value))));
-      intake.inbox().put(Inbox.Message.of(NAME, new Content.Export(List.of(reading)), 0, () -> {}));
-    } catch (IllegalArgumentException e) {
-      intake.tally().skip(NAME, Problem.Reason.UNDECODABLE, node.id() + ": " + e.getMessage());
+      var serverRun = fresh.serverRun();
+      var known = feed;
+      if (known != null) {
+        regain(known, fresh, serverRun);
+      }
+      if (feed == null) {
+        replaceSession(fresh);
+        feed = subscribe(fresh.client(), serverRun);
+      }
+      if (!fresh.equals(session)) {
+        var _ = fresh.close();
+      }
+      follow(Objects.requireNonNull(feed), Objects.requireNonNull(session).client(), report);
+    } catch (OpcuaFeed.EndedException e) {
+      end(String.valueOf(e.getMessage()));
+      throw e;
+    } finally {
+      // The server may have made a transfer whose response was lost.
+      if (!fresh.equals(session)) {
+        var _ = fresh.detach();
+      }
     }
   }
 
-  /// The server's time, if it gives one. The source's is that of the last change, so a value that
-  /// returns after a fault would seem older than the fault.
-  private static Instant time(DataValue value) {
-    for (var time : Arrays.asList(value.serverTime(), value.sourceTime())) {
-      if (time != null && time.getJavaTime() > 0) {
-        return time.getJavaInstant();
-      }
+  /// Makes `session` one that has the subscription, or ends the subscription.
+  private void regain(OpcuaFeed known, OpcuaSession fresh, String serverRun)
+      throws IOException, ExecutionException, InterruptedException {
+    if (!serverRun.equals(known.items().state().serverRun())) {
+      end("the server has restarted, or is another one");
+      return;
     }
-    return Instant.now();
+    var status =
+        serverRun.isEmpty()
+            ? new StatusCode(StatusCodes.Bad_NotSupported)
+            : known.transfer(fresh.client());
+    var old = session;
+    if (status.isGood()) {
+      replaceSession(fresh);
+    } else if (status.value() == StatusCodes.Bad_SubscriptionIdInvalid) {
+      end("the server no longer has the subscription");
+    } else if (old == null || ++resumeAttempts > RESUME_ATTEMPTS_MAX || !old.resume()) {
+      end("the server refuses to transfer the subscription: " + status);
+    }
   }
 
-  /// NaN unless the quality is good, so that a failed sensor does not keep its last value.
-  private static double number(DataValue value) {
-    return switch (value.statusCode().isGood() ? value.value().value() : null) {
-      case null -> Double.NaN;
-      case Boolean flag -> flag ? 1 : 0;
-      case Number number -> Double.parseDouble(number.toString());
-      default -> throw new IllegalArgumentException("the value is neither a number nor a Boolean");
-    };
+  private void replaceSession(@Nullable OpcuaSession next) {
+    var old = session;
+    session = next;
+    if (old != null) {
+      var _ = old.close();
+    }
   }
 
-  /// @param ends gets the first reason to reconnect
-  private record Listener(OpcuaSource source, BlockingQueue<String> ends)
-      implements OpcUaSubscription.SubscriptionListener, SessionActivityListener {
-    @Override
-    public void onDataReceived(
-        OpcUaSubscription subscription, List<OpcUaMonitoredItem> items, List<DataValue> values) {
-      for (int i = 0; i < items.size(); i++) {
-        source.receive(node(items.get(i)), values.get(i));
+  private void end(String cause) {
+    lost(cause + "; changes before the next subscription are missing");
+    feed = null;
+    replaceSession(null);
+  }
+
+  private void lost(String cause) {
+    intake.tally().skip(NAME, Problem.Reason.LOST, cause);
+  }
+
+  private OpcuaFeed subscribe(OpcUaClient client, String serverRun)
+      throws ExecutionException, InterruptedException {
+    double millis = publishingMillis(Double.MAX_VALUE);
+    var created =
+        OpcuaSession.await(
+            client.createSubscriptionAsync(
+                millis,
+                count(LIFETIME_MILLIS, millis),
+                count(KEEP_ALIVE_MILLIS, millis),
+                NOTIFICATIONS_PER_PUBLISH_MAX,
+                true,
+                UByte.MIN));
+    var token = serverRun + " " + created.getSubscriptionId() + " " + intake.clock().now();
+    return feed(
+        new OpcuaState(serverRun, created.getSubscriptionId().longValue(), token, List.of()), 1);
+  }
+
+  private double publishingMillis(double queueMillis) {
+    return Math.min(
+        Math.min((double) config.interval().toMillis(), KEEP_ALIVE_MILLIS), queueMillis / 2);
+  }
+
+  private static UInteger count(double millis, double intervalMillis) {
+    return uint((long) Math.ceil(millis / intervalMillis));
+  }
+
+  private void follow(OpcuaFeed current, OpcUaClient client, Consumer<String> report)
+      throws IOException, ExecutionException, InterruptedException {
+    isFollowing = true;
+    var items = current.items();
+    var nextUpdate = Instant.MIN;
+    double queueMillis = 0;
+    // An update may delete queues, so they are read first.
+    boolean isCaughtUp = items.state().items().isEmpty();
+    while (true) {
+      boolean isLast = isStopping;
+      if (isCaughtUp && !isLast && intake.clock().now().isAfter(nextUpdate)) {
+        items.update(client);
+        if (queueMillis != items.queueMillis()) {
+          queueMillis = items.queueMillis();
+          adjust(current, client, queueMillis);
+        }
+        report.accept(items.problem());
+        nextUpdate =
+            items.problem().isEmpty()
+                ? Instant.MAX
+                : intake.clock().now().plus(NODE_RETRY_INTERVAL);
+      }
+      isCaughtUp = current.publish(client);
+      resumeAttempts = 0;
+      if (isLast && isCaughtUp) {
+        return;
       }
     }
+  }
 
-    @Override
-    public void onNotificationDataLost(OpcUaSubscription subscription) {
-      ends.offer("notifications were lost");
-    }
-
-    @Override
-    public void onWatchdogTimerElapsed(
-        OpcUaSubscription subscription) { // Silence is expected while the gateway pushes back.
-      if (!source.intake.inbox().isFull()) {
-        ends.offer("the subscription is silent");
+  /// Publishes often enough for the queues that the server has granted.
+  private void adjust(OpcuaFeed current, OpcUaClient client, double queueMillis)
+      throws ExecutionException, InterruptedException {
+    double millis = publishingMillis(queueMillis);
+    try {
+      var granted =
+          OpcuaSession.await(
+              client.modifySubscriptionAsync(
+                  current.id(),
+                  millis,
+                  count(LIFETIME_MILLIS, millis),
+                  count(KEEP_ALIVE_MILLIS, millis),
+                  NOTIFICATIONS_PER_PUBLISH_MAX,
+                  UByte.MIN));
+      double interval = granted.getRevisedPublishingInterval();
+      double lifetime = interval * granted.getRevisedLifetimeCount().doubleValue();
+      if (interval > queueMillis || lifetime < LIFETIME_MILLIS * 0.9) {
+        log.atWarn()
+            .addKeyValue("publishing_ms", interval)
+            .addKeyValue("lifetime_ms", lifetime)
+            .log(
+                "the OPC UA server grants slower publishing or a shorter lifetime than requested; raise its limits to avoid missing changes");
       }
+    } catch (ExecutionException e) {
+      log.atWarn()
+          .addKeyValue("status", OpcuaSession.refusal(e))
+          .log(
+              "the OPC UA server refuses to change the publishing interval; short queues may overflow");
     }
+  }
 
-    @Override
-    public void onStatusChanged(OpcUaSubscription subscription, StatusCode status) {
-      ends.offer("the subscription has ended: " + status);
+  /// Reads what the server has queued, since it may refuse a transfer to the next process.
+  @Override
+  public void stopIntake() {
+    isStopping = true;
+    // Between two calls of run, nothing else would close the session.
+    if (!isRunning) {
+      leave();
     }
+    if (isFollowing && !Uninterruptibles.awaitUninterruptibly(stopped, STOP_TIMEOUT)) {
+      log.atWarn()
+          .log(
+              "stopping before the OPC UA server's queues are read; the next start continues the subscription or counts a loss");
+    }
+  }
 
-    @Override
-    public void onSessionInactive(UaSession session) {
-      ends.offer("the session is lost");
+  private synchronized void leave() {
+    var last = session;
+    var current = feed;
+    session = null;
+    if (last == null || current == null) {
+      return;
     }
+    // OPC 10000-4 forbids a transfer between anonymous sessions without security.
+    boolean mayTransfer = !config.username().isEmpty() || config.tls().toConfig().isOn();
+    var closing = mayTransfer ? last.detach() : last.close();
+    if (!current.hasUnstored()) {
+      current.record();
+    } else if (!mayTransfer) {
+      lost("the gateway stops with values that are not written");
+    }
+    closing.handle((_, _) -> true).completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
   }
 }

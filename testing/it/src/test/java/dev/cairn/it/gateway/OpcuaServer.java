@@ -6,17 +6,18 @@ import dev.cairn.net.tls.TlsConfig;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.eclipse.milo.opcua.sdk.server.EndpointConfig;
 import org.eclipse.milo.opcua.sdk.server.ManagedNamespaceWithLifecycle;
 import org.eclipse.milo.opcua.sdk.server.OpcUaServer;
 import org.eclipse.milo.opcua.sdk.server.OpcUaServerConfig;
+import org.eclipse.milo.opcua.sdk.server.identity.AnonymousIdentityValidator;
 import org.eclipse.milo.opcua.sdk.server.identity.UsernameIdentityValidator;
 import org.eclipse.milo.opcua.sdk.server.items.DataItem;
 import org.eclipse.milo.opcua.sdk.server.items.MonitoredItem;
 import org.eclipse.milo.opcua.sdk.server.nodes.UaVariableNode;
-import org.eclipse.milo.opcua.sdk.server.util.SubscriptionModel;
 import org.eclipse.milo.opcua.stack.core.NodeIds;
 import org.eclipse.milo.opcua.stack.core.security.DefaultApplicationGroup;
 import org.eclipse.milo.opcua.stack.core.security.DefaultCertificateManager;
@@ -30,11 +31,14 @@ import org.eclipse.milo.opcua.stack.core.types.builtin.DataValue;
 import org.eclipse.milo.opcua.stack.core.types.builtin.LocalizedText;
 import org.eclipse.milo.opcua.stack.core.types.builtin.StatusCode;
 import org.eclipse.milo.opcua.stack.core.types.builtin.Variant;
+import org.eclipse.milo.opcua.stack.core.types.builtin.unsigned.UInteger;
 import org.eclipse.milo.opcua.stack.core.types.enumerated.MessageSecurityMode;
+import org.eclipse.milo.opcua.stack.core.types.structured.ReadValueId;
 import org.eclipse.milo.opcua.stack.transport.server.tcp.OpcTcpServerTransport;
 import org.eclipse.milo.opcua.stack.transport.server.tcp.OpcTcpServerTransportConfig;
 
-/// Milo's server with one variable. It offers an encrypted channel, and requires a password.
+/// Milo's server with one variable. It offers an encrypted channel, and requires the password
+/// unless it is empty.
 final class OpcuaServer implements AutoCloseable {
   private final OpcUaServer server;
   private final Factory factory;
@@ -86,7 +90,8 @@ final class OpcuaServer implements AutoCloseable {
             .setHostname("127.0.0.1")
             .setBindPort(port)
             .setCertificate(own)
-            .addTokenPolicy(OpcUaServerConfig.USER_TOKEN_POLICY_USERNAME);
+            .addTokenPolicy(OpcUaServerConfig.USER_TOKEN_POLICY_USERNAME)
+            .addTokenPolicy(OpcUaServerConfig.USER_TOKEN_POLICY_ANONYMOUS);
     var secure =
         discovery
             .copy()
@@ -98,7 +103,9 @@ final class OpcuaServer implements AutoCloseable {
             .setEndpoints(Set.of(discovery.build(), secure.build()))
             .setCertificateManager(new DefaultCertificateManager(quarantine, group))
             .setIdentityValidator(
-                new UsernameIdentityValidator(login -> login.getPassword().equals(password)))
+                password.isEmpty()
+                    ? AnonymousIdentityValidator.INSTANCE
+                    : new UsernameIdentityValidator(login -> login.getPassword().equals(password)))
             .build();
     server =
         new OpcUaServer(
@@ -110,7 +117,15 @@ final class OpcuaServer implements AutoCloseable {
   }
 
   void set(double value, StatusCode quality) {
-    factory.temperature.setValue(new DataValue(new Variant(value), quality));
+    factory.set(new DataValue(new Variant(value), quality));
+  }
+
+  void limitQueues(int size) {
+    factory.queueSizeMax = size;
+  }
+
+  int subscriptionCount() {
+    return server.getSubscriptions().size();
   }
 
   List<MessageSecurityMode> sessionModes() {
@@ -126,13 +141,12 @@ final class OpcuaServer implements AutoCloseable {
   }
 
   private static final class Factory extends ManagedNamespaceWithLifecycle {
-    private final SubscriptionModel sampling;
+    private final List<DataItem> monitored = new ArrayList<>();
     private final UaVariableNode temperature;
+    private volatile int queueSizeMax = Integer.MAX_VALUE;
 
     Factory(OpcUaServer server) {
       super(server, "urn:factory");
-      sampling = new SubscriptionModel(server, this);
-      getLifecycleManager().addLifecycle(sampling);
       temperature =
           new UaVariableNode.UaVariableNodeBuilder(getNodeContext())
               .setNodeId(newNodeId("Oven.Temperature"))
@@ -143,23 +157,33 @@ final class OpcuaServer implements AutoCloseable {
     }
 
     @Override
-    public void onDataItemsCreated(List<DataItem> items) {
-      sampling.onDataItemsCreated(items);
+    public RevisedDataItemParameters onCreateDataItem(
+        ReadValueId node, Double interval, UInteger queueSize) {
+      return new RevisedDataItemParameters(
+          interval, UInteger.valueOf(Math.min(queueSize.intValue(), queueSizeMax)));
     }
 
     @Override
-    public void onDataItemsModified(List<DataItem> items) {
-      sampling.onDataItemsModified(items);
+    public synchronized void onDataItemsCreated(List<DataItem> items) {
+      monitored.addAll(items);
+      items.forEach(item -> item.setValue(temperature.getValue()));
+    }
+
+    /// Reports every change, so that no test depends on when the server samples.
+    synchronized void set(DataValue value) {
+      temperature.setValue(value);
+      monitored.forEach(item -> item.setValue(value));
     }
 
     @Override
-    public void onDataItemsDeleted(List<DataItem> items) {
-      sampling.onDataItemsDeleted(items);
+    public void onDataItemsModified(List<DataItem> items) {}
+
+    @Override
+    public synchronized void onDataItemsDeleted(List<DataItem> items) {
+      monitored.removeAll(items);
     }
 
     @Override
-    public void onMonitoringModeChanged(List<MonitoredItem> items) {
-      sampling.onMonitoringModeChanged(items);
-    }
+    public void onMonitoringModeChanged(List<MonitoredItem> items) {}
   }
 }
