@@ -157,16 +157,17 @@ final class OpcuaFeed {
     return true;
   }
 
-  /// Records the position. After a failure, the notifications stay unacknowledged for now.
+  /// Records the items and the position. After a failure, the notifications stay unacknowledged.
   void record() {
     long position = stored;
-    if (position != recorded) {
-      try {
+    try {
+      items.save();
+      if (position != recorded) {
         items.state().writePosition(intake.states(), position);
         recorded = position;
-      } catch (CairnException _) {
-        // The writer reports the outage, and the next call tries again.
       }
+    } catch (CairnException _) {
+      // The writer reports the outage, and the next call tries again.
     }
   }
 

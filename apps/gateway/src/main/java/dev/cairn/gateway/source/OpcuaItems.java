@@ -115,9 +115,9 @@ final class OpcuaItems {
     for (var some : Lists.partition(List.copyOf(wanted.entrySet()), ITEMS_PER_CALL)) {
       create(client, some);
     }
-    save();
   }
 
+  /// Throws `CairnException` while Cairn is unavailable.
   void save() {
     if (!isSaved) {
       state.write(states);

@@ -72,6 +72,14 @@ final class OpcuaIT {
     // Another node comes first, so that numbering the mapping would mix them up.
     startGateway("[opcua.a]\nvalues.state = 'i=2259'\n" + OVEN);
     awaitCounter();
+    assertThat(get("/metrics")).doesNotContain(LOST);
+    // As after a kill, the session stays open, and its last response is never received.
+    proxy.cut();
+    count();
+    gateway.close();
+    proxy.unblock();
+    startGateway(OVEN);
+    awaitCounter();
     long store = CLUSTER.storeIds().getFirst();
     CLUSTER.kill(store);
     try {
@@ -118,6 +126,24 @@ final class OpcuaIT {
     startGateway(mapping);
     awaitText("/metrics", LOST);
     awaitText("/metrics", "t{device=\"oven\"} " + counter + ".0");
+  }
+
+  @Test
+  void anOverflowIsCountedAndAValueThatIsNoNumberIsKept() throws Exception {
+    startServer("");
+    server.limitQueues(2);
+    startGateway(OVEN + "values.state = 'nsu=urn:factory;s=Oven.State'");
+    awaitCounter();
+    awaiting("an overflow")
+        .untilAsserted(() -> {
+          count();
+          assertThat(get("/metrics")).contains(LOST);
+        });
+    var kept = new DeviceStore(CLUSTER.client().raw(), prefix).kept();
+    awaiting("the kept value").until(() -> kept.list().findAny().isPresent());
+    var message = kept.list().findAny().orElseThrow().message();
+    assertThat(message.topic()).isEqualTo("nsu=urn:factory;s=Oven.State");
+    assertThat(message.payload()).asString().contains("heating");
   }
 
   private void countThroughACut() {

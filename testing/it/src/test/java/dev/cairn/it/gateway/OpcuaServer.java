@@ -37,8 +37,8 @@ import org.eclipse.milo.opcua.stack.core.types.structured.ReadValueId;
 import org.eclipse.milo.opcua.stack.transport.server.tcp.OpcTcpServerTransport;
 import org.eclipse.milo.opcua.stack.transport.server.tcp.OpcTcpServerTransportConfig;
 
-/// Milo's server with one variable. It offers an encrypted channel, and requires the password
-/// unless it is empty.
+/// Milo's server with a number and a text. It offers an encrypted channel, and requires the
+/// password unless it is empty.
 final class OpcuaServer implements AutoCloseable {
   private final OpcUaServer server;
   private final Factory factory;
@@ -154,6 +154,12 @@ final class OpcuaServer implements AutoCloseable {
               .setDisplayName(LocalizedText.english("Temperature"))
               .setDataType(NodeIds.Double)
               .buildAndAdd();
+      new UaVariableNode.UaVariableNodeBuilder(getNodeContext())
+          .setNodeId(newNodeId("Oven.State"))
+          .setBrowseName(newQualifiedName("State"))
+          .setDisplayName(LocalizedText.english("State"))
+          .setDataType(NodeIds.String)
+          .buildAndAdd();
     }
 
     @Override
@@ -165,8 +171,14 @@ final class OpcuaServer implements AutoCloseable {
 
     @Override
     public synchronized void onDataItemsCreated(List<DataItem> items) {
-      monitored.addAll(items);
-      items.forEach(item -> item.setValue(temperature.getValue()));
+      for (var item : items) {
+        if (item.getReadValueId().getNodeId().equals(temperature.getNodeId())) {
+          monitored.add(item);
+          item.setValue(temperature.getValue());
+        } else {
+          item.setValue(new DataValue(new Variant("heating")));
+        }
+      }
     }
 
     /// Reports every change, so that no test depends on when the server samples.
