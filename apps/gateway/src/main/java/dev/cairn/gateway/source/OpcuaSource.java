@@ -30,9 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Subscribes to the mapped variables of an OPC UA server. The subscription outlasts connections
-/// and gateway processes: a new session transfers it, and if the server refuses that, the old
-/// session is resumed. A full inbox delays the next publish request, so the server queues the
-/// changes.
+/// and gateway processes: its session is resumed, or else a new session transfers it. A full inbox
+/// delays the next publish request, so the server queues the changes.
 public final class OpcuaSource implements Connection {
   public static final String NAME = "opcua";
 
@@ -43,6 +42,7 @@ public final class OpcuaSource implements Connection {
   private static final Duration NODE_RETRY_INTERVAL = Duration.ofSeconds(10);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(8);
   private static final int RESUME_ATTEMPTS_MAX = 3;
+  private static final int PUBLISH_TIMEOUTS_MAX = 2;
 
   private final GatewayConfig.Opcua config;
   private final List<Mapping.Node> nodes;
@@ -55,6 +55,7 @@ public final class OpcuaSource implements Connection {
 
   private boolean isLoaded;
   private int resumeAttempts;
+  private int timeouts;
   private @Nullable OpcuaFeed feed;
 
   /// The last session that had the subscription. It stays open between calls of [#run].
@@ -166,16 +167,19 @@ public final class OpcuaSource implements Connection {
       end("the server has restarted, or is another one");
       return;
     }
+    var old = session;
+    if (old != null && ++resumeAttempts <= RESUME_ATTEMPTS_MAX && old.resume()) {
+      return;
+    }
     var status =
         serverRun.isEmpty()
             ? new StatusCode(StatusCodes.Bad_NotSupported)
             : known.transfer(fresh.client());
-    var old = session;
     if (status.isGood()) {
       replaceSession(fresh);
     } else if (status.value() == StatusCodes.Bad_SubscriptionIdInvalid) {
       end("the server no longer has the subscription");
-    } else if (old == null || ++resumeAttempts > RESUME_ATTEMPTS_MAX || !old.resume()) {
+    } else {
       end("the server refuses to transfer the subscription: " + status);
     }
   }
@@ -246,11 +250,30 @@ public final class OpcuaSource implements Connection {
                 ? Instant.MAX
                 : intake.clock().now().plus(NODE_RETRY_INTERVAL);
       }
-      isCaughtUp = current.publish(client);
+      isCaughtUp = publish(current, client);
       resumeAttempts = 0;
       if (isLast && isCaughtUp) {
         return;
       }
+    }
+  }
+
+  /// Some servers accept a transfer, and then never publish.
+  private boolean publish(OpcuaFeed current, OpcUaClient client)
+      throws IOException, ExecutionException, InterruptedException {
+    try {
+      boolean isCaughtUp = current.publish(client);
+      timeouts = 0;
+      return isCaughtUp;
+    } catch (ExecutionException e) {
+      // The server has answered other requests between these.
+      if (e.getCause() instanceof UaException cause
+          && cause.getStatusCode().value() == StatusCodes.Bad_Timeout
+          && ++timeouts >= PUBLISH_TIMEOUTS_MAX) {
+        timeouts = 0;
+        end("the server answers, but the subscription stays silent");
+      }
+      throw e;
     }
   }
 

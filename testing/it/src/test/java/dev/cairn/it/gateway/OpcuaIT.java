@@ -139,9 +139,9 @@ final class OpcuaIT {
           count();
           assertThat(get("/metrics")).contains(LOST);
         });
-    var kept = new DeviceStore(CLUSTER.client().raw(), prefix).kept();
-    awaiting("the kept value").until(() -> kept.list().findAny().isPresent());
-    var message = kept.list().findAny().orElseThrow().message();
+    var store = new DeviceStore(CLUSTER.client().raw(), prefix);
+    awaiting("the kept value").until(() -> store.kept().list().findAny().isPresent());
+    var message = store.kept().list().findAny().orElseThrow().message();
     assertThat(message.topic()).isEqualTo("nsu=urn:factory;s=Oven.State");
     assertThat(message.payload()).asString().contains("heating");
   }
