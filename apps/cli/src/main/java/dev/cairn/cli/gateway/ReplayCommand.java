@@ -6,6 +6,7 @@ import dev.cairn.cli.terminal.Exit;
 import dev.cairn.gateway.mapping.Decoded;
 import dev.cairn.gateway.mapping.Problem;
 import dev.cairn.gateway.source.MqttSource;
+import dev.cairn.gateway.source.OpcuaValues;
 import dev.cairn.gateway.storage.DeviceStore;
 import dev.cairn.gateway.storage.GatewayClock;
 import dev.cairn.gateway.storage.KeptMessage;
@@ -40,11 +41,12 @@ final class ReplayCommand implements Callable<Integer> {
     var gateway = Objects.requireNonNull(parent);
     var config = gateway.config();
     var mapping = gateway.mapping(config);
+    var opcua = new OpcuaValues(config.opcua(), mapping.nodes());
     Function<KeptMessage, Decoded> decoder =
         kept ->
             kept.source().equals(MqttSource.NAME)
                 ? mapping.map(kept.message(), config.mqtt().maxPayload().bytes())
-                : new Decoded(null, kept.problem());
+                : opcua.decode(kept.message());
     try (var client = config.cairn().client().connect()) {
       var clock = new GatewayClock(SystemEnv.create().clock());
       clock.synchronize(client::clusterTime);

@@ -12,8 +12,10 @@ import dev.cairn.client.Range;
 import dev.cairn.embedded.CairnCluster;
 import dev.cairn.embedded.EmbeddedCluster;
 import dev.cairn.gateway.config.GatewayConfig;
+import dev.cairn.gateway.mapping.Decoded;
 import dev.cairn.gateway.mapping.DeviceMessage;
 import dev.cairn.gateway.mapping.Mapping;
+import dev.cairn.gateway.mapping.Problem;
 import dev.cairn.gateway.storage.Content;
 import dev.cairn.gateway.storage.DeviceStore;
 import dev.cairn.gateway.storage.GatewayClock;
@@ -31,6 +33,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Set;
@@ -152,6 +155,25 @@ final class GatewayCommandsTest {
     useMapping(RULE.replace("'/b'", "'/b/value'").replace("'/a'", "'/a * 10'"));
     assertThat(gateway("replay")).isEqualTo("0 stored: 1\n");
     assertThat(history("d")).containsExactlyInAnyOrder("a=1.0", "b=2.0");
+  }
+
+  @Test
+  void aValueOfAnOpcuaServerWithAWrongClockIsReplayedWithItsArrival()
+      throws IOException, InterruptedException {
+    var payload =
+        "{'device':'d','name':'v','value':'7','numeric':true,'status':0,'serverTime':'2200-01-01T00:00:00Z','sourceTime':''}";
+    var message =
+        new DeviceMessage(
+            "ns=2;s=V", payload.replace('\'', '"').getBytes(UTF_8), clock.now(), false);
+    var content = new Content.Mapped(message, Decoded.failed(Problem.Reason.FUTURE, ""));
+    inbox.put(Inbox.Message.of("opcua", content, 0, () -> {}));
+    writer.step(store);
+    useMapping("opcua.d.values.v = 'ns=2;s=V'");
+    assertThat(gateway("replay")).startsWith("1 ").contains("still kept as future: 1");
+    Files.writeString(
+        dir.resolve("gateway.toml"), "\nopcua.time = 'arrival'", StandardOpenOption.APPEND);
+    assertThat(gateway("replay")).isEqualTo("0 stored: 1\n");
+    assertThat(history("d")).containsExactly("v=7.0");
   }
 
   @Test
