@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -14,12 +15,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The level `{name}` matches each key of an object or index of an array, which becomes a label. As
 /// the last level it also matches a single value, without the label. `POWER{name}` matches the keys
-/// that begin with `POWER`, and the label is their rest.
+/// that begin with `POWER`, and the label is their rest. `[a,b]` matches each element of an array,
+/// whose members `a` and `b` become labels.
 final class JsonPattern {
   private static final Pattern WILDCARD = Pattern.compile("([^{}]*)\\{([A-Za-z]\\w*)}");
+  private static final Pattern MEMBERS = Pattern.compile("\\[([A-Za-z]\\w*(,[A-Za-z]\\w*)*)]");
 
-  /// `label` is null if only `key` matches.
-  private record Level(String key, int index, String prefix, @Nullable String label) {}
+  /// If `label` is null and there are no `members`, only `key` matches.
+  private record Level(
+      String key, int index, String prefix, @Nullable String label, List<String> members) {}
 
   private final List<Level> levels;
 
@@ -33,10 +37,12 @@ final class JsonPattern {
     for (var rest = JsonPointer.compile(selector); !rest.matches(); rest = rest.tail()) {
       var key = rest.getMatchingProperty();
       var wildcard = WILDCARD.matcher(key);
+      var list = MEMBERS.matcher(key);
+      var members = list.matches() ? List.of(list.group(1).split(",", -1)) : List.<String>of();
       levels.add(
           wildcard.matches()
-              ? new Level(key, -1, wildcard.group(1), wildcard.group(2))
-              : new Level(key, rest.getMatchingIndex(), "", null));
+              ? new Level(key, -1, wildcard.group(1), wildcard.group(2), members)
+              : new Level(key, rest.getMatchingIndex(), "", null, members));
     }
     var pattern = new JsonPattern(List.copyOf(levels));
     return pattern.names().isEmpty() ? null : pattern;
@@ -48,6 +54,7 @@ final class JsonPattern {
       if (level.label != null) {
         names.add(level.label);
       }
+      names.addAll(level.members);
     }
     return names;
   }
@@ -71,6 +78,10 @@ final class JsonPattern {
       return;
     }
     var level = levels.get(depth);
+    if (node.isArray() && !level.members.isEmpty()) {
+      visitElements(node, depth, labels, action);
+      return;
+    }
     var label = level.label;
     if (label == null || node.has(level.key)) {
       visit(
@@ -94,5 +105,28 @@ final class JsonPattern {
     if (node.isValueNode() && level.prefix.isEmpty() && depth == levels.size() - 1) {
       action.accept(labels, node);
     }
+  }
+
+  private void visitElements(
+      JsonNode array,
+      int depth,
+      Map<String, String> labels,
+      BiConsumer<Map<String, String>, JsonNode> action) {
+    var level = levels.get(depth);
+    var seen = new HashSet<Map<String, String>>();
+    for (var element : array) {
+      level.members.forEach(member -> labels.put(member, element.path(member).asText("")));
+      visit(
+          element,
+          depth + 1,
+          labels,
+          (all, node) -> {
+            if (!seen.add(Map.copyOf(all))) {
+              throw new BadFieldException("two elements have the same " + level.key);
+            }
+            action.accept(all, node);
+          });
+    }
+    level.members.forEach(labels::remove);
   }
 }

@@ -84,7 +84,8 @@ final class ValueRule {
     if (word != null) {
       return scale(word);
     }
-    var number = Numbers.parse(text);
+    var number =
+        Numbers.parse(text.endsWith("%") ? text.substring(0, text.length() - 1).strip() : text);
     if (number != null) {
       return number.multiply(factor).doubleValue();
     }

@@ -17,6 +17,9 @@ record Words(Map<String, Double> own) {
   /// Stands for every word that is not listed.
   private static final String OTHER = "*";
 
+  /// Stands for every text that is not listed, even a number, as a tag's ID may look like one.
+  private static final String ANY = "**";
+
   /// Words such as `open` and `closed` are left out, since either can mean 1.
   private static final Map<String, Double> BUILT_IN =
       Map.ofEntries(
@@ -80,7 +83,7 @@ record Words(Map<String, Double> own) {
 
   /// What the mapping lists for `text`, which may also look like a number.
   @Nullable Double listed(String text) {
-    return own.isEmpty() ? null : own.get(fold(text));
+    return own.isEmpty() ? null : own.getOrDefault(fold(text), own.get(ANY));
   }
 
   /// What a word that the mapping does not list stands for.

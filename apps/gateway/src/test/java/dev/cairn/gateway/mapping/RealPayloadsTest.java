@@ -22,7 +22,7 @@ final class RealPayloadsTest {
   @BeforeAll
   static void joinExamples() throws IOException {
     var text = new StringBuilder();
-    for (var name : List.of("zigbee2mqtt", "tasmota", "shelly")) {
+    for (var name : List.of("zigbee2mqtt", "tasmota", "tasmota-events", "shelly")) {
       text.append(Files.readString(Path.of("../../deploy/gateway", name + ".toml")));
     }
     examples = new Mapping(ConfigSource.toml("examples", text.toString()));
@@ -59,6 +59,13 @@ final class RealPayloadsTest {
           values.v = '' | +021.5 | v=21.5
           values.v = '' | .5\\0 | v=0.5
           values.v = '' | nan | v=NaN
+          values.v = '' | 12.5 % | v=12.5
+          values.v = '' | % | (undecodable)
+          values.v = '', words = { '**' = 1, 7 = 2 } | 1E50 | v=1.0
+          values.v = '', words = { '**' = 1, 7 = 2 } | 7 | v=2.0
+          values.v = '/[k]/v' | [{'k':'a','v':1},{'k':null,'v':2},{'k':'a'}] | v[a]=1.0 v=2.0
+          values.v = '/[k]/v' | {'[k]':{'v':1}} | v=1.0
+          values = { v = '/v/[k]/v', w = '/w' } | {'v':[{'k':1,'v':1},{'k':1,'v':2}],'w':3} | w=3.0(partial)
           values.v = '' | 21,5 | (undecodable)
           values.v = '' | `` | (empty)
           values.v = '/v' | garbage | (undecodable)
@@ -106,6 +113,29 @@ final class RealPayloadsTest {
           zigbee2mqtt/a | {'state':'CLOSE','position':3} | state=0.0 position_percent=3.0
           zigbee2mqtt/a | {'action':'double'} | action=2.0
           zigbee2mqtt/a/availability | {'state':'offline'} | online=0.0
+          zigbee2mqtt/a | {'action':'rotate_left','action_angle':-12} | action=37.0 action_angle_degrees=-12.0
+          zigbee2mqtt/a | {'update':{'state':'updating','progress':5}} | update_state=3.0 update_percent=5.0
+          zigbee2mqtt/a | {'no_occupancy_since':30,'elapsed':1500} | no_occupancy_seconds=30.0 elapsed_seconds=1.5
+          zigbee2mqtt/a/state | OFF | state=0.0
+          zigbee2mqtt/bridge/state | {'state':'online'} | online=1.0
+          stat/a/STATUS8 | {'StatusSNS':{'ENERGY':{'Power':9}}} | power_watts=9.0
+          stat/a/STATUS10 | {'StatusSNS':{'BME280':{'Humidity':40}}} | humidity_percent[BME280]=40.0
+          tele/a/SENSOR | {'IBEACON':{'MAC':'0A1B','RSSI':-70,'STATE':'OFF'}} | beacon_signal_dbm[0A1B]=-70.0 beacon_present[0A1B]=0.0
+          tele/a/SENSOR | {'PN532':{'UID':'12345678','Auth':'NOk'}} | tag_read[PN532]=1.0 tag_authenticated[PN532]=0.0
+          tele/a/SENSOR | {'LD2410S':{'Update threshold':'40%'}} | calibration_percent[LD2410S]=40.0
+          tele/a/SENSOR | {'HdmiReceived':{'From':4}} | hdmi_sender=4.0
+          tele/a/SENSOR | {'ZbInfo':{'0x01':{'Reachable':false,'LinkQuality':9}}} | zigbee_reachable[0x01]=0.0 zigbee_last_link_quality[0x01]=9.0
+          tele/a/SENSOR | {'ZbResponse':{'Status':134}} | zigbee_response_status=134.0
+          tele/a/SENSOR | {'ZbState':{'Status':21}} | zigbee_bridge_status=21.0
+          tele/a/RESULT | {'IrReceived':{'Data':'0x10EF'}} | infrared_received=1.0
+          stat/a/RESULT | {'Button2':{'Action':'DOUBLE'}} | button_action[2]=2.0
+          cmnd/a/POWER | TOGGLE | power_command=2.0
+          shellies/a/input_event/1 | {'event':'SS','event_cnt':4} | input_event[1]=2.0 input_events_total[1]=4.0
+          shellies/a/input_event/1 | {'event':'','event_cnt':0} | input_events_total[1]=0.0
+          shellies/a/longpush/0 | 1 | long_push[0]=1.0
+          shellies/a/sensor/tilt | -1 | tilt_degrees=NaN
+          a/events/rpc | {'params':{'ts':9,'events':[{'component':'input:1','event':'btn_up','ts':8},{'component':'input:1','event':'long_push','ts':9}]}} | event_timestamp_seconds[input:1, btn_up]=8.0 event_timestamp_seconds[input:1, long_push]=9.0
+          a/events/rpc | {'method':'NotifyFullStatus','params':{'ts':9,'ble':{},'humidity:0':{'rh':61},'devicepower:0':{'external':{'present':true}}}} | humidity_percent[humidity:0]=61.0 external_power[devicepower:0]=1.0
           tele/a/SENSOR | {'ENERGY':{'Power':[1,2],'Voltage':230}} | power_watts[0]=1.0 power_watts[1]=2.0 voltage_volts=230.0
           tele/a/SENSOR | {'AM2301':{'Temperature':nan,'Humidity':null}} | temperature[AM2301]=NaN
           tele/a/STATE | {'POWER1':'ON','POWER2':'OFF'} | switch_on[1]=1.0 switch_on[2]=0.0
@@ -129,11 +159,28 @@ final class RealPayloadsTest {
         .containsExactlyInAnyOrder(
             "zigbee2mqtt/+",
             "zigbee2mqtt/+/availability",
+            "zigbee2mqtt/+/state",
             "tele/+/SENSOR",
+            "tele/+/RESULT",
+            "stat/+/RESULT",
+            "stat/+/STATUS8",
+            "stat/+/STATUS10",
+            "cmnd/+/POWER",
             "tele/+/STATE",
             "tele/+/LWT",
             "stat/+/POWER",
             "+/events/rpc");
+  }
+
+  @Test
+  void shellysStatusTopicsHaveAnExampleOfTheirOwn() throws IOException {
+    var text = Files.readString(Path.of("../../deploy/gateway/shelly-status.toml"));
+    var status = new Mapping(ConfigSource.toml("status", text));
+    assertThat(TopicFilters.cover(status.topicFilters(), status.arrivalFilters()))
+        .containsExactlyInAnyOrder("+/online", "+/status/+");
+    assertThat(show(map(status, "a/online", "false", NOW))).isEqualTo("online=0.0");
+    assertThat(show(map(status, "a/status/cover:0", "{'state':'closing','current_pos':8}", NOW)))
+        .isEqualTo("state[cover:0]=2.0 position_percent[cover:0]=8.0");
   }
 
   @Test
