@@ -21,11 +21,15 @@ final class RealPayloadsTest {
 
   @BeforeAll
   static void joinExamples() throws IOException {
+    examples = join("zigbee2mqtt", "tasmota", "tasmota-events", "shelly", "shelly-gen1");
+  }
+
+  private static Mapping join(String... names) throws IOException {
     var text = new StringBuilder();
-    for (var name : List.of("zigbee2mqtt", "tasmota", "tasmota-events", "shelly")) {
+    for (var name : names) {
       text.append(Files.readString(Path.of("../../deploy/gateway", name + ".toml")));
     }
-    examples = new Mapping(ConfigSource.toml("examples", text.toString()));
+    return new Mapping(ConfigSource.toml("examples", text.toString()));
   }
 
   private static Decoded map(Mapping mapping, String topic, String payload, String arrival) {
@@ -129,9 +133,17 @@ final class RealPayloadsTest {
           tele/a/SENSOR | {'ZbState':{'Status':21}} | zigbee_bridge_status=21.0
           tele/a/RESULT | {'IrReceived':{'Data':'0x10EF'}} | infrared_received=1.0
           stat/a/RESULT | {'Button2':{'Action':'DOUBLE'}} | button_action[2]=2.0
+          tele/a/RESULT | {'RfRaw':{'Data':'AAB155'}} | raw_radio_received=1.0
+          tele/a/RESULT | {'Ping':{'nas':{'Reachable':false}}} | reachable[nas]=0.0
+          cmnd/a/POWER2 | ON | relay_command[POWER2]=1.0
           cmnd/a/POWER | TOGGLE | power_command=2.0
           shellies/a/input_event/1 | {'event':'SS','event_cnt':4} | input_event[1]=2.0 input_events_total[1]=4.0
           shellies/a/input_event/1 | {'event':'','event_cnt':0} | input_events_total[1]=0.0
+          shellies/a/ext_temperature/2 | 999 | temperature_celsius[2]=NaN
+          shellies/a/ext_humidities | {'0':{'hwID':'A1','hum':33}} | humidity_percent[0]=33.0
+          shellies/a/temperature_status | Very High | device_temperature_status=2.0
+          shellies/a/sensor/gas | mild | gas_alarm=1.0
+          shellies/a/valve/0/state | opened | valve_state[0]=1.0
           shellies/a/longpush/0 | 1 | long_push[0]=1.0
           shellies/a/sensor/tilt | -1 | tilt_degrees=NaN
           a/events/rpc | {'params':{'ts':9,'events':[{'component':'input:1','event':'btn_up','ts':8},{'component':'input:1','event':'long_push','ts':9}]}} | event_timestamp_seconds[input:1, btn_up]=8.0 event_timestamp_seconds[input:1, long_push]=9.0
@@ -166,6 +178,7 @@ final class RealPayloadsTest {
             "stat/+/STATUS8",
             "stat/+/STATUS10",
             "cmnd/+/POWER",
+            "cmnd/+/POWER2",
             "tele/+/STATE",
             "tele/+/LWT",
             "stat/+/POWER",
@@ -174,10 +187,9 @@ final class RealPayloadsTest {
 
   @Test
   void shellysStatusTopicsHaveAnExampleOfTheirOwn() throws IOException {
-    var text = Files.readString(Path.of("../../deploy/gateway/shelly-status.toml"));
-    var status = new Mapping(ConfigSource.toml("status", text));
+    var status = join("shelly", "shelly-status");
     assertThat(TopicFilters.cover(status.topicFilters(), status.arrivalFilters()))
-        .containsExactlyInAnyOrder("+/online", "+/status/+");
+        .containsExactlyInAnyOrder("+/events/rpc", "+/online", "+/status/+");
     assertThat(show(map(status, "a/online", "false", NOW))).isEqualTo("online=0.0");
     assertThat(show(map(status, "a/status/cover:0", "{'state':'closing','current_pos':8}", NOW)))
         .isEqualTo("state[cover:0]=2.0 position_percent[cover:0]=8.0");
