@@ -6,11 +6,11 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.gateway.config.GatewayConfig;
 import dev.cairn.gateway.mapping.Mapping;
+import dev.cairn.gateway.otlp.OtlpSource;
 import dev.cairn.gateway.source.Connection;
 import dev.cairn.gateway.source.Intake;
 import dev.cairn.gateway.source.MqttSource;
 import dev.cairn.gateway.source.OpcuaSource;
-import dev.cairn.gateway.source.OtlpSource;
 import dev.cairn.gateway.storage.GatewayClock;
 import dev.cairn.gateway.storage.Inbox;
 import dev.cairn.gateway.storage.KeptLimits;
@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +61,7 @@ public final class Gateway implements AutoCloseable {
   private final List<Reconnector> connections = new ArrayList<>();
   private final Deque<Runnable> closers = new ConcurrentLinkedDeque<>();
   private boolean hasBegunRetention;
+  private volatile @Nullable OtlpSource otlp;
 
   /// Checks the settings, and opens nothing. Throws [CairnException] (CONFIG_INVALID).
   public Gateway(GatewayConfig config, Mapping mapping) {
@@ -68,8 +70,7 @@ public final class Gateway implements AutoCloseable {
     this.intake = new Intake(inbox, tally, clock, cluster, fatal::complete);
     this.latest =
         new LatestValues(
-            config.maxSeries(),
-            mapping.nodes().stream().map(Mapping.Node::device).collect(Collectors.toSet()));
+            config, mapping.nodes().stream().map(Mapping.Node::device).collect(Collectors.toSet()));
     if (!config.mqtt().addr().isEmpty()) {
       add(MqttSource.NAME, new MqttSource(config.mqtt(), mapping, intake));
     }
@@ -144,7 +145,9 @@ public final class Gateway implements AutoCloseable {
     if (hasOtlp()) {
       var tls = Tls.open(config.otlp().tls().toConfig().forServer(), env, fatal::complete);
       closers.push(tls::close);
-      closers.push(new OtlpSource(config.otlp(), tls, intake)::close);
+      var source = new OtlpSource(config.otlp(), tls, intake, env.loops());
+      closers.push(source::close);
+      otlp = source;
     }
     var address = HostPort.parse(config.statusAddr(), "status-addr");
     var routes =
@@ -172,7 +175,7 @@ public final class Gateway implements AutoCloseable {
     var problems = new TreeMap<String, String>();
     connections.forEach(connection -> problems.put(connection.name(), connection.problem()));
     if (hasOtlp()) {
-      problems.put(OtlpSource.NAME, "");
+      problems.put(OtlpSource.NAME, clock.isKnown() ? "" : "waiting for the cluster's time");
     }
     // A blocked source cannot notice that its connection has ended.
     if (inbox.isFull() && !problems.getOrDefault("cairn", "").isEmpty()) {
@@ -226,6 +229,10 @@ public final class Gateway implements AutoCloseable {
   /// Writes what the sources have queued, if Cairn answers. The rest is not acknowledged.
   @Override
   public void close() {
+    var source = otlp;
+    if (source != null) {
+      source.stopIntake();
+    }
     connections.forEach(Reconnector::stopIntake);
     if (!fatal.isDone() && !inbox.drain(DRAIN_TIMEOUT)) {
       log.atWarn()

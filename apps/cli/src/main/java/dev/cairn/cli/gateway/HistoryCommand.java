@@ -8,9 +8,12 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.gateway.mapping.Reading;
+import dev.cairn.gateway.mapping.Series;
 import dev.cairn.gateway.storage.DeviceStore;
+import dev.cairn.gateway.storage.OtlpStore;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -33,7 +36,9 @@ final class HistoryCommand implements Callable<Integer> {
 
   @ParentCommand private @Nullable GatewayCommand parent;
 
-  @Parameters(paramLabel = "DEVICE", description = "Name of the device.")
+  @Parameters(
+      paramLabel = "DEVICE",
+      description = "Name of the device or, if there is none, of an OpenTelemetry service.")
   private String device = "";
 
   @Option(
@@ -96,18 +101,32 @@ final class HistoryCommand implements Callable<Integer> {
         throw new CairnException(ErrorCode.CONFIG_INVALID, "--from must be before --to");
       }
       var store = new DeviceStore(client.raw(), cairn.prefix());
-      if (!store.contains(device)) {
+      boolean isService = !store.contains(device);
+      var devices = isService ? new OtlpStore(store).devicesOf(device) : List.of(device);
+      if (devices.isEmpty()) {
         console.note("cairn: nothing is stored for the device '" + device + "'");
         return Exit.FAILED;
       }
-      store.history(device, Reading.toNanos(start), Reading.toNanos(end)).forEach(this::print);
+      if (isService) {
+        console.note(
+            "cairn: '%s' is a service; printing its devices (%d) one after another"
+                .formatted(device, devices.size()));
+      }
+      for (var each : devices) {
+        store
+            .history(each, Reading.toNanos(start), Reading.toNanos(end))
+            .forEach(reading -> print(reading, isService));
+      }
       return Exit.OK;
     }
   }
 
-  private void print(Reading reading) {
+  private void print(Reading reading, boolean isService) {
     for (var value : reading.values()) {
       var series = value.series();
+      if (isService && !device.equals(series.labels().get(Series.SERVICE))) {
+        continue;
+      }
       var line =
           JsonNodeFactory.instance
               .objectNode()
@@ -115,6 +134,9 @@ final class HistoryCommand implements Callable<Integer> {
               .put("name", series.name())
               .put("value", value.number());
       var labels = line.putObject("labels");
+      if (isService) {
+        labels.put(Series.DEVICE, reading.device());
+      }
       series.labels().forEach(labels::put);
       console.say(
           json

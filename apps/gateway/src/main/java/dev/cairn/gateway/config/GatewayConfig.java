@@ -20,6 +20,7 @@ public record GatewayConfig(
     @Default("127.0.0.1:9464") String statusAddr,
     @Default("168h") Duration retention,
     @Default("20000") int maxSeries,
+    @Default("5000") int maxSeriesPerDevice,
     Kept kept,
     Cairn cairn,
     Mqtt mqtt,
@@ -30,6 +31,7 @@ public record GatewayConfig(
         retention.toSeconds() >= 1 && retention.toDays() <= 36_500,
         "retention must be between a second and 100 years");
     checkArgument(maxSeries > 0, "max-series must be positive");
+    checkArgument(maxSeriesPerDevice > 0, "max-series-per-device must be positive");
   }
 
   public static GatewayConfig of(ConfigSource file) {
@@ -109,12 +111,26 @@ public record GatewayConfig(
   /// The port for OpenTelemetry metrics.
   ///
   /// @param deviceAttributes the first of these that a resource has names its device
+  /// @param seriesTimeout a series ends after this time without a new point
+  /// @param maxExportSize after decompression
   public record Otlp(
       @Default("") String addr,
       @Default("") String tokenPath,
       @Default("device.id,service.instance.id,service.name") List<String> deviceAttributes,
+      @Default("5m") Duration seriesTimeout,
+      @Default("2MiB") ByteSize maxExportSize,
+      @Default("20000") int maxExportValues,
       TlsFiles tls) {
     public Otlp {
+      checkArgument(
+          seriesTimeout.toSeconds() >= 1 && seriesTimeout.toDays() <= 36_500,
+          "series-timeout must be between a second and 100 years");
+      checkArgument(
+          maxExportSize.bytes() >= 1 << 10 && maxExportSize.bytes() <= 64 << 20,
+          "max-export-size must be between 1KiB and 64MiB");
+      checkArgument(
+          maxExportValues > 0 && maxExportValues <= 1_000_000,
+          "max-export-values must be between 1 and 1000000");
       checkArgument(
           tls.caPath.isEmpty() || !tls.certPath.isEmpty(), "tls.ca-path needs tls.cert-path");
     }

@@ -13,8 +13,19 @@ public record Series(String name, Map<String, String> labels) {
   /// The label that the gateway adds.
   public static final String DEVICE = "device";
 
+  /// The label that holds a hash of an OTLP resource and scope.
+  public static final String OTEL_ID = "otel_id";
+
+  /// The label that holds the name of an OTLP service.
+  public static final String SERVICE = "service_name";
+
   private static final int LENGTH_MAX = 512;
   private static final int LABELS_MAX = 16;
+
+  // An OTLP series also has the labels of its resource and scope.
+  private static final int OTLP_LENGTH_MAX = 1_024;
+  private static final int OTLP_LABELS_MAX = 24;
+
   private static final CharMatcher NAME_CHARACTER =
       CharMatcher.inRange('a', 'z')
           .or(CharMatcher.inRange('A', 'Z'))
@@ -25,7 +36,10 @@ public record Series(String name, Map<String, String> labels) {
     checkName(name);
     checkArgument(
         !name.startsWith("cairn_") && !name.equals("up"), "the name '%s' is reserved", name);
-    checkArgument(labels.size() <= LABELS_MAX, "%s has more than %s labels", name, LABELS_MAX);
+    if (labels.size() > LABELS_MAX) {
+      int max = labels.containsKey(OTEL_ID) ? OTLP_LABELS_MAX : LABELS_MAX;
+      checkArgument(labels.size() <= max, "%s has more than %s labels", name, max);
+    }
     labels =
         ImmutableSortedMap.copyOf(
             labels.containsValue("") ? Maps.filterValues(labels, text -> !text.isEmpty()) : labels);
@@ -36,7 +50,10 @@ public record Series(String name, Map<String, String> labels) {
       // This also rejects text that has no UTF-8 form.
       length += label.getKey().length() + Utf8.encodedLength(label.getValue());
     }
-    checkArgument(length <= LENGTH_MAX, "a name and its labels exceed %s bytes", LENGTH_MAX);
+    if (length > LENGTH_MAX) {
+      int max = labels.containsKey(OTEL_ID) ? OTLP_LENGTH_MAX : LENGTH_MAX;
+      checkArgument(length <= max, "a name and its labels exceed %s bytes", max);
+    }
   }
 
   private static void checkName(String name) {

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /// Reads a password or a token.
-final class SecretFile {
+public final class SecretFile {
   private SecretFile() {}
 
   /// The file's first line; empty if `path` is. Throws [CairnException] (CONFIG_INVALID).
-  static String read(String path) {
+  public static String read(String path) {
     if (path.isEmpty()) {
       return "";
     }

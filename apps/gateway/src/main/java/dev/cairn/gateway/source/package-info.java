@@ -1,4 +1,4 @@
-/// Receives readings over MQTT, OPC UA and OTLP.
+/// Receives readings over MQTT and OPC UA.
 @NullMarked
 package dev.cairn.gateway.source;
 

@@ -21,7 +21,19 @@ public sealed interface Content {
     }
   }
 
-  /// The accepted part of an OTLP export. Its sender is told of the rest.
+  /// The converted part of an OTLP export.
+  ///
+  /// @param history the values of `points`
+  /// @param rejections the writer adds to them before it acknowledges the message
+  record Points(List<DataPoint> points, List<Reading> history, Rejections rejections)
+      implements Content {
+    @Override
+    public int valueCount() {
+      return points.stream().mapToInt(point -> Math.max(1, point.values().size())).sum();
+    }
+  }
+
+  /// Readings that have no original message to keep.
   record Export(List<Reading> readings) implements Content {
     @Override
     public int valueCount() {

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 /// ```
 /// PREFIX "v1/" hash "/" device 0x00 "h" nanos id    [value, ...]
 /// PREFIX "v1/" hash "/" device 0x00 "l"             [{"value", "nanos", "ids"}, ...]
+/// PREFIX "v1/" hash "/" device 0x00 "o"             see OtlpStore
 /// PREFIX "v1/index/" device                         "1"
 /// PREFIX "v1/replayed/" nanos id device             {"device", "nanos", "id", "values"}
 /// PREFIX "v1/state/" source                         see SourceStates
@@ -147,7 +148,7 @@ public record DeviceStore(RawKv raw, String prefix) {
     }
   }
 
-  private String base(String device) {
+  String base(String device) {
     return prefix
         + "v1/"
         + HEX.toHexDigits(
@@ -157,7 +158,7 @@ public record DeviceStore(RawKv raw, String prefix) {
         + "\0";
   }
 
-  private String historyKey(String device, long nanos) {
+  String historyKey(String device, long nanos) {
     return base(device) + "h" + HEX.toHexDigits(Math.max(0, nanos));
   }
 

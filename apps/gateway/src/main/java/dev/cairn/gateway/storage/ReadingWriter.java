@@ -44,7 +44,7 @@ public final class ReadingWriter {
   public void step(DeviceStore store) throws InterruptedException {
     if (!isLoaded) {
       var loaded = latest.update();
-      store.readLatest(loaded::add);
+      loaded.load(store);
       loaded.commit();
       isLoaded = true;
       return;
@@ -52,6 +52,7 @@ public final class ReadingWriter {
     var batch = pending == null ? prepare(store) : pending;
     pending = batch;
     store.write(batch.history, batch.update.changed());
+    new OtlpStore(store).write(batch.update.changedPoints());
     store.index(batch.newDevices);
     long keptBytes = store.kept().put(batch.kept);
     store.deleteReplayed(batch.replayed);
@@ -72,6 +73,7 @@ public final class ReadingWriter {
     }
     var batch =
         new Batch(inbox.take(replayed.isEmpty() ? CHECK_INTERVAL : Duration.ZERO), replayed);
+    latest.advanceTime(clock.monotonicNanos());
     if (isCheckDue) {
       batch.update.makeRoom(Reading.toNanos(batch.oldest));
     }
@@ -80,7 +82,11 @@ public final class ReadingWriter {
       switch (message.content().get()) {
         case Content.Mapped mapped -> batch.add(message.source(), mapped);
         case Content.Export export -> batch.add(message.source(), export);
+        case Content.Points points -> batch.add(message.source(), points);
       }
+    }
+    if (isCheckDue) {
+      batch.update.endSilentSeries();
     }
     return batch;
   }
@@ -123,6 +129,27 @@ public final class ReadingWriter {
       }
     }
 
+    void add(String source, Content.Points export) {
+      long oldestNanos = Reading.toNanos(oldest);
+      for (var point : export.points()) {
+        if (!latest.contains(point.device())) {
+          newDevices.add(point.device());
+        }
+        var refusal = update.add(point);
+        if (refusal != null) {
+          export.rejections().add(refusal);
+        } else if (point.nanos() < oldestNanos && !point.isEnd()) {
+          export.rejections().add(point.expired());
+        }
+      }
+      for (var reading : export.history()) {
+        if (reading.nanos() >= oldestNanos) {
+          history.add(reading);
+          countsBySource.merge(source, 1, Integer::sum);
+        }
+      }
+    }
+
     /// Returns false if it is too old for the history. It can still be the latest.
     private boolean add(String source, Reading reading) {
       if (!latest.contains(reading.device())) {
@@ -132,7 +159,8 @@ public final class ReadingWriter {
         tally.skip(
             source,
             Problem.Reason.SERIES_LIMIT,
-            reading.device() + " has a value that goes only into the history; see max-series");
+            reading.device()
+                + " has a value that goes only into the history; see max-series and max-series-per-device");
       }
       if (reading.time().isBefore(oldest)) {
         return false;
