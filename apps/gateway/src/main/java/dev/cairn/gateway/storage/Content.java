@@ -7,8 +7,8 @@ import java.util.List;
 
 /// What the writer stores for one message.
 public sealed interface Content {
-  /// Nothing to store.
-  Content NONE = new Export(List.of());
+
+  Content NONE = new None();
 
   int valueCount();
 
@@ -33,11 +33,11 @@ public sealed interface Content {
     }
   }
 
-  /// Readings that have no original message to keep.
-  record Export(List<Reading> readings) implements Content {
+  /// Nothing to store; the message only takes its turn to be acknowledged.
+  record None() implements Content {
     @Override
     public int valueCount() {
-      return readings.stream().mapToInt(reading -> reading.values().size()).sum();
+      return 0;
     }
   }
 }

@@ -81,7 +81,7 @@ public final class ReadingWriter {
     for (var message : batch.messages) {
       switch (message.content().get()) {
         case Content.Mapped mapped -> batch.add(message.source(), mapped);
-        case Content.Export export -> batch.add(message.source(), export);
+        case Content.None _ -> {}
         case Content.Points points -> batch.add(message.source(), points);
       }
     }
@@ -118,14 +118,6 @@ public final class ReadingWriter {
       if (problem != null) {
         kept.add(new KeptMessage(source, mapped.original(), problem, storedNames));
         tally.skip(source, problem.reason(), mapped.original().topic() + ": " + problem.detail());
-      }
-    }
-
-    void add(String source, Content.Export export) {
-      for (var reading : export.readings()) {
-        if (!add(source, reading)) {
-          tally.skip(source, Problem.Reason.EXPIRED, Problem.expired(reading).detail());
-        }
       }
     }
 

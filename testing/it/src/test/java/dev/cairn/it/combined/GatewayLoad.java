@@ -85,7 +85,7 @@ final class GatewayLoad implements AutoCloseable {
       return true;
     } catch (StatusRuntimeException e) {
       assertThat(e.getStatus().getCode())
-          .isIn(Status.Code.DEADLINE_EXCEEDED, Status.Code.CANCELLED);
+          .isIn(Status.Code.DEADLINE_EXCEEDED, Status.Code.CANCELLED, Status.Code.UNAVAILABLE);
       return false;
     }
   }

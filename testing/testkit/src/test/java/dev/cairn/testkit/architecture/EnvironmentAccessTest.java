@@ -65,14 +65,12 @@ final class EnvironmentAccessTest {
           "cluster.control",
           "cluster.ssh",
           "operator",
-          // The gateway is a client process. It stamps readings, waits and reads secrets for real.
+          // The gateway is a client process. It waits and reads secrets for real.
+          "gateway.Gateway",
           "gateway.Reconnector",
-          "gateway.mapping.Reading",
-          "gateway.mapping.TopicRule",
-          "gateway.source.OpcuaSource",
+          "gateway.source.MqttSession",
+          "gateway.source.MqttSource",
           "gateway.source.SecretFile",
-          "gateway.storage.ReadingWriter",
-          "gateway.storage.Retention",
           "gateway.storage.Tally",
           // The examples are written as an application would be.
           "examples",

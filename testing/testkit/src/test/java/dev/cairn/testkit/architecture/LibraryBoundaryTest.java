@@ -26,9 +26,7 @@ final class LibraryBoundaryTest {
                   "backup.cluster",
                   "client",
                   "tools",
-                  "cli",
-                  // OTLP is a gRPC service.
-                  "gateway.source.OtlpSource")),
+                  "cli")),
           new Library(
               resideInAnyPackage("kvproto..", "com.google.protobuf.."),
               Exemptions.of(
@@ -53,7 +51,7 @@ final class LibraryBoundaryTest {
                   // It reads the log backup's status, which `backup.cluster` returns as a message.
                   "cluster.control.Controller",
                   // OTLP's messages are protobuf.
-                  "gateway.source.OtlpReadings",
+                  "gateway.otlp",
                   // These join a large scrape from ByteStrings, without copying it.
                   "gateway.Gateway",
                   "gateway.storage.LatestValues")));
