@@ -7,6 +7,8 @@ import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.Clock;
 import dev.cairn.embedded.EmbeddedCluster;
 import dev.cairn.gateway.config.GatewayConfig;
+import dev.cairn.gateway.mapping.Decoded;
+import dev.cairn.gateway.mapping.DeviceMessage;
 import dev.cairn.gateway.mapping.Reading;
 import dev.cairn.gateway.mapping.Series;
 import dev.cairn.gateway.storage.Content;
@@ -202,13 +204,15 @@ final class OtlpSeriesTest {
       throws IOException, InterruptedException {
     start("");
     var values = List.of(new Reading.Value(new Series("g", Map.of()), 1));
-    write(
-        new Content.Export(
-            List.of(
-                Reading.of("d", now, values),
-                Reading.of("gone", now, values),
-                Reading.of("opcua", now, values),
-                new Reading("mqtt", now, 7, values))));
+    for (var reading :
+        List.of(
+            Reading.of("d", now, values),
+            Reading.of("gone", now, values),
+            Reading.of("opcua", now, values),
+            new Reading("mqtt", now, 7, values))) {
+      var original = new DeviceMessage("", new byte[0], reading.time(), false);
+      write(new Content.Mapped(original, Decoded.of(reading)));
+    }
     start("");
     export(1, gauge("g", "", now + 1, "'asInt': 2"));
     assertThat(served()).hasSize(4).contains("g{} 2.0").doesNotContain("g{device=\"d\"} 1.0");
