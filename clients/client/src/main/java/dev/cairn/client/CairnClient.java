@@ -20,6 +20,7 @@ import dev.cairn.client.txn.TxnClient;
 import dev.cairn.client.txn.TxnConfig;
 import dev.cairn.net.placement.PdRetries;
 import io.opentelemetry.api.trace.Tracer;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -116,7 +117,8 @@ public final class CairnClient implements AutoCloseable {
             transactions::timestamp,
             connection.router().clock(),
             txnCluster::pause);
-    return transactions.context().call("cluster_time", reader::read);
+    var time = transactions.context().call("cluster_time", reader::read);
+    return new ClusterTime(Instant.ofEpochMilli(time.unixMillis()), time.isFromTimestamps());
   }
 
   /// Watches the transactional keys in `range` from now on.

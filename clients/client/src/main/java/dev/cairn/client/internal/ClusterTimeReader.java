@@ -2,13 +2,11 @@ package dev.cairn.client.internal;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.client.ClusterTime;
 import dev.cairn.net.placement.ClusterTimeClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRetries;
 import io.grpc.Status;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -27,6 +25,9 @@ public record ClusterTimeReader(
   private static final long TOLERANCE_MILLIS = 5_000;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
+  /// `isFromTimestamps` is set if PD does not tell the time.
+  public record Time(long unixMillis, boolean isFromTimestamps) {}
+
   /// The response has no time if PD does not tell it.
   public static CompletableFuture<GetClusterTimeResponse> ask(PdClient pd, PdRetries retries) {
     return new ClusterTimeClient(pd)
@@ -41,7 +42,7 @@ public record ClusterTimeReader(
         });
   }
 
-  public ClusterTime read() {
+  public Time read() {
     var time = clusterTime.get();
     // A leader's time is provisional only during its first seconds.
     while (time.getProvisional() && !agreesWithHost(time.getClusterUnixMs())) {
@@ -53,7 +54,7 @@ public record ClusterTimeReader(
         isFromTimestamps
             ? Timestamps.physicalMillis(timestamps.getAsLong())
             : time.getClusterUnixMs();
-    return new ClusterTime(Instant.ofEpochMilli(millis), isFromTimestamps);
+    return new Time(millis, isFromTimestamps);
   }
 
   public boolean agreesWithHost(long millis) {

@@ -65,7 +65,7 @@ public final class ExpiryClock {
 
   private Offsets measure() {
     var time = reader.read();
-    long millis = time.time().toEpochMilli();
+    long millis = time.unixMillis();
     if (time.isFromTimestamps()) {
       return compareWithTimestamps(millis);
     }
