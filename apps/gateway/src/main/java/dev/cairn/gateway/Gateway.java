@@ -47,7 +47,6 @@ import org.slf4j.LoggerFactory;
 public final class Gateway implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Gateway.class);
   private static final Duration TIME_INTERVAL = Duration.ofSeconds(5);
-  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
 
   private final GatewayConfig config;
   private final Env env = SystemEnv.create();
@@ -242,7 +241,7 @@ public final class Gateway implements AutoCloseable {
       source.stopIntake();
     }
     connections.forEach(Reconnector::stopIntake);
-    if (!fatal.isDone() && !inbox.drain(DRAIN_TIMEOUT)) {
+    if (!fatal.isDone() && !inbox.drain()) {
       log.atWarn()
           .log("stopping without having written the queue; those messages are not acknowledged");
     }

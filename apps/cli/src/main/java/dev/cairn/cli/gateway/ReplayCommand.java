@@ -45,7 +45,8 @@ final class ReplayCommand implements Callable<Integer> {
     Function<KeptMessage, Decoded> decoder =
         kept ->
             kept.source().equals(MqttSource.NAME)
-                ? mapping.map(kept.message(), config.mqtt().maxPayload().bytes())
+                ? mapping.map(
+                    kept.message(), config.mqtt().maxPayload().bytes(), kept.problem().names())
                 : opcua.decode(kept.message());
     try (var client = config.cairn().client().connect()) {
       var clock = new GatewayClock(SystemEnv.create().clock());

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.Main;
@@ -57,7 +58,8 @@ final class GatewayCommandsTest {
 
   private final GatewayClock clock = new GatewayClock(SystemEnv.create().clock());
   private final Inbox inbox = new Inbox(clock);
-  private final LatestValues latest = new LatestValues(100, Set.of());
+  private final LatestValues latest =
+      new LatestValues(ConfigRecords.defaults(GatewayConfig.class), Set.of());
   private final long now = Instant.now().getEpochSecond();
 
   @TempDir private Path dir;
@@ -174,6 +176,21 @@ final class GatewayCommandsTest {
         dir.resolve("gateway.toml"), "\nopcua.time = 'arrival'", StandardOpenOption.APPEND);
     assertThat(gateway("replay")).isEqualTo("0 stored: 1\n");
     assertThat(history("d")).containsExactly("v=7.0");
+  }
+
+  @Test
+  void aBadFieldStaysKeptUntilItIsStoredOrNoLongerMapped()
+      throws IOException, InterruptedException {
+    receive("x/d", "{'t': %d000, 'a': 'warm', 'b': 'open'}".formatted(now));
+    useMapping(RULE.replace("/a", "/typo") + "words.open = 1");
+    assertThat(gateway("replay")).startsWith("1 stored: 0\n");
+    useMapping(RULE.replace("/t'", "/none'"));
+    assertThat(gateway("replay")).startsWith("1 stored: 0\n");
+    useMapping(RULE.replace("/a", "/typo") + "words.open = 1");
+    assertThat(gateway("replay")).startsWith("1 stored: 0\n");
+    useMapping(RULE.replace("a = '/a', ", "") + "words.open = 1");
+    assertThat(gateway("replay")).isEqualTo("0 stored: 1\n");
+    assertThat(history("d")).containsExactly("b=1.0");
   }
 
   @Test

@@ -140,6 +140,12 @@ public final class Mapping {
 
   /// Applies the first rule that matches the topic. Does not throw.
   public Decoded map(DeviceMessage message, long payloadBytesMax) {
+    return map(message, payloadBytesMax, Set.of());
+  }
+
+  /// As above, but a missing field is a problem if the rule maps it to one of the names in
+  /// `required`.
+  public Decoded map(DeviceMessage message, long payloadBytesMax, Set<String> required) {
     var levels = message.topic().split("/", -1);
     int size = message.payload().length;
     for (var rule : rules) {
@@ -150,7 +156,7 @@ public final class Mapping {
       if (size > payloadBytesMax) {
         return Decoded.failed(Problem.Reason.OVERSIZED, size + " bytes exceed mqtt.max-payload");
       }
-      var decoded = apply(rule, message, labels);
+      var decoded = apply(rule, message, labels, required);
       // A plug-in may give values even for no bytes.
       return size == 0 && decoded.reading() == null
           ? Decoded.failed(Problem.Reason.EMPTY, "the payload is empty")
@@ -159,9 +165,10 @@ public final class Mapping {
     return Decoded.failed(Problem.Reason.UNMAPPED, "no rule has this topic");
   }
 
-  private static Decoded apply(TopicRule rule, DeviceMessage message, Map<String, String> labels) {
+  private static Decoded apply(
+      TopicRule rule, DeviceMessage message, Map<String, String> labels, Set<String> required) {
     try {
-      return rule.map(message, labels).rejectFuture(message.arrival());
+      return rule.map(message, labels, required).rejectFuture(message.arrival());
     } catch (RuntimeException | StackOverflowError e) {
       // A plug-in may throw anything.
       return Decoded.failed(

@@ -2,11 +2,13 @@ package dev.cairn.gateway.mapping;
 
 import com.google.common.base.Ascii;
 import java.util.Locale;
+import java.util.Set;
 
 /// Why input, or a part of it, gave no value.
 ///
 /// @param detail may hold any text from a device
-public record Problem(Reason reason, String detail) {
+/// @param names the values whose fields are bad
+public record Problem(Reason reason, String detail, Set<String> names) {
   private static final int DETAIL_LENGTH_MAX = 300;
 
   /// The manual explains each.
@@ -36,6 +38,11 @@ public record Problem(Reason reason, String detail) {
 
   public Problem {
     detail = Ascii.truncate(detail, DETAIL_LENGTH_MAX, "...");
+    names = Set.copyOf(names);
+  }
+
+  public Problem(Reason reason, String detail) {
+    this(reason, detail, Set.of());
   }
 
   public static Problem expired(Reading reading) {

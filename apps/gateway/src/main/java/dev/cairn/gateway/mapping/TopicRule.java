@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +96,7 @@ final class TopicRule {
   }
 
   /// `labels` is the result of [#match], and is changed.
-  Decoded map(DeviceMessage message, Map<String, String> labels) {
+  Decoded map(DeviceMessage message, Map<String, String> labels, Set<String> required) {
     if (message.isRetained() && usesArrival()) {
       return Decoded.failed(Problem.Reason.RETAINED, "it is a retained message of unknown age");
     }
@@ -113,7 +114,11 @@ final class TopicRule {
     var causesByName = new LinkedHashMap<String, String>();
     for (var rule : valueRules) {
       try {
+        int before = values.size();
         rule.read(fields, labels, values);
+        if (values.size() == before && required.contains(rule.name())) {
+          causesByName.put(rule.name(), "its selector finds nothing");
+        }
       } catch (BadFieldException e) {
         causesByName.put(rule.name(), String.valueOf(e.getMessage()));
       }
@@ -121,21 +126,21 @@ final class TopicRule {
     if (values.isEmpty()) {
       return causesByName.isEmpty()
           ? Decoded.failed(Problem.Reason.NO_VALUE, "it has none of the mapped values")
-          : Decoded.failed(Problem.Reason.UNDECODABLE, describe(causesByName));
+          : new Decoded(null, problem(Problem.Reason.UNDECODABLE, causesByName));
     }
     return new Decoded(
         new Reading(device, nanos(fields, message.arrival()), message.id(), values),
-        causesByName.isEmpty()
-            ? null
-            : new Problem(Problem.Reason.PARTIAL, describe(causesByName)));
+        causesByName.isEmpty() ? null : problem(Problem.Reason.PARTIAL, causesByName));
   }
 
   /// The names come first, since a long detail is cut.
-  private static String describe(Map<String, String> causesByName) {
-    return "no value for "
-        + String.join(", ", causesByName.keySet())
-        + ": "
-        + String.join("; ", causesByName.values());
+  private static Problem problem(Problem.Reason reason, Map<String, String> causesByName) {
+    var detail =
+        "no value for "
+            + String.join(", ", causesByName.keySet())
+            + ": "
+            + String.join("; ", causesByName.values());
+    return new Problem(reason, detail, causesByName.keySet());
   }
 
   private long nanos(Decoder.Fields fields, Instant arrival) {

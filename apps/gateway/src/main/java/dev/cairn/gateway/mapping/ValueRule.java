@@ -109,7 +109,7 @@ final class ValueRule {
 
   private BadFieldException notANumber(String text, String advice) {
     return new BadFieldException(
-        "%s is not a number: %s (%s)"
-            .formatted(name, Ascii.truncate(text, SHOWN_LENGTH_MAX, "..."), advice));
+        "'%s' is not a number (%s)"
+            .formatted(Ascii.truncate(text, SHOWN_LENGTH_MAX, "..."), advice));
   }
 }

@@ -36,6 +36,9 @@ final class Exports implements AutoCloseable {
   private static final Duration INBOX_WAIT = Duration.ofMillis(200);
   private static final Outcome BUSY =
       Code.UNAVAILABLE.because("the gateway's queue is full; retry later");
+  private static final Outcome CROWDED =
+      Code.UNAVAILABLE.because(
+          "too many exports are arriving at once for otlp.max-export-size; retry later");
   private static final Outcome STOPPING =
       Code.UNAVAILABLE.because("the gateway is stopping; retry later");
 
@@ -80,7 +83,7 @@ final class Exports implements AutoCloseable {
     if (!intake.clock().isKnown()) {
       return Code.UNAVAILABLE.because("the gateway has yet to reach its cluster; retry later");
     }
-    return arriving.tryAcquire() ? null : BUSY;
+    return arriving.tryAcquire() ? null : CROWDED;
   }
 
   void discard(Body body) {

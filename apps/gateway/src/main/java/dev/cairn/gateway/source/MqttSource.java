@@ -217,7 +217,9 @@ public final class MqttSource implements Connection {
     int heldBytes =
         PAYLOAD_COPIES * payload.remaining() + COPIES * (topic.length() + propertyBytes);
     if (isStopping) {
-      if (ignoredBytes.addAndGet(heldBytes) > Inbox.BYTES_MAX) {
+      if (ignoredBytes.addAndGet(heldBytes) > Inbox.BYTES_MAX && !lost.isDone()) {
+        // Blocking bounds the memory, and the connection must last until the queue is acknowledged.
+        var _ = intake.inbox().drain();
         lost.completeExceptionally(new IOException("the gateway is stopping"));
       }
       return;

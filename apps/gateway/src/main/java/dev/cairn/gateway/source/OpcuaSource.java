@@ -41,6 +41,7 @@ public final class OpcuaSource implements Connection {
   private static final double LIFETIME_MILLIS = 3_600_000;
   private static final Duration NODE_RETRY_INTERVAL = Duration.ofSeconds(10);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(8);
+  private static final Duration TIME_WAIT = Duration.ofSeconds(10);
   private static final int RESUME_ATTEMPTS_MAX = 3;
   private static final int PUBLISH_TIMEOUTS_MAX = 2;
 
@@ -115,8 +116,12 @@ public final class OpcuaSource implements Connection {
     }
   }
 
-  /// Waits for Cairn, since a second subscription would store the same changes again.
-  private void load() {
+  /// Waits for Cairn, since a second subscription would store the same changes again, and for its
+  /// time, by which intervals are measured.
+  private void load() throws IOException, InterruptedException {
+    if (!intake.clock().awaitKnown(TIME_WAIT)) {
+      throw new IOException("waiting for the cluster's time");
+    }
     if (!isLoaded) {
       var states = intake.states();
       feed =

@@ -5,6 +5,7 @@ import dev.cairn.client.ClusterTime;
 import dev.cairn.gateway.mapping.Reading;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -25,6 +26,7 @@ public final class GatewayClock {
   private final Clock host;
   private final AtomicLong lastArrival = new AtomicLong();
   private volatile @Nullable Offset offset;
+  private final CountDownLatch firstAnswer = new CountDownLatch(1);
   private boolean isSkewLogged;
 
   /// @param nanos Unix time minus monotonic time
@@ -36,6 +38,11 @@ public final class GatewayClock {
 
   public boolean isKnown() {
     return offset != null;
+  }
+
+  /// Returns false if it is still unknown after `timeout`.
+  public boolean awaitKnown(Duration timeout) throws InterruptedException {
+    return firstAnswer.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /// Reads `cluster`, which may block or throw, and follows it.
@@ -53,6 +60,7 @@ public final class GatewayClock {
     long slack = TOLERANCE_NANOS + (isKnown() ? after - before : 0);
     boolean fits = current >= least - TOLERANCE_NANOS && current <= least + slack;
     offset = new Offset(fits ? current : least, time.isFromTimestamps());
+    firstAnswer.countDown();
     var skew = Duration.between(now(), own());
     boolean isSkewed = skew.abs().compareTo(SKEW_TO_LOG) > 0;
     if (isSkewed && !isSkewLogged) {

@@ -21,6 +21,7 @@ public final class Inbox {
   public static final int VALUE_BYTES = 2_048;
 
   private static final int BATCH_MESSAGES_MAX = 4_096;
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
 
   private final Semaphore room = new Semaphore(BYTES_MAX, true);
   private final BlockingQueue<Message> queue = new LinkedBlockingQueue<>();
@@ -67,9 +68,9 @@ public final class Inbox {
         && queue.add(message);
   }
 
-  /// Waits until all that was put is acknowledged, and returns false if that takes over `wait`.
-  public boolean drain(Duration wait) {
-    if (!Uninterruptibles.tryAcquireUninterruptibly(room, BYTES_MAX, wait)) {
+  /// Waits until all that was put is acknowledged, and returns false if that takes too long.
+  public boolean drain() {
+    if (!Uninterruptibles.tryAcquireUninterruptibly(room, BYTES_MAX, DRAIN_TIMEOUT)) {
       return false;
     }
     room.release(BYTES_MAX);

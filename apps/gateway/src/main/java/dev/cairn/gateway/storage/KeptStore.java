@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 ///
 /// ```
 /// PREFIX "v1/kept/" nanos part id size
-///     {"source", "topic", "payload", "retained", "reason", "detail", "storedNames", "part", "parts"}
+///     {"source", "topic", "payload", "retained", "reason", "detail",
+///      "badNames", "storedNames", "part", "parts"}
 /// ```
 ///
 /// `nanos` is the arrival. The key's fields have 16, 2, 16 and 8 hexadecimal digits, and the
@@ -42,6 +43,7 @@ public record KeptStore(RawKv raw, String prefix) {
       boolean retained,
       Problem.Reason reason,
       String detail,
+      Set<String> badNames,
       Set<String> storedNames,
       int part,
       int parts) {}
@@ -126,6 +128,7 @@ public record KeptStore(RawKv raw, String prefix) {
             message.isRetained(),
             kept.problem().reason(),
             kept.problem().detail(),
+            kept.problem().names(),
             kept.storedNames(),
             kept.part(),
             kept.parts()));
@@ -136,7 +139,7 @@ public record KeptStore(RawKv raw, String prefix) {
     return new KeptMessage(
         stored.source,
         new DeviceMessage(stored.topic, stored.payload, entry(pair).arrival, stored.retained),
-        new Problem(stored.reason, stored.detail),
+        new Problem(stored.reason, stored.detail, stored.badNames),
         stored.storedNames,
         stored.part,
         stored.parts);

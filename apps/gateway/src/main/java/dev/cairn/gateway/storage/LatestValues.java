@@ -2,7 +2,6 @@ package dev.cairn.gateway.storage;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
-import dev.cairn.base.config.ConfigSource;
 import dev.cairn.gateway.config.GatewayConfig;
 import dev.cairn.gateway.mapping.Problem;
 import dev.cairn.gateway.mapping.Reading;
@@ -50,11 +49,6 @@ public final class LatestValues {
     this.seriesMax = config.maxSeries();
     this.deviceSeriesMax = config.maxSeriesPerDevice();
     this.points = new LatestPoints(config);
-  }
-
-  /// With the defaults of the other settings.
-  public LatestValues(int seriesMax, Set<String> pinned) {
-    this(GatewayConfig.of(ConfigSource.toml("limits", "max-series = " + seriesMax)), pinned);
   }
 
   /// Called whenever the writer is able to take messages.

@@ -8,21 +8,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
-import java.util.regex.Pattern;
 
 /// The OTLP series that release 0.3 stored among the latest values of the other sources, without a
 /// mark. They have to end, since the same streams now have more labels. For one thread.
 ///
 /// The id of an OTLP reading is the hash of its values, and that of an MQTT reading is not, so a
 /// series is *verified* by hashing its reading. If retention has deleted that, the series ends only
-/// when OTLP delivers its name, and its device is the same or a generated instance id.
+/// when OTLP delivers its name for the same device.
 final class LegacyOtlpSeries {
-  private static final Pattern UUID =
-      Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
-
-  /// Stands for all devices, as no device has this name.
-  private static final String ANY_DEVICE = "";
-
   private record Name(String device, String name) {}
 
   private record Found(String device, Latest latest) {}
@@ -59,12 +52,11 @@ final class LegacyOtlpSeries {
   }
 
   private void add(String device, List<Latest> series, boolean isVerified) {
-    var replacing = !isVerified && UUID.matcher(device).matches() ? ANY_DEVICE : device;
+
     for (var latest : series) {
       var found = new Found(device, latest);
       byReplacement
-          .computeIfAbsent(
-              new Name(replacing, latest.value().series().name()), _ -> new ArrayList<>())
+          .computeIfAbsent(new Name(device, latest.value().series().name()), _ -> new ArrayList<>())
           .add(found);
       if (isVerified) {
         verified.add(found);
@@ -78,11 +70,9 @@ final class LegacyOtlpSeries {
       return;
     }
     for (var value : point.values()) {
-      for (var device : List.of(point.device(), ANY_DEVICE)) {
-        var replaced = byReplacement.remove(new Name(device, value.series().name()));
-        if (replaced != null) {
-          replaced.forEach(found -> end.accept(found.device, found.latest));
-        }
+      var replaced = byReplacement.remove(new Name(point.device(), value.series().name()));
+      if (replaced != null) {
+        replaced.forEach(found -> end.accept(found.device, found.latest));
       }
     }
   }

@@ -72,6 +72,10 @@ public final class Replay {
       return;
     }
     left.merge(problem.reason(), 1L, Long::sum);
+    // A mapping that fails for another cause must not make the next one overlook a bad field.
+    if (problem.names().isEmpty()) {
+      problem = new Problem(problem.reason(), problem.detail(), kept.problem().names());
+    }
     if (!problem.equals(kept.problem()) || !names.equals(kept.storedNames())) {
       changed.add(new KeptMessage(kept.source(), kept.message(), problem, names));
     }

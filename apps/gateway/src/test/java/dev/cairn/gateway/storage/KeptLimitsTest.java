@@ -3,6 +3,7 @@ package dev.cairn.gateway.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.testing.ManualClock;
 import dev.cairn.client.ClusterTime;
 import dev.cairn.embedded.EmbeddedCluster;
@@ -44,7 +45,11 @@ final class KeptLimitsTest {
     retention = new Retention(Duration.ofDays(1), new KeptLimits(limits, metrics), clock);
     writer =
         new ReadingWriter(
-            inbox, new LatestValues(1, Set.of()), new Tally(metrics), retention, clock);
+            inbox,
+            new LatestValues(ConfigRecords.defaults(GatewayConfig.class), Set.of()),
+            new Tally(metrics),
+            retention,
+            clock);
     writer.step(store);
     retention.apply(store);
   }

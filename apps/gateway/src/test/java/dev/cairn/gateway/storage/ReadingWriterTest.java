@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.embedded.EmbeddedCluster;
@@ -42,7 +43,9 @@ final class ReadingWriterTest {
 
   @BeforeEach
   void restart() throws InterruptedException {
-    latest = new LatestValues(2, Set.of());
+    latest =
+        new LatestValues(
+            GatewayConfig.of(ConfigSource.toml("gateway", "max-series = 2")), Set.of());
     clock.synchronize(CLUSTER.client()::clusterTime);
     writer =
         new ReadingWriter(inbox, latest, new Tally(new PrometheusRegistry()), retention(60), clock);

@@ -91,7 +91,7 @@ final class GatewayData {
     config = GatewayConfig.of(read(root.resolve("gateway.toml")));
     mapping = new Mapping(read(root.resolve(config.mapping())));
     store = new DeviceStore(client.raw(), config.cairn().prefix());
-    latest = new LatestValues(config.maxSeries(), Set.of());
+    latest = new LatestValues(config, Set.of());
     var metrics = new PrometheusRegistry();
     var retention =
         new Retention(config.retention(), new KeptLimits(config.kept(), metrics), clock);

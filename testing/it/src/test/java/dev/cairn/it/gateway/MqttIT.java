@@ -14,18 +14,32 @@ import dev.cairn.gateway.Gateway;
 import dev.cairn.gateway.config.GatewayConfig;
 import dev.cairn.gateway.mapping.Mapping;
 import dev.cairn.gateway.mapping.Reading;
+import dev.cairn.gateway.source.Intake;
+import dev.cairn.gateway.source.MqttSource;
 import dev.cairn.gateway.storage.DeviceStore;
+import dev.cairn.gateway.storage.GatewayClock;
+import dev.cairn.gateway.storage.Inbox;
+import dev.cairn.gateway.storage.KeptLimits;
+import dev.cairn.gateway.storage.LatestValues;
+import dev.cairn.gateway.storage.ReadingWriter;
+import dev.cairn.gateway.storage.Retention;
+import dev.cairn.gateway.storage.SourceStates;
+import dev.cairn.gateway.storage.Tally;
 import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Http;
 import dev.cairn.net.port.FreePorts;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -66,6 +80,16 @@ final class MqttIT {
     public long wallMillis() {
       return real.wallMillis() + shift.toMillis();
     }
+  }
+
+  private static final class NoStates implements SourceStates {
+    @Override
+    public Optional<String> read(String name) {
+      return Optional.empty();
+    }
+
+    @Override
+    public void write(String name, String state) {}
   }
 
   @BeforeEach
@@ -164,6 +188,47 @@ final class MqttIT {
   }
 
   @Test
+  void aStopAcknowledgesWhatItWritesEvenIfALargeBacklogFollows() throws InterruptedException {
+    restart(rule("n/{device}"));
+    gateway.close();
+    publish("n/d", "1").join();
+    var config = config();
+    var clock = new GatewayClock(SystemEnv.create().clock());
+    clock.synchronize(client::clusterTime);
+    var inbox = new Inbox(clock);
+    var metrics = new PrometheusRegistry();
+    var tally = new Tally(metrics);
+    var source =
+        new MqttSource(
+            config.mqtt(),
+            mapping(rule("n/{device}")),
+            new Intake(inbox, tally, clock, new NoStates(), _ -> {}));
+    var running =
+        new FutureTask<>(() -> {
+          source.run(_ -> {});
+          return true;
+        });
+    Thread.ofVirtual().start(running);
+    awaiting("the message is queued").until(() -> inbox.usedBytes() > 0);
+
+    source.stopIntake();
+    IntStream.range(0, 5).forEach(_ -> publish("n/large", "x".repeat(4 << 20)).join());
+    awaiting("the source takes no more").until(() -> inbox.isFull() || running.isDone());
+    var retention =
+        new Retention(config.retention(), new KeptLimits(config.kept(), metrics), clock);
+    var writer =
+        new ReadingWriter(inbox, new LatestValues(config, Set.of()), tally, retention, clock);
+    while (!store.contains("d")) {
+      writer.step(store);
+    }
+    awaiting("the connection ends").until(running::isDone);
+
+    restart(rule("n/{device}"));
+    awaitAllHandled();
+    assertThat(values("d")).containsExactly(1);
+  }
+
+  @Test
   void aWrongClockNeitherDropsNorDeletesNorMisdatesReadings() {
     var timed = "{ topic = 't/{device}', time = '/t', values.v = '/v' }";
     restart(timed, rule("n/{device}"));
@@ -200,19 +265,23 @@ final class MqttIT {
     if (gateway != null) {
       gateway.close();
     }
-    var mapping = new StringBuilder("[mqtt]\nmarker = " + rule("marker/{device}") + "\n");
-    IntStream.range(0, rules.length)
-        .forEach(i -> mapping.append("r" + i + " = " + rules[i] + "\n"));
-    var config =
-        "status-addr = '%s'\nmqtt.addr = '127.0.0.1:%d'\ncairn = { pd = ['%s'], prefix = '%s' }"
-            .formatted(status, broker.port, CLUSTER.cluster().pdAddresses(), store.prefix());
     gateway =
-        new Gateway(
-            GatewayConfig.of(ConfigSource.toml("gateway", config)),
-            new Mapping(ConfigSource.toml("mapping", mapping.toString())),
-            new ShiftedClock(SystemEnv.create().clock(), shift));
+        new Gateway(config(), mapping(rules), new ShiftedClock(SystemEnv.create().clock(), shift));
     gateway.start();
     awaiting("readiness").until(() -> Http.get("http://" + status + "/ready").status() == 200);
+  }
+
+  private GatewayConfig config() {
+    var text =
+        "status-addr = '%s'\nmqtt.addr = '127.0.0.1:%d'\ncairn = { pd = ['%s'], prefix = '%s' }"
+            .formatted(status, broker.port, CLUSTER.cluster().pdAddresses(), store.prefix());
+    return GatewayConfig.of(ConfigSource.toml("gateway", text));
+  }
+
+  private static Mapping mapping(String... rules) {
+    var text = new StringBuilder("[mqtt]\nmarker = " + rule("marker/{device}") + "\n");
+    IntStream.range(0, rules.length).forEach(i -> text.append("r" + i + " = " + rules[i] + "\n"));
+    return new Mapping(ConfigSource.toml("mapping", text.toString()));
   }
 
   /// The record is written after the old filters are removed.
