@@ -11,6 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `.ci/run`, with a package manager that installs nothing and a launcher that copies reports.
 final class CiScriptTest {
+  private static final String PIP = ".cache/cairn/otel-venv/bin/pip";
+
   private ScriptSandbox box;
 
   @BeforeEach
@@ -18,6 +20,8 @@ final class CiScriptTest {
     box = new ScriptSandbox(dir);
     box.script(".ci/run", ScriptSandbox.source(".ci/run"));
     box.script("tools/apt-get", "");
+    box.script("tools/python3", "");
+    box.script(PIP, "");
     box.script("cairn", "echo \"cairn $*\"; mkdir target; cp -R reports target/test-run");
     box.write("reports/skipped.txt", "");
   }
@@ -32,6 +36,14 @@ final class CiScriptTest {
     box.script("tools/apt-get", "exit 100");
     assertThat(box.fails(".ci/run"))
         .contains("could not install", "etcd-server")
+        .doesNotContain("cairn test");
+  }
+
+  @Test
+  void aFailedInstallOfThePythonSdkFailsBeforeAnyTest() throws IOException, InterruptedException {
+    box.script(PIP, "exit 1");
+    assertThat(box.fails(".ci/run"))
+        .contains("could not install the OpenTelemetry SDK")
         .doesNotContain("cairn test");
   }
 
