@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// On API V1, the empty key can be any key of a transaction except its primary key.
+@Tag("full")
 final class EmptyKeyTest {
   @Test
   @CairnCluster(stores = 1)

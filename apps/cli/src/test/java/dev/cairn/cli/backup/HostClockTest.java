@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands on a host whose clock is five hours ahead of the cluster's.
+@Tag("full")
 final class HostClockTest {
   private static final Duration SKEW = Duration.ofHours(-5);
 

@@ -53,7 +53,9 @@ final class LogBackupBreakTest {
   @BeforeEach
   void start(@TempDir Path root) throws IOException {
     cluster = new StoreCluster(root);
-    cluster.start(1); until(() -> cluster.leaderStore().isPresent()); until(() -> cluster.put(1, "before", "0") instanceof WriteOutcome.Applied);
+    cluster.start(1);
+    until(() -> cluster.leaderStore().isPresent());
+    until(() -> cluster.put(1, "before", "0") instanceof WriteOutcome.Applied);
     backup = new LogBackupFixture(cluster.store(1));
     var env = SystemEnv.create();
     loop = env.loops().open("breaks", backup.failures::add);
