@@ -28,8 +28,8 @@
     <module>servers/dashboard</module>
     <module>servers/backup</module>
     <module>servers/server</module>
-    <module>clients/embedded</module>
-    <module>testing/sim</module>
+    <module>servers/embedded</module>
+    <module>apps/sim</module>
     <module>apps/tools</module>
     <module>apps/cluster</module>
     <module>apps/operator</module>

@@ -8,12 +8,8 @@
     <java.release>${java.client.release}</java.release>
     <!-- The examples print their results. -->
     <errorprone.options>-Xep:SystemOut:OFF</errorprone.options>
-    <test.jit.args>${test.jit.c1}</test.jit.args>
   </properties>
   <dependencies>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId></dependency>
-    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-embedded</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -10,6 +10,7 @@
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-proto</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-sim</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-examples</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <!-- Only so that it is built before SpringBootIT. -->
     <dependency>

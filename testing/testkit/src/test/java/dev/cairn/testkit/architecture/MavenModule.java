@@ -14,12 +14,17 @@ record MavenModule(Path directory) {
 
   /// All modules that have main sources in Java.
   static List<MavenModule> withMainCode() {
+    return all().stream()
+        .filter(module -> Files.isDirectory(module.directory.resolve("src/main/java")))
+        .toList();
+  }
+
+  static List<MavenModule> all() {
     try {
       return MODULE
           .matcher(Files.readString(ROOT.resolve("pom.xml")))
           .results()
           .map(module -> new MavenModule(ROOT.resolve(module.group(1))))
-          .filter(module -> Files.isDirectory(module.directory.resolve("src/main/java")))
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -28,6 +33,10 @@ record MavenModule(Path directory) {
 
   String name() {
     return directory.getFileName().toString();
+  }
+
+  String folder() {
+    return directory.getParent().getFileName().toString();
   }
 
   /// The compiled main classes.

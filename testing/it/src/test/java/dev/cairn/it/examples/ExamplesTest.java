@@ -1,4 +1,4 @@
-package dev.cairn.examples;
+package dev.cairn.it.examples;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.cairn.embedded.CairnCluster;
 import dev.cairn.embedded.EmbeddedCluster;
+import dev.cairn.examples.BankTransfer;
+import dev.cairn.examples.OrderSaga;
+import dev.cairn.examples.QuickStart;
+import dev.cairn.examples.WatchedCache;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -53,7 +57,9 @@ final class ExamplesTest {
 
   @Test
   void theReadmeShowsQuickStart() throws IOException {
-    var source = Files.readString(Path.of("src/main/java/dev/cairn/examples/QuickStart.java"));
+    var source =
+        Files.readString(
+            Path.of("../../clients/examples/src/main/java/dev/cairn/examples/QuickStart.java"));
     assertThat(Path.of("../../README.md"))
         .content(UTF_8)
         .contains("```java\n" + source.substring(source.indexOf("import ")) + "```");

@@ -90,7 +90,7 @@ final class RegressionSeedsTest {
             "servers/mvcc",
             "servers/pd",
             "testing/testkit",
-            "testing/sim")) {
+            "apps/sim")) {
       try (var files = Files.walk(Path.of("../..", module, "src/test/java"))) {
         files.forEach(sources::add);
       }

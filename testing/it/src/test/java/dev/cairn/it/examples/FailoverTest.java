@@ -1,4 +1,4 @@
-package dev.cairn.examples;
+package dev.cairn.it.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
