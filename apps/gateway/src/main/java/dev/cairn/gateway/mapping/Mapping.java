@@ -20,6 +20,7 @@ import org.tomlj.TomlTable;
 
 /// A mapping file, which has the tables `[mqtt.NAME]` and `[opcua.DEVICE]`. Immutable.
 public final class Mapping {
+  private static final String VALUES = "values";
   private static final String WORDS = "words";
 
   private final Map<String, Decoder> plugIns = new TreeMap<>();
@@ -71,16 +72,17 @@ public final class Mapping {
     var settings =
         ConfigBinder.bind(
             ConfigRecords.defaults(TopicRule.Settings.class),
-            new ConfigSource.Document(fileName, table, Set.of(WORDS)));
-    var words = Words.parse(table.get(WORDS), settings.values().keySet());
-    rules.add(new TopicRule(name, settings, words, decoder(settings)));
+            new ConfigSource.Document(fileName, table, Set.of(VALUES, WORDS)));
+    var values = ValueRule.parse(table.get(VALUES));
+    var words = Words.parse(table.get(WORDS), values.keySet());
+    rules.add(new TopicRule(name, settings, values, words, decoder(settings, values)));
   }
 
   /// A plug-in replaces a built-in decoder of its name.
-  private Decoder decoder(TopicRule.Settings settings) {
+  private Decoder decoder(TopicRule.Settings settings, Map<String, List<String>> values) {
     var decoders = new TreeMap<String, Decoder>();
     List.of(
-            new JsonDecoder(settings.selectsWholePayload()),
+            new JsonDecoder(ValueRule.selectsWholePayload(values)),
             new TextDecoder(settings.separator()),
             new BinaryDecoder())
         .forEach(decoder -> decoders.put(decoder.name(), decoder));

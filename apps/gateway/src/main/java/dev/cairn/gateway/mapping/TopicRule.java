@@ -20,6 +20,7 @@ final class TopicRule {
 
   /// A table `[mqtt.NAME]`.
   ///
+  /// @param values only makes the key known; [ValueRule] reads it
   /// @param words only makes the key known; [Words] reads it
   record Settings(
       @Default("") String topic,
@@ -31,11 +32,7 @@ final class TopicRule {
       @Default("") String timeZone,
       @Default("") Map<String, String> values,
       @Default("") Map<String, String> labels,
-      @Default("") Map<String, String> words) {
-    boolean selectsWholePayload() {
-      return values.values().stream().map(ValueRule::selector).anyMatch(String::isEmpty);
-    }
-  }
+      @Default("") Map<String, String> words) {}
 
   private final String name;
   private final Settings settings;
@@ -44,8 +41,13 @@ final class TopicRule {
   private final DeviceTime time;
   private final List<ValueRule> valueRules = new ArrayList<>();
 
-  /// `words` has an entry for each value.
-  TopicRule(String name, Settings settings, Map<String, Words> words, Decoder decoder) {
+  /// `words` has an entry for each of `values`.
+  TopicRule(
+      String name,
+      Settings settings,
+      Map<String, List<String>> values,
+      Map<String, Words> words,
+      Decoder decoder) {
     this.name = name;
     this.settings = settings;
     this.decoder = decoder;
@@ -70,12 +72,13 @@ final class TopicRule {
         labels.remove(Series.DEVICE) != null,
         "name the device with {device} in the topic, or with labels.device");
     checkArgument(
-        !settings.values.isEmpty() && settings.values.size() <= Reading.VALUES_MAX,
+        !values.isEmpty() && values.size() <= Reading.VALUES_MAX,
         "values needs 1 to %s entries",
         Reading.VALUES_MAX);
-    settings.values.forEach((value, text) ->
+    values.forEach((value, texts) ->
         valueRules.add(
-            new ValueRule(value, text, Objects.requireNonNull(words.get(value)), decoder, labels)));
+            new ValueRule(
+                value, texts, Objects.requireNonNull(words.get(value)), decoder, labels)));
   }
 
   String name() {

@@ -6,11 +6,16 @@ import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import java.math.BigDecimal;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.tomlj.TomlArray;
+import org.tomlj.TomlTable;
 
-/// An entry of a rule's `values`: a selector, and optionally `*` and a factor. Immutable.
+/// An entry of a rule's `values`: a selector, and optionally `*` and a factor. Of a list of these,
+/// the first that finds a field applies. Immutable.
 final class ValueRule {
   private static final int SHOWN_LENGTH_MAX = 40;
 
@@ -19,9 +24,12 @@ final class ValueRule {
   private final BigDecimal factor;
   private final Words words;
   private final @Nullable JsonPattern pattern;
+  private final @Nullable ValueRule fallback;
 
   /// `labels` has the names of the rule's labels as its keys.
-  ValueRule(String name, String text, Words words, Decoder decoder, Map<String, String> labels) {
+  ValueRule(
+      String name, List<String> texts, Words words, Decoder decoder, Map<String, String> labels) {
+    var text = texts.getFirst();
     this.name = name;
     this.selector = selector(text);
     this.factor = factor(name, text);
@@ -33,9 +41,38 @@ final class ValueRule {
       checkArgument(all.put(label, label) == null, "the label '%s' is defined twice", label);
     }
     var _ = new Series(name, all);
+    var others = texts.subList(1, texts.size());
+    this.fallback = others.isEmpty() ? null : new ValueRule(name, others, words, decoder, labels);
   }
 
-  static String selector(String text) {
+  /// Reads a rule's key `values`, and returns the one or more texts of each name, in their order.
+  static Map<String, List<String>> parse(@Nullable Object setting) {
+    checkArgument(
+        setting == null || setting instanceof TomlTable,
+        "values expects a table such as { speed = \"/motor/rpm\" }");
+    var textsByName = new LinkedHashMap<String, List<String>>();
+    if (setting instanceof TomlTable table) {
+      for (var name : table.keySet()) {
+        var entry = Objects.requireNonNull(table.get(List.of(name)));
+        var texts = entry instanceof TomlArray array ? array.toList() : List.of(entry);
+        checkArgument(
+            !texts.isEmpty() && texts.stream().allMatch(String.class::isInstance),
+            "values.%s expects a selector in quotes, or a list of selectors",
+            name);
+        textsByName.put(name, texts.stream().map(String.class::cast).toList());
+      }
+    }
+    return textsByName;
+  }
+
+  /// Whether one of the results of [#parse] has the selector `""`.
+  static boolean selectsWholePayload(Map<String, List<String>> textsByName) {
+    return textsByName.values().stream()
+        .flatMap(List::stream)
+        .anyMatch(text -> selector(text).isEmpty());
+  }
+
+  private static String selector(String text) {
     int star = text.lastIndexOf('*');
     return star < 0 ? text : CharMatcher.is(' ').trimTrailingFrom(text.substring(0, star));
   }
@@ -59,6 +96,15 @@ final class ValueRule {
   /// Adds the values that `fields` has, or throws [BadFieldException] and adds none. A replay
   /// completes a message by name, so a name is never stored in part.
   void read(Decoder.Fields fields, Map<String, String> labels, List<Reading.Value> values) {
+    int before = values.size();
+    readSelector(fields, labels, values);
+    if (fallback != null && values.size() == before) {
+      fallback.read(fields, labels, values);
+    }
+  }
+
+  private void readSelector(
+      Decoder.Fields fields, Map<String, String> labels, List<Reading.Value> values) {
     if (pattern == null || !(fields instanceof JsonDecoder.Document document)) {
       add(fields.get(selector), labels, values);
       return;

@@ -108,6 +108,10 @@ public final class MappingTest {
     "{device}, +, name the device",
     "time, tmie, did you mean",
     "/v, v, JSON Pointer",
+    "= '/v', = [], a list of selectors",
+    "= '/v', = [1], a list of selectors",
+    "= '/v', = ['v'], JSON Pointer",
+    "values.v, values, values expects a table",
     "/#, /#/y, topic level",
     "values.v, values.a-b, not a valid name",
     "mqtt.a, mqtt, expected a table"

@@ -75,6 +75,11 @@ final class RealPayloadsTest {
           values.v = '/v' | garbage | (undecodable)
           values.v = '/v' | {'w':1} | (no_value)
           values.v = '/a* b * 2' | {'a* b':2} | v=4.0
+          values.v = ['/a', '/b * 2'] | {'a':1,'b':2} | v=1.0
+          values.v = ['/a', '/b * 2'] | {'a':null,'b':2} | v=4.0
+          values.v = ['/a', '/b'] | {'a':'ajar','b':2} | (undecodable)
+          values.v = ['/a', '/b'] | {'c':1} | (no_value)
+          values.v = ['/a{i}', ''], words.v.up = 3 | up | v=3.0
           values = { v = '/v', w = '/w' } | {'v':1,'w':'ajar'} | v=1.0(partial)
           values = { v = '/v', w = '/w' } | {'v':+1,'w':-inf}\\0 | v=1.0 w=-Infinity
           values = { v = '/v/{i}', w = '/w' } | {'v':[1,'x'],'w':2} | w=2.0(partial)
@@ -122,6 +127,8 @@ final class RealPayloadsTest {
           zigbee2mqtt/a | {'no_occupancy_since':30,'elapsed':1500} | no_occupancy_seconds=30.0 elapsed_seconds=1.5
           zigbee2mqtt/a/state | OFF | state=0.0
           zigbee2mqtt/bridge/state | {'state':'online'} | online=1.0
+          zigbee2mqtt/bridge/state | offline | online=0.0
+          zigbee2mqtt/a/availability | online | online=1.0
           stat/a/STATUS8 | {'StatusSNS':{'ENERGY':{'Power':9}}} | power_watts=9.0
           stat/a/STATUS10 | {'StatusSNS':{'BME280':{'Humidity':40}}} | humidity_percent[BME280]=40.0
           tele/a/SENSOR | {'IBEACON':{'MAC':'0A1B','RSSI':-70,'STATE':'OFF'}} | beacon_signal_dbm[0A1B]=-70.0 beacon_present[0A1B]=0.0
