@@ -142,6 +142,18 @@ final class RealPayloadsTest {
           stat/a/RESULT | {'Button2':{'Action':'DOUBLE'}} | button_action[2]=2.0
           tele/a/RESULT | {'RfRaw':{'Data':'AAB155'}} | raw_radio_received=1.0
           tele/a/RESULT | {'Ping':{'nas':{'Reachable':false}}} | reachable[nas]=0.0
+          stat/a/RESULT | {'Shutter2':{'Position':31,'Direction':-1,'Target':5}} | position_percent[2]=31.0 shutter_direction[2]=-1.0 target_position_percent[2]=5.0
+          stat/a/RESULT | {'Switch3':{'Action':'TOGGLE'}} | switch_action[3]=2.0
+          stat/a/RESULT | {'FanSpeed':2} | fan_speed=2.0
+          stat/a/RESULT | {'MCP230XX_INT':{'D6':1,'MS':40}} | pin_on[6]=1.0
+          stat/a/RESULT | {'S29cmnd_D5':{'COMMAND':'TOGGLE','STATE':'OFF'}} | pin_on[5]=0.0
+          stat/a/RESULT | {'MqttPort':1884} | (no_value)
+          stat/a/POWER2 | {'POWER2':'OFF'} | relay_on[POWER2]=0.0
+          stat/a/COMMAND | {'MtrReceived':{'ep3':{'Name':'Hall','Power':0}}} | matter_on[ep3]=0.0
+          tele/a/RESULT | {'TuyaReceived':{'Cmnd':7,'DpType2Id18':415}} | tuya_value[18]=415.0
+          tele/a/RESULT | {'ModbusReceived':{'DeviceAddress':7,'FunctionCode':4,'StartAddress':30,'Values':[12]}} | modbus_value[7, 4, 0, 30]=12.0
+          tele/a/SENSOR | {'MLX90640':{'Temperature':[19,22]}} | temperature[0, MLX90640]=19.0 temperature[1, MLX90640]=22.0
+          tele/a/SENSOR | {'TX23':{'Speed':{'Act':6.5},'Dir':{'Deg':90}}} | wind_speed[TX23]=6.5 wind_direction_degrees[TX23]=90.0
           cmnd/a/POWER2 | ON | relay_command[POWER2]=1.0
           cmnd/a/POWER | TOGGLE | power_command=2.0
           shellies/a/input_event/1 | {'event':'SS','event_cnt':4} | input_event[1]=2.0 input_events_total[1]=4.0
@@ -182,6 +194,10 @@ final class RealPayloadsTest {
             "tele/+/SENSOR",
             "tele/+/RESULT",
             "stat/+/RESULT",
+            "stat/+/STATE",
+            "stat/+/COMMAND",
+            "stat/+/PCF8574_INP",
+            "tele/+/ENERGY",
             "stat/+/STATUS8",
             "stat/+/STATUS10",
             "cmnd/+/POWER",
