@@ -164,6 +164,11 @@ final class RealPayloadsTest {
           shellies/a/sensor/gas | mild | gas_alarm=1.0
           shellies/a/valve/0/state | opened | valve_state[0]=1.0
           shellies/a/longpush/0 | 1 | long_push[0]=1.0
+          shellies/a/light/0 | off | switch_on[0]=0.0
+          shellies/a/emeter/1/returned_energy | 60000 | volatile_returned_energy_kwh[1]=1.0
+          shellies/a/status | {'motion':true,'lux':12,'bat':64} | motion=1.0 illuminance=12.0 battery_percent=64.0
+          shellies/a/info | {'tmp':{'value':999.0},'lux':{'value':999}} | illuminance=999.0 temperature=NaN
+          shellies/a/info | {'thermostats':[{'pos':15,'tmp':{'value':18.5}}]} | temperature[0]=18.5 valve_position_percent[0]=15.0
           shellies/a/sensor/tilt | -1 | tilt_degrees=NaN
           a/events/rpc | {'params':{'ts':9,'events':[{'component':'input:1','event':'btn_up','ts':8},{'component':'input:1','event':'long_push','ts':9}]}} | event_timestamp_seconds[input:1, btn_up]=8.0 event_timestamp_seconds[input:1, long_push]=9.0
           a/events/rpc | {'method':'NotifyFullStatus','params':{'ts':9,'ble':{},'humidity:0':{'rh':61},'devicepower:0':{'external':{'present':true}}}} | humidity_percent[humidity:0]=61.0 external_power[devicepower:0]=1.0
