@@ -1,4 +1,4 @@
-/// Compares the public Java API with that of the released version. See docs/operate/upgrades.md.
+/// Compares the public Java API with that of each release. See docs/internals/compatibility.md.
 @NullMarked
 package dev.cairn.compat.api;
 

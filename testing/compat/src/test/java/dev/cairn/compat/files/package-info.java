@@ -1,4 +1,5 @@
-/// Reads the files that a release's commands keep outside a cluster. See docs/operate/upgrades.md.
+/// Reads the files that a release's commands keep outside a cluster. See
+/// docs/internals/compatibility.md.
 @NullMarked
 package dev.cairn.compat.files;
 

@@ -1,5 +1,5 @@
 /// The cluster's format level: where PD stores it and when PD raises it. See
-/// docs/operate/upgrades.md.
+/// docs/internals/compatibility.md.
 @NullMarked
 package dev.cairn.pd.metadata.format;
 
