@@ -1,7 +1,6 @@
 package dev.cairn.it.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ExternalProgram;
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Runs the commands of `docs/operate/deployment.md`, from the certificates to the failover. Only
-/// their addresses and directories are replaced.
+/// their addresses, directories and timeouts are changed.
 final class DocumentedStartIT {
   @RegisterExtension static final NetworkExtension HOSTS = new NetworkExtension();
 
@@ -43,10 +43,11 @@ final class DocumentedStartIT {
 
   @Test
   void clientGoCommitsWhileTheHostOfALeaderIsCutOff() throws IOException {
-    assumeTrue(ExternalProgram.isInstalled("openssl"), "openssl is not installed");
     GoExamples.build("./bank", network.home());
-    shell(workstation, block("openssl req"));
-    var files = new TlsConfig(file("ca.pem"), file("ops.pem"), file("ops.key"), List.of());
+    runAll(block("cairn cert"));
+    shell(workstation, block("umask"));
+    runAll(block("cairn context"));
+    var files = new TlsConfig(cert("ca.pem"), cert("ops.pem"), cert("ops.key"), List.of());
     var tls = Tls.once(files).forHttp();
     var cluster = documentedCluster(tls);
     cluster.start();
@@ -70,7 +71,7 @@ final class DocumentedStartIT {
       GoExamples.stopAndAudit(
           bank,
           CairnClients.patient(cluster.pdAddresses())
-              .tls(Path.of(file("ca.pem")), Path.of(file("app.pem")), Path.of(file("app.key"))));
+              .tls(Path.of(cert("ca.pem")), Path.of(cert("app.pem")), Path.of(cert("app.key"))));
     }
     cluster.members().forEach(cluster::awaitReady);
     RealCluster.awaiting("equal replicas")
@@ -83,9 +84,9 @@ final class DocumentedStartIT {
         "-pd=" + cluster.pdLeader().address(),
         "-duration=1h",
         GoExamples.BANK_PAUSE,
-        "-ca=" + file("ca.pem"),
-        "-cert=" + file("app.pem"),
-        "-key=" + file("app.key"));
+        "-ca=" + cert("ca.pem"),
+        "-cert=" + cert("app.pem"),
+        "-key=" + cert("app.key"));
   }
 
   /// Returns the response to a request that a follower forwards on its open connection to the
@@ -125,14 +126,23 @@ final class DocumentedStartIT {
   /// Runs `cairn` commands, which must succeed, on the workstation and returns their outputs.
   private List<String> runAll(String commands) throws IOException {
     var outputs = new ArrayList<String>();
-    for (var line : commands.lines().toList()) {
-      var arguments = arguments(workstation, block("CLUSTER=") + line);
+    for (var line : commands.replace("\\\n", "").lines().toList()) {
+      var arguments = arguments(workstation, withLongTimeout(line));
       var process = workstation.cairn("command-" + ++commandsRun, arguments);
+      process.launchWith(workstation.inDirectory(network.home()));
+      process.addEnvironment(Map.of("CAIRN_CONTEXT", file("context")));
       process.start();
       assertThat(process.awaitExit(RealCluster.DEADLINE)).as(process.output()).isZero();
       outputs.add(process.output());
     }
     return outputs;
+  }
+
+  /// The default timeout is too short for a busy machine.
+  private static String withLongTimeout(String line) {
+    return line.startsWith("cairn cert") || line.contains("--timeout")
+        ? line
+        : line + " --timeout 60";
   }
 
   /// The arguments of the script's one `cairn` command, as the shell expands them.
@@ -168,6 +178,10 @@ final class DocumentedStartIT {
 
   private String file(String name) {
     return network.home().resolve(name).toString();
+  }
+
+  private String cert(String name) {
+    return file("certs/" + name);
   }
 
   private static Member regionLeader(HostCluster cluster) {

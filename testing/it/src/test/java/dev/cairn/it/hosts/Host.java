@@ -73,6 +73,11 @@ public final class Host {
     return process;
   }
 
+  /// A launcher for [CairnProcess#launchWith] that runs on this host, in `dir`.
+  List<String> inDirectory(Path dir) {
+    return namespace().enter(List.of("env", "--chdir=" + dir));
+  }
+
   /// Starts any program on this host. The caller closes it.
   public ExternalProgram start(String... line) {
     return ExternalProgram.start(namespace().enter(List.of(line)).toArray(String[]::new));
