@@ -75,6 +75,11 @@ final class RealPayloadsTest {
           values.v = '/v' | garbage | (undecodable)
           values.v = '/v' | {'w':1} | (no_value)
           values.v = '/a* b * 2' | {'a* b':2} | v=4.0
+          values.v = ['/a', '/b * 2'] | {'a':1,'b':2} | v=1.0
+          values.v = ['/a', '/b * 2'] | {'a':null,'b':2} | v=4.0
+          values.v = ['/a', '/b'] | {'a':'ajar','b':2} | (undecodable)
+          values.v = ['/a', '/b'] | {'c':1} | (no_value)
+          values.v = ['/a{i}', ''], words.v.up = 3 | up | v=3.0
           values = { v = '/v', w = '/w' } | {'v':1,'w':'ajar'} | v=1.0(partial)
           values = { v = '/v', w = '/w' } | {'v':+1,'w':-inf}\\0 | v=1.0 w=-Infinity
           values = { v = '/v/{i}', w = '/w' } | {'v':[1,'x'],'w':2} | w=2.0(partial)
@@ -122,6 +127,8 @@ final class RealPayloadsTest {
           zigbee2mqtt/a | {'no_occupancy_since':30,'elapsed':1500} | no_occupancy_seconds=30.0 elapsed_seconds=1.5
           zigbee2mqtt/a/state | OFF | state=0.0
           zigbee2mqtt/bridge/state | {'state':'online'} | online=1.0
+          zigbee2mqtt/bridge/state | offline | online=0.0
+          zigbee2mqtt/a/availability | online | online=1.0
           stat/a/STATUS8 | {'StatusSNS':{'ENERGY':{'Power':9}}} | power_watts=9.0
           stat/a/STATUS10 | {'StatusSNS':{'BME280':{'Humidity':40}}} | humidity_percent[BME280]=40.0
           tele/a/SENSOR | {'IBEACON':{'MAC':'0A1B','RSSI':-70,'STATE':'OFF'}} | beacon_signal_dbm[0A1B]=-70.0 beacon_present[0A1B]=0.0
@@ -135,6 +142,18 @@ final class RealPayloadsTest {
           stat/a/RESULT | {'Button2':{'Action':'DOUBLE'}} | button_action[2]=2.0
           tele/a/RESULT | {'RfRaw':{'Data':'AAB155'}} | raw_radio_received=1.0
           tele/a/RESULT | {'Ping':{'nas':{'Reachable':false}}} | reachable[nas]=0.0
+          stat/a/RESULT | {'Shutter2':{'Position':31,'Direction':-1,'Target':5}} | position_percent[2]=31.0 shutter_direction[2]=-1.0 target_position_percent[2]=5.0
+          stat/a/RESULT | {'Switch3':{'Action':'TOGGLE'}} | switch_action[3]=2.0
+          stat/a/RESULT | {'FanSpeed':2} | fan_speed=2.0
+          stat/a/RESULT | {'MCP230XX_INT':{'D6':1,'MS':40}} | pin_on[6]=1.0
+          stat/a/RESULT | {'S29cmnd_D5':{'COMMAND':'TOGGLE','STATE':'OFF'}} | pin_on[5]=0.0
+          stat/a/RESULT | {'MqttPort':1884} | (no_value)
+          stat/a/POWER2 | {'POWER2':'OFF'} | relay_on[POWER2]=0.0
+          stat/a/COMMAND | {'MtrReceived':{'ep3':{'Name':'Hall','Power':0}}} | matter_on[ep3]=0.0
+          tele/a/RESULT | {'TuyaReceived':{'Cmnd':7,'DpType2Id18':415}} | tuya_value[18]=415.0
+          tele/a/RESULT | {'ModbusReceived':{'DeviceAddress':7,'FunctionCode':4,'StartAddress':30,'Values':[12]}} | modbus_value[7, 4, 0, 30]=12.0
+          tele/a/SENSOR | {'MLX90640':{'Temperature':[19,22]}} | temperature[0, MLX90640]=19.0 temperature[1, MLX90640]=22.0
+          tele/a/SENSOR | {'TX23':{'Speed':{'Act':6.5},'Dir':{'Deg':90}}} | wind_speed[TX23]=6.5 wind_direction_degrees[TX23]=90.0
           cmnd/a/POWER2 | ON | relay_command[POWER2]=1.0
           cmnd/a/POWER | TOGGLE | power_command=2.0
           shellies/a/input_event/1 | {'event':'SS','event_cnt':4} | input_event[1]=2.0 input_events_total[1]=4.0
@@ -145,6 +164,11 @@ final class RealPayloadsTest {
           shellies/a/sensor/gas | mild | gas_alarm=1.0
           shellies/a/valve/0/state | opened | valve_state[0]=1.0
           shellies/a/longpush/0 | 1 | long_push[0]=1.0
+          shellies/a/light/0 | off | switch_on[0]=0.0
+          shellies/a/emeter/1/returned_energy | 60000 | volatile_returned_energy_kwh[1]=1.0
+          shellies/a/status | {'motion':true,'lux':12,'bat':64} | motion=1.0 illuminance=12.0 battery_percent=64.0
+          shellies/a/info | {'tmp':{'value':999.0},'lux':{'value':999}} | illuminance=999.0 temperature=NaN
+          shellies/a/info | {'thermostats':[{'pos':15,'tmp':{'value':18.5}}]} | temperature[0]=18.5 valve_position_percent[0]=15.0
           shellies/a/sensor/tilt | -1 | tilt_degrees=NaN
           a/events/rpc | {'params':{'ts':9,'events':[{'component':'input:1','event':'btn_up','ts':8},{'component':'input:1','event':'long_push','ts':9}]}} | event_timestamp_seconds[input:1, btn_up]=8.0 event_timestamp_seconds[input:1, long_push]=9.0
           a/events/rpc | {'method':'NotifyFullStatus','params':{'ts':9,'ble':{},'humidity:0':{'rh':61},'devicepower:0':{'external':{'present':true}}}} | humidity_percent[humidity:0]=61.0 external_power[devicepower:0]=1.0
@@ -175,6 +199,10 @@ final class RealPayloadsTest {
             "tele/+/SENSOR",
             "tele/+/RESULT",
             "stat/+/RESULT",
+            "stat/+/STATE",
+            "stat/+/COMMAND",
+            "stat/+/PCF8574_INP",
+            "tele/+/ENERGY",
             "stat/+/STATUS8",
             "stat/+/STATUS10",
             "cmnd/+/POWER",
