@@ -7,14 +7,13 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.gc.GcRunner;
 import dev.cairn.mvcc.resolved.ResolvedTsAdvancer;
 import dev.cairn.net.placement.PdClient;
-import dev.cairn.server.quota.QuotaReporter;
-import dev.cairn.server.quota.TenantLimiter;
+import dev.cairn.server.extension.Teardown;
+import dev.cairn.server.pd.GcSafePointSource;
 import dev.cairn.server.ttl.TtlChecker;
 import dev.cairn.store.Store;
 import java.time.Duration;
 
-/// Runs a store's TTL checker, quota reporter, resolved ts worker and, if its API version allows
-/// transactions, GC.
+/// Runs a store's TTL checker, resolved ts worker and, if its API version allows transactions, GC.
 final class BackgroundWorkers implements AutoCloseable {
   private static final Duration SAFE_POINT_POLL_INTERVAL = Duration.ofSeconds(10);
 
@@ -24,12 +23,7 @@ final class BackgroundWorkers implements AutoCloseable {
 
   /// What the workers use from other components.
   record Dependencies(
-      Store store,
-      Engine engine,
-      PdClient pd,
-      TransactionComponent txn,
-      FormatGate formatGate,
-      TenantLimiter tenants) {}
+      Store store, Engine engine, PdClient pd, TransactionComponent txn, FormatGate formatGate) {}
 
   BackgroundWorkers(ServerContext context, Dependencies dependencies) {
     store = dependencies.store();
@@ -40,9 +34,6 @@ final class BackgroundWorkers implements AutoCloseable {
       if (context.config().storage().rawFormat() != RawFormat.V1TTL) {
         startGc(context, dependencies, opened);
       }
-      var quotaLoop = openLoop(context, store, "quota");
-      opened.push("quota reporter", quotaLoop::close);
-      new QuotaReporter(store.id(), dependencies.tenants(), dependencies.pd(), quotaLoop).start();
       teardown = opened.transfer();
     }
   }
@@ -102,7 +93,7 @@ final class BackgroundWorkers implements AutoCloseable {
                 store,
                 dependencies.txn().garbage(),
                 SAFE_POINT_POLL_INTERVAL,
-                () -> RaftstoreComponent.fetchSafePoints(dependencies.pd(), store),
+                () -> new GcSafePointSource(dependencies.pd()).advance(store),
                 loop,
                 dependencies.formatGate()));
     opened.push("GC worker", worker::close);

@@ -6,6 +6,7 @@ import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdClientConfig;
 import dev.cairn.net.tls.Tls;
+import dev.cairn.server.extension.Teardown;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 

@@ -6,17 +6,17 @@ import dev.cairn.multiraft.transport.grpc.GrpcTransport;
 import dev.cairn.multiraft.transport.grpc.RaftReceiver;
 import dev.cairn.multiraft.transport.grpc.Recipient;
 import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
-import dev.cairn.net.placement.PdClient;
 import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.corruption.CorruptFileRepair;
 import dev.cairn.server.corruption.Scrubber;
+import dev.cairn.server.extension.Teardown;
 import dev.cairn.server.grpc.InFlightRequests;
+import dev.cairn.server.pd.GcSafePointSource;
 import dev.cairn.server.pd.PdAddressBook;
 import dev.cairn.server.pd.StorePdClient;
 import dev.cairn.store.Store;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /// Owns the Raft store and the transport that connects it to other stores.
@@ -81,7 +81,7 @@ final class RaftstoreComponent implements AutoCloseable {
               context.onFatal());
       opened.push("Raft receiver", receiver::close);
       // GC at format level 1 stored no safe point. If this fetch fails, the GC worker retries.
-      var _ = fetchSafePoints(pd, store).exceptionally(_ -> GcSafePoints.NONE).join();
+      var _ = new GcSafePointSource(pd).advance(store).exceptionally(_ -> GcSafePoints.NONE).join();
       abortRequestsOnDiskHang(store, dependencies.inFlight());
       StoreMetrics.register(context.metrics(), store.health(), store.semiSync());
       store.corruption().setFileRanges(CorruptFileRepair.damagedRanges(storage.dataFiles()));
@@ -127,11 +127,6 @@ final class RaftstoreComponent implements AutoCloseable {
             inFlight.abort(region -> store.redirect(region) instanceof RegionError.NotLeader);
           }
         });
-  }
-
-  /// Fetches the GC safe points from PD and advances those of `store`.
-  static CompletableFuture<GcSafePoints> fetchSafePoints(PdClient pd, Store store) {
-    return new GcSafePointSource(pd).get().thenApply(store.safePoints()::advance);
   }
 
   Store store() {

@@ -15,6 +15,7 @@ import dev.cairn.net.status.StatusRoutes;
 import dev.cairn.net.status.StatusServer;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.server.config.SettingsRoutes;
+import dev.cairn.server.extension.Teardown;
 import dev.cairn.server.grpc.access.StorePermissions;
 import dev.cairn.server.ready.StoreChecks;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ final class StatusComponent implements AutoCloseable {
               tls,
               routes,
               context.env().loops(),
-              access == null ? null : new StatusGuard(access, StorePermissions.TABLE));
+              access == null ? null : new StatusGuard(access, StorePermissions.CORE));
       opened.push("status port", server::close);
       address = new HostPort(server.address().host(), server.address().port());
       teardown = opened.transfer();

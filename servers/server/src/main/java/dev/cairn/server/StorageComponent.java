@@ -10,6 +10,7 @@ import dev.cairn.engine.rocks.SlowScanCompactor;
 import dev.cairn.net.limit.ConnectionLimit;
 import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.corruption.CorruptFileRepair;
+import dev.cairn.server.extension.Teardown;
 import dev.cairn.store.lifecycle.StoredData;
 import dev.cairn.store.region.EngineProbe;
 import dev.cairn.store.split.SplitReplay;

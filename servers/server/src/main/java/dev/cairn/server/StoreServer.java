@@ -1,8 +1,6 @@
 package dev.cairn.server;
 
-import dev.cairn.backup.log.RangeDeletionGuard;
 import dev.cairn.base.env.Env;
-import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.SystemMemory;
 import dev.cairn.base.env.WatchedLoops;
 import dev.cairn.base.error.CairnException;
@@ -11,45 +9,26 @@ import dev.cairn.base.format.ActiveFormatLevel;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.base.format.TikvVersion;
 import dev.cairn.engine.CorruptDataException;
-import dev.cairn.engine.replicated.GcSafePoints;
-import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.RocksLibrary;
-import dev.cairn.mvcc.history.BreakRecorder;
-import dev.cairn.mvcc.history.BreakRecordingKv;
-import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.access.OwnCertificate;
-import dev.cairn.net.channel.Deadline;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
-import dev.cairn.net.debug.DiagnosticsService;
-import dev.cairn.net.placement.BreakClient;
 import dev.cairn.net.placement.ClusterTimeClient;
 import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.status.RuntimeMetrics;
-import dev.cairn.server.admission.MemoryQuota;
-import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.config.LiveSettings;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.corruption.ReopenRequiredException;
-import dev.cairn.server.grpc.ExtraServices;
-import dev.cairn.server.grpc.ForwardingProxy;
-import dev.cairn.server.grpc.InFlightRequests;
-import dev.cairn.server.grpc.LogBackupService;
-import dev.cairn.server.grpc.RestoreService;
-import dev.cairn.server.grpc.RunningStoreCheck;
+import dev.cairn.server.extension.StoreExtension;
+import dev.cairn.server.extension.Teardown;
 import dev.cairn.server.grpc.StartupGate;
 import dev.cairn.server.memory.MemoryPlan;
 import dev.cairn.server.pd.ClockReporter;
 import dev.cairn.server.pd.ClusterClock;
 import dev.cairn.server.pd.PdHeartbeatStatus;
-import dev.cairn.server.pd.StoreAddressCache;
 import dev.cairn.server.pd.StoreFormat;
-import dev.cairn.server.pd.StorePdClient;
 import dev.cairn.server.ready.StoreChecks;
 import dev.cairn.store.Store;
-import dev.cairn.store.lifecycle.Bootstrap;
-import dev.cairn.store.region.EngineProbe;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -58,7 +37,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,7 +53,7 @@ public final class StoreServer implements AutoCloseable {
   public static final String REPORTED_VERSION = TikvVersion.REPORTED;
 
   private static final Logger log = LoggerFactory.getLogger(StoreServer.class);
-  private static final int DISK_READS_MAX = 16_384;
+
   private static final Duration CALLS_GRACE = Duration.ofMillis(200);
 
   private final Env unwatched;
@@ -87,27 +66,8 @@ public final class StoreServer implements AutoCloseable {
 
   // Set during the start, while threads of the components opened earlier already read them.
   private volatile @Nullable StatusComponent status;
-  private volatile @Nullable BackgroundWorkers workers;
-  private volatile @Nullable Running running;
 
-  private record Running(
-      Store store,
-      EngineProbe probe,
-      GrpcComponent grpc,
-      LogBackupComponent logBackup,
-      HostPort statusAddress) {}
-
-  /// What the first phase of the start opens and finds out.
-  private record ClusterHandles(
-      DataDir dataDir,
-      StoreFormat format,
-      ClusterConnections cluster,
-      @Nullable AccessControl access,
-      long clusterId,
-      PdWait pdWait,
-      PdHeartbeatStatus pdContact,
-      ClockReporter clockReporter,
-      HostPort statusAddress) {}
+  private volatile @Nullable ServingComponents running;
 
   private StoreServer(Env unwatched, MemoryPlan memory, LiveSettings settings) {
     this.unwatched = unwatched;
@@ -134,7 +94,7 @@ public final class StoreServer implements AutoCloseable {
     var server = new StoreServer(env, memory, settings);
     var loops = EventLoops.open("grpc", settings.get().server().grpcConcurrency());
     server.teardown.push("event loops", loops::close);
-    return server.open(loops, null, /* waitsForPd= */ true);
+    return server.open(loops, null, /* waitsForPd= */ true, StoreExtensions.all(settings));
   }
 
   /// Starts a store that shares its process. The caller keeps ownership of `eventLoops`, and
@@ -153,8 +113,20 @@ public final class StoreServer implements AutoCloseable {
       MemoryPlan memory,
       StoreServerConfig config,
       @Nullable InetSocketAddress proxy) {
-    return new StoreServer(env, memory, LiveSettings.open(env.disk(), config, memory))
-        .open(eventLoops, proxy, /* waitsForPd= */ false);
+    return start(env, eventLoops, memory, config, proxy, StoreExtensions::all);
+  }
+
+  /// The same with other extensions.
+  static StoreServer start(
+      Env env,
+      EventLoops eventLoops,
+      MemoryPlan memory,
+      StoreServerConfig config,
+      @Nullable InetSocketAddress proxy,
+      Function<LiveSettings, List<StoreExtension.Provider>> extensions) {
+    var settings = LiveSettings.open(env.disk(), config, memory);
+    return new StoreServer(env, memory, settings)
+        .open(eventLoops, proxy, /* waitsForPd= */ false, extensions.apply(settings));
   }
 
   /// The hosts that the store's certificate must list.
@@ -173,11 +145,17 @@ public final class StoreServer implements AutoCloseable {
   }
 
   private StoreServer open(
-      EventLoops eventLoops, @Nullable InetSocketAddress proxy, boolean waitsForPd) {
+      EventLoops eventLoops,
+      @Nullable InetSocketAddress proxy,
+      boolean waitsForPd,
+      List<StoreExtension.Provider> extensions) {
     boolean opened = false;
     try {
       watchEventLoops(eventLoops);
-      startServing(eventLoops, findCluster(eventLoops, proxy, waitsForPd));
+      var handles = findCluster(eventLoops, proxy, waitsForPd);
+      markRunning(
+          new ServingComponents(
+              context, eventLoops, handles, formatLevel, extensions, fatal::isDone, teardown));
       opened = true;
       return this;
     } catch (IOException failed) {
@@ -222,9 +200,9 @@ public final class StoreServer implements AutoCloseable {
     var pdContact = new PdHeartbeatStatus(env.clock(), this::recheckReadiness);
     var checked =
         new StoreChecks.Dependencies(
-            () -> running == null ? null : running().store,
+            () -> running == null ? null : running().store(),
             this::stopReason,
-            () -> running().probe,
+            () -> running().probe(),
             cluster.pd(),
             pdContact,
             threads,
@@ -283,195 +261,17 @@ public final class StoreServer implements AutoCloseable {
     return access;
   }
 
-  /// Opens the data and the gRPC port, registers with PD, and starts the Raft store and workers.
-  private void startServing(EventLoops eventLoops, ClusterHandles handles) throws IOException {
-    var cluster = handles.cluster;
-    var pd = cluster.pd();
-    var storage = new StorageComponent(context, handles.dataDir, fatal::isDone);
-    teardown.push("storage", storage::close);
-    var diskPool = openDiskPool();
-    var txn = new TransactionComponent(context, cluster, storage.engine(), diskPool, formatLevel);
-    teardown.push("transactions", txn::close);
-
-    var quota =
-        ComponentConfigs.requestQuota(context.config(), context.memory(), context.env().clock());
-    var inFlight = new InFlightRequests();
-    var addresses = new StoreAddressCache(pd);
-    var relay = new ForwardingProxy(cluster.channels(), addresses::contains, quota);
-    var logBackupService = new LogBackupService();
-    var feeds = new ChangeFeedComponent(context, handles.access);
-    var deletionGuard = new RangeDeletionGuard(recordingBreaks(pd));
-    var grpc =
-        new GrpcComponent(
-            context,
-            eventLoops,
-            cluster.tls(),
-            handles.access,
-            new GrpcComponent.Dependencies(
-                handles.clusterId,
-                relay,
-                txn,
-                quota,
-                diskPool,
-                inFlight,
-                this::safeTimestamp,
-                deletionGuard,
-                storage.engine(),
-                extraServices(pd, deletionGuard, quota, diskPool)
-                    .with(logBackupService)
-                    .with(feeds.service())));
-    teardown.push("gRPC", grpc::close);
-
-    var placement = pdGateway(handles, grpc, feeds);
-    long storeId = handles.pdWait.until(() -> registerStore(handles, storage, placement));
-    var raftstore =
-        new RaftstoreComponent(
-            context,
-            handles.clusterId,
-            storeId,
-            new RaftstoreComponent.Dependencies(cluster, storage, txn, placement, inFlight));
-    teardown.push("raftstore", raftstore::close);
-    var store = raftstore.store();
-    startWorkers(
-        new BackgroundWorkers.Dependencies(
-            store, storage.engine(), pd, txn, formatLevel, grpc.tenants()));
-    grpc.functions().start(storeId, pd);
-    feeds.start(store, handles.clusterId, txn, grpc, pd);
-    teardown.push("change feeds", feeds::close);
-    var logBackup =
-        new LogBackupComponent(context, store, txn, pd, logBackupService, deletionGuard);
-    teardown.push("log backup", logBackup::close);
-
-    watchForPdRecovery(handles, storage, txn, store, placement);
-    registerMetrics(store, storage, txn, quota);
-    if (context.config().storage().rawFormat() == RawFormat.V2) {
-      StoreRegistration.splitAtKeyspaces(handles.pdWait);
-    }
-    addresses.refresh();
-    markRunning(
-        new Running(store, storage.probe(), grpc, logBackup, handles.statusAddress),
-        handles.clusterId);
-  }
-
-  /// The store as it is for requests that write outside transactions.
-  private BreakRecordingKv recordingBreaks(PdClient pd) {
-    var loop = context.env().loops().open("breaks", this::fail);
-    teardown.push("break recorder", loop::close);
-    return new BreakRecordingKv(
-        context.gate(),
-        new BreakRecorder(new BreakClient(pd), loop, context.env().random()),
-        new PairClassifier(context.config().storage().rawFormat()));
-  }
-
-  private StorePdClient pdGateway(
-      ClusterHandles handles, GrpcComponent grpc, ChangeFeedComponent feeds) {
-    var self = StoreRegistration.describe(context, grpc.address(), handles.statusAddress);
-    return new StorePdClient(
-        handles.cluster.pd(),
-        self,
-        context.env(),
-        handles.pdContact,
-        handles.format,
-        grpc::requestCounts,
-        feeds::totals,
-        grpc.activity()::report);
-  }
-
-  private void startWorkers(BackgroundWorkers.Dependencies dependencies) {
-    var background = new BackgroundWorkers(context, dependencies);
-    teardown.push("background workers", background::close);
-    workers = background;
-  }
-
-  private ExtraServices extraServices(
-      PdClient pd, RangeDeletionGuard kv, MemoryQuota quota, Loops.Pool diskPool) {
-    var config = context.config();
-    var rules = ComponentConfigs.rawRules(config, context.memory(), context.clusterClock());
-    return ExtraServices.NONE
-        .with(
-            new RestoreService(
-                kv, quota, diskPool, rules, () -> syncSafePoints(pd), context.onRequestFailure()))
-        .with(new DiagnosticsService(context.env().loops(), config.storage().dataDir()));
-  }
-
-  private CompletableFuture<GcSafePoints> syncSafePoints(PdClient pd) {
-    var store = context.gate().store();
-    return store == null
-        ? CompletableFuture.failedFuture(new IllegalStateException("the store is starting"))
-        : RaftstoreComponent.fetchSafePoints(pd, store);
-  }
-
-  private void watchForPdRecovery(
-      ClusterHandles handles,
-      StorageComponent storage,
-      TransactionComponent txn,
-      Store store,
-      StorePdClient placement) {
-    var dependencies =
-        new RecoveryComponent.Dependencies(
-            handles.dataDir, handles.cluster, storage, txn, store, placement, handles.pdContact);
-    teardown.push(
-        "PD recovery", new RecoveryComponent(context, unwatched.loops(), dependencies)::close);
-  }
-
-  private void registerMetrics(
-      Store store, StorageComponent storage, TransactionComponent txn, MemoryQuota quota) {
-    var metrics = context.metrics();
-    RuntimeMetrics.register(metrics);
-    StoreMetrics.registerCores(metrics);
-    store.metrics().register(metrics);
-    StoreMetrics.register(metrics, store, storage.engine(), storage.raftLog(), quota);
-    StoreMetrics.register(metrics, context.env().disk());
-    StoreMetrics.register(metrics, txn.transactions());
-  }
-
-  /// Bootstraps the store if it is new, registers it with PD and returns its id.
-  private long registerStore(
-      ClusterHandles handles, StorageComponent storage, StorePdClient placement)
-      throws IOException {
-    long storeId = new Bootstrap(storage.engine(), storage.raftLog(), placement).run();
-    handles.dataDir.claim(handles.clusterId, storeId);
-    StoreRegistration.checkNotRemoved(context.config(), handles.cluster.pd(), storeId);
-    new RunningStoreCheck(handles.cluster.pd(), handles.cluster.channels())
-        .check(handles.clusterId, storeId);
-    placement.putStore(storeId);
-    handles.clockReporter.start(storeId);
-    return storeId;
-  }
-
-  private void markRunning(Running started, long clusterId) {
+  private void markRunning(ServingComponents started) {
     running = started;
-    started.grpc.setServing(true);
+    started.grpc().setServing(true);
     recheckReadiness();
     log.atInfo()
-        .addKeyValue("store", started.store.id())
-        .addKeyValue("address", started.grpc.address())
-        .addKeyValue("status", started.statusAddress)
-        .addKeyValue("cluster", Long.toUnsignedString(clusterId))
+        .addKeyValue("store", started.store().id())
+        .addKeyValue("address", started.grpc().address())
+        .addKeyValue("status", started.handles().statusAddress())
+        .addKeyValue("cluster", Long.toUnsignedString(started.handles().clusterId()))
         .addKeyValue("memory", context.memory())
         .log("store is serving");
-  }
-
-  /// Opens the pool for reads and transaction commands that miss the block cache.
-  private Loops.Pool openDiskPool() {
-    int count = context.config().disk().readThreads();
-    // A bug that one request meets must not stop the store just because it missed the cache.
-    Consumer<Throwable> onFailure =
-        thrown -> {
-          if (thrown instanceof RuntimeException bug) {
-            onRequestFailure(bug);
-          } else {
-            fail(thrown);
-          }
-        };
-    var pool = context.env().loops().pool("disk-read", count, DISK_READS_MAX, onFailure);
-    teardown.push("disk read pool", pool::close);
-    return pool;
-  }
-
-  private long safeTimestamp() {
-    var started = workers;
-    return started == null ? 0 : started.safeTimestamp();
   }
 
   private void recheckReadiness() {
@@ -516,12 +316,12 @@ public final class StoreServer implements AutoCloseable {
   private void fail(Throwable cause) {
     var started = running;
     if (fatal.complete(cause) && started != null) {
-      started.grpc.setServing(false);
+      started.grpc().setServing(false);
       recheckReadiness();
     }
   }
 
-  private Running running() {
+  private ServingComponents running() {
     var started = running;
     if (started == null) {
       throw new IllegalStateException("the store has not started");
@@ -531,24 +331,24 @@ public final class StoreServer implements AutoCloseable {
 
   /// The store's id in its cluster.
   public long storeId() {
-    return running().store.id();
+    return running().store().id();
   }
 
   /// Whether this store considers itself the leader of the Region.
   public boolean leads(long region) {
-    return running().store.leaderRegions().stream().anyMatch(view -> view.region().id() == region);
+    return running().store().leaderRegion(region).isPresent();
   }
 
   /// The bound gRPC address, used by clients and other stores.
   public HostPort address() {
-    return running().grpc.address();
+    return running().grpc().address();
   }
 
   /// The registered routes: full gRPC method names, and the status port's HTTP methods and paths.
   public List<String> routes() {
     var statusPort = status;
     Stream<String> statusRoutes = statusPort == null ? Stream.empty() : statusPort.routes();
-    return Stream.concat(running().grpc.methods().stream(), statusRoutes).toList();
+    return Stream.concat(running().grpc().methods().stream(), statusRoutes).toList();
   }
 
   /// The format level that this store may use now.
@@ -563,7 +363,7 @@ public final class StoreServer implements AutoCloseable {
 
   /// The bound address of the HTTP status port.
   public HostPort statusAddress() {
-    return running().statusAddress;
+    return running().handles().statusAddress();
   }
 
   /// Completes, never exceptionally, with the first fatal failure, which is already logged. The
@@ -586,25 +386,22 @@ public final class StoreServer implements AutoCloseable {
       return;
     }
     var started = running();
-    started.grpc.setServing(false);
+    started.grpc().setServing(false);
     recheckReadiness();
     if (!fatal.isDone() || fatal.join() instanceof ReopenRequiredException) {
-      // Only a leader can advance checkpoints. The second flush takes what was applied meanwhile.
-      var flushTimeout = context.settings().get().logBackup().forceFlushTimeout();
-      var deadline = Deadline.in(flushTimeout, context.env().clock());
-      boolean flushed = started.logBackup.flushBeforeShutdown(deadline);
-      var timeout = context.settings().get().server().shutdownWait();
-      int left = ShutdownLeaderTransfer.run(started.store, context.env(), timeout);
-      if (flushed) {
-        started.logBackup.flushBeforeShutdown(deadline);
-      }
-      log.atInfo()
-          .addKeyValue("store", started.store.id())
-          .addKeyValue("leaders_left", left)
-          .log("store is stopping");
+      started.extensions().aroundLeaderTransfer(() -> transferLeaders(started.store()));
     }
-    started.logBackup.endSubscriptions();
-    started.grpc.closePort(CALLS_GRACE);
+    started.extensions().endStreams();
+    started.grpc().closePort(CALLS_GRACE);
     teardown.close();
+  }
+
+  private void transferLeaders(Store store) {
+    var timeout = context.settings().get().server().shutdownWait();
+    int left = ShutdownLeaderTransfer.run(store, context.env(), timeout);
+    log.atInfo()
+        .addKeyValue("store", store.id())
+        .addKeyValue("leaders_left", left)
+        .log("store is stopping");
   }
 }

@@ -16,6 +16,7 @@ import dev.cairn.mvcc.read.LatestWriteCache;
 import dev.cairn.mvcc.read.LatestWriteCacheLoader;
 import dev.cairn.mvcc.read.LockedKeyFilter;
 import dev.cairn.server.config.ComponentConfigs;
+import dev.cairn.server.extension.Teardown;
 import dev.cairn.server.grpc.DeadlockDetector;
 import dev.cairn.server.grpc.DeadlockDetectorClient;
 import dev.cairn.server.grpc.StartupGate;

@@ -15,6 +15,9 @@ import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.testing.FakePd;
 import dev.cairn.server.config.StoreServerConfig;
+import dev.cairn.server.extension.RequestPaths;
+import dev.cairn.server.extension.RunningStore;
+import dev.cairn.server.extension.StoreExtension;
 import dev.cairn.server.region.PeerProperties;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -29,12 +32,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import kvproto.debugpb.DebugGrpc;
 import kvproto.debugpb.GetAllRegionsInStoreRequest;
 import kvproto.debugpb.GetRegionPropertiesRequest;
 import kvproto.debugpb.RegionConsistencyCheckRequest;
 import kvproto.debugpb.RegionInfoRequest;
+import kvproto.kvrpcpb.CommitRequest;
 import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.GetRequest;
+import kvproto.kvrpcpb.Mutation;
+import kvproto.kvrpcpb.PrewriteRequest;
+import kvproto.kvrpcpb.RawCoprocessorRequest;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawPutResponse;
@@ -76,6 +85,11 @@ final class StoreServerTest {
 
   private StoreServer start() {
     return StoreServer.start(env, eventLoops, StoreServer.plan(config()), config());
+  }
+
+  private StoreServer startWith(List<StoreExtension.Provider> extensions) {
+    return StoreServer.start(
+        env, eventLoops, StoreServer.plan(config()), config(), null, _ -> extensions);
   }
 
   private void assertStartRefused(StoreServerConfig config, ErrorCode code, String... texts) {
@@ -158,6 +172,90 @@ final class StoreServerTest {
       assertValuePresent(server);
       assertThat(server.fatal()).isNotDone();
     }
+  }
+
+  @Test
+  void aStoreWithoutExtensionsServesRawRequestsAndTransactions() {
+    try (var server = startWith(List.of())) {
+      put(server);
+      assertValuePresent(server);
+
+      var key = ByteString.copyFromUtf8("txn");
+      var prewrite =
+          PrewriteRequest.newBuilder()
+              .setContext(context())
+              .addMutations(Mutation.newBuilder().setKey(key).setValue(VALUE))
+              .setPrimaryLock(key)
+              .setStartVersion(10);
+      assertThat(client(server).kvPrewrite(prewrite.build()).getErrorsList()).isEmpty();
+      var commit =
+          CommitRequest.newBuilder()
+              .setContext(context())
+              .addKeys(key)
+              .setStartVersion(10)
+              .setCommitVersion(11);
+      assertThat(client(server).kvCommit(commit.build()).hasError()).isFalse();
+      var get = GetRequest.newBuilder().setContext(context()).setKey(key).setVersion(12);
+      assertThat(client(server).kvGet(get.build()).getValue()).isEqualTo(VALUE);
+
+      assertThat(server.routes())
+          .noneMatch(route -> route.matches("(backup|logbackup|cdcpb|import_sstpb|cairnpb)\\..*"));
+      assertThatThrownBy(
+              () -> client(server).rawCoprocessor(RawCoprocessorRequest.getDefaultInstance()))
+          .hasMessageContaining("UNIMPLEMENTED");
+    }
+  }
+
+  @Test
+  void anExtensionSeesWritesAndItsResourcesCloseAroundTheRaftStore() {
+    var events = new CopyOnWriteArrayList<String>();
+    StoreExtension.Provider provider =
+        (context, _) -> {
+          context.teardown().push("opened early", () -> events.add("close early"));
+          return new StoreExtension() {
+            @Override
+            public RequestPaths intercept(RequestPaths paths) {
+              return paths.withRawWrites((region, write) -> {
+                events.addIfAbsent("write");
+                paths.rawWrites().submit(region, write);
+              });
+            }
+
+            @Override
+            public void start(RunningStore running) {
+              events.add("start");
+              context
+                  .teardown()
+                  .push(
+                      "opened late",
+                      () ->
+                          events.add(
+                              "close late with "
+                                  + running.store().leaderRegions().size()
+                                  + " Region"));
+            }
+
+            @Override
+            public void aroundLeaderTransfer(Runnable transfer) {
+              events.add("transfer");
+              transfer.run();
+            }
+
+            @Override
+            public void endStreams() {
+              events.add("end streams");
+            }
+          };
+        };
+
+    try (var server = startWith(List.of(provider))) {
+      put(server);
+      assertValuePresent(server);
+    }
+
+    assertThat(events)
+        .containsExactly(
+            "start", "write", "transfer", "end streams", "close late with 1 Region", "close early");
   }
 
   @Test

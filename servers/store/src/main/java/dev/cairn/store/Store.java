@@ -63,6 +63,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -408,6 +409,14 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   /// [RegionView#confirm] tells whether it is still present.
   public List<RegionView> leaderRegions() {
     return List.copyOf(regions.leaders());
+  }
+
+  /// The one of [#leaderRegions] that has this id.
+  public Optional<RegionView> leaderRegion(long id) {
+    var delegate = regions.get(id);
+    return delegate != null && delegate.role().isLeader()
+        ? Optional.of(delegate)
+        : Optional.empty();
   }
 
   /// Sets the lock check that follower reads of the Regions led here must pass.

@@ -12,7 +12,7 @@ import dev.cairn.pd.service.safepoint.GcEtcd;
 import dev.cairn.pd.service.safepoint.GcScope;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.pd.service.tso.TsoAllocator;
-import dev.cairn.server.pd.PdLogTaskGateway;
+import dev.cairn.server.feature.backup.PdLogTaskGateway;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -102,9 +102,7 @@ public final class SimTxnService {
             new ReadExecutor(regions, pool, pool, new QueueLoad(clock, THREADS), admission, clock),
             new TxnRpcs.Dependencies(
                 transactions, readerLocks, pool, maxTsLimit, () -> FormatLevel.SUPPORTED),
-            new TxnRules(RawFormat.V1, KEY_BYTES_MAX, RESPONSE_BYTES_MAX),
-            env.random(),
-            RESPONSE_BYTES_MAX);
+            new TxnRules(RawFormat.V1, KEY_BYTES_MAX, RESPONSE_BYTES_MAX));
     TxnRpcs.ROWS.forEach(
         rpc -> handlers.put(rpc.method().getInputType(), rpc.bind(rpcs).handler()));
     if (mutant != Mutant.GUARD_NOT_ASKED) {

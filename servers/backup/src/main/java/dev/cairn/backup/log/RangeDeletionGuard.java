@@ -1,7 +1,6 @@
 package dev.cairn.backup.log;
 
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.history.HistoryBreak.Cause;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
@@ -10,7 +9,6 @@ import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
-import dev.cairn.mvcc.history.BreakRecorder;
 import dev.cairn.mvcc.history.BreakRecorder.OpenBreak;
 import dev.cairn.mvcc.history.BreakRecordingKv;
 import java.util.List;
@@ -58,7 +56,9 @@ public final class RangeDeletionGuard implements ReplicatedKv {
       BiConsumer<KeyRange, Consumer<@Nullable RegionError>> destroy,
       Consumer<@Nullable RegionError> done) {
     Runnable withoutTask =
-        () -> destroy(range, destroy, (error, open) -> endThen(open, 0, () -> done.accept(error)));
+        () ->
+            kv.destroyRange(
+                range, destroy, (error, open) -> endThen(open, 0, () -> done.accept(error)));
     if (!mayHaveTask()) {
       withoutTask.run();
       return;
@@ -66,7 +66,7 @@ public final class RangeDeletionGuard implements ReplicatedKv {
     afterFlush(
         withoutTask,
         attached ->
-            destroy(
+            kv.destroyRange(
                 range,
                 destroy,
                 (error, open) -> {
@@ -77,14 +77,6 @@ public final class RangeDeletionGuard implements ReplicatedKv {
                   }
                 }),
         error -> done.accept(error));
-  }
-
-  private void destroy(
-      KeyRange range,
-      BiConsumer<KeyRange, Consumer<@Nullable RegionError>> destroy,
-      BreakRecorder.Listener listener) {
-    kv.recorder()
-        .run(Cause.RANGE_DESTRUCTION, range, 0, done -> destroy.accept(range, done), listener);
   }
 
   private static void endThen(OpenBreak open, long loggedBy, Runnable next) {

@@ -16,6 +16,7 @@ import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.mvcc.record.StoredKeys;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,14 @@ public record BreakRecordingKv(ReplicatedKv kv, BreakRecorder recorder, PairClas
   public void deleteRange(
       KeyRange range, Consumer<WriteListener> write, BreakRecorder.Listener listener) {
     recorder.run(Cause.RANGE_DELETION, range, 0, change(write), listener);
+  }
+
+  /// The same for `destroy`, which deletes this store's part of `range` and bypasses Raft.
+  public void destroyRange(
+      KeyRange range,
+      BiConsumer<KeyRange, Consumer<@Nullable RegionError>> destroy,
+      BreakRecorder.Listener listener) {
+    recorder.run(Cause.RANGE_DESTRUCTION, range, 0, done -> destroy.accept(range, done), listener);
   }
 
   private void run(Extent extent, Consumer<WriteListener> write, WriteListener listener) {

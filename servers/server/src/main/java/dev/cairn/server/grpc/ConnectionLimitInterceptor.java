@@ -48,7 +48,7 @@ record ConnectionLimitInterceptor(
   private boolean isMember(ServerCall<?, ?> call) {
     if (access == null) {
       var route = call.getMethodDescriptor().getFullMethodName();
-      return StorePermissions.TABLE.required(route) == Permission.MEMBER;
+      return StorePermissions.isForMembers(route);
     }
     var session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     return access.role(access.identify(session, null)).permits(Permission.MEMBER);

@@ -190,7 +190,11 @@ public final class GrpcServer implements AutoCloseable {
       @Nullable RequestAuthorizer authorizer) {
     return authorizer == null
         ? List.of(memory, admission)
-        : List.of(authorizer, memory, admission, new RouteAuthorizer(authorizer.access()));
+        : List.of(
+            authorizer,
+            memory,
+            admission,
+            new RouteAuthorizer(authorizer.access(), authorizer.policy()));
   }
 
   /// Runs `task` after a delay on the calling thread, which must be serving a call.
@@ -201,7 +205,7 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /// Closes the connection of a call. Ending only the call would wait for its client to read.
-  void disconnect(Attributes call) {
+  public void disconnect(Attributes call) {
     var connection = connections.channel(call);
     var first = connection == null ? null : connection.pipeline().firstContext();
     if (first != null) {

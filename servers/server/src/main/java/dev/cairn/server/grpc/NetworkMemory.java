@@ -6,13 +6,13 @@ import org.slf4j.LoggerFactory;
 
 /// Handles running out of direct memory for a response. gRPC ends that call, its client sees
 /// CANCELLED, and other calls are unaffected.
-final class NetworkMemory {
+public final class NetworkMemory {
   private static final Logger log = LoggerFactory.getLogger(NetworkMemory.class);
 
   private NetworkMemory() {}
 
   /// Runs `send` and returns false if there was no buffer memory for it.
-  static boolean trySend(Runnable send) {
+  public static boolean trySend(Runnable send) {
     try {
       send.run();
       return true;

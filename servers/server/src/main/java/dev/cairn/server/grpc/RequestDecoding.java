@@ -2,7 +2,6 @@ package dev.cairn.server.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.cairn.net.access.Permission;
 import dev.cairn.net.limit.MessageLimit;
 import dev.cairn.server.grpc.access.StorePermissions;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -57,7 +56,7 @@ final class RequestDecoding implements ServerInterceptor {
   private <Q, R> ServerMethodDefinition<Q, R> checked(ServerMethodDefinition<Q, R> definition) {
     var method = definition.getMethodDescriptor();
     var name = method.getFullMethodName();
-    if (StorePermissions.TABLE.required(name) != Permission.MEMBER
+    if (!StorePermissions.isForMembers(name)
         && method.getRequestMarshaller() instanceof PrototypeMarshaller<Q> plain
         && plain.getMessagePrototype() instanceof Message empty) {
       var marshaller = new CheckingMarshaller<>(name, plain, empty);

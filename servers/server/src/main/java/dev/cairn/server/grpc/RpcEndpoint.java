@@ -5,9 +5,9 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.error.Refusals;
 import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.RequestLimiter;
 import dev.cairn.server.handler.ResponseCallback;
 import dev.cairn.server.handler.Rpc;
-import dev.cairn.server.quota.TenantLimiter;
 import io.grpc.Status;
 import java.util.function.Consumer;
 import kvproto.kvrpcpb.Context;
@@ -27,45 +27,46 @@ record RpcEndpoint<Q extends Message, R extends Message>(
     Consumer<RuntimeException> onUnexpected,
     R emptyResponse) {
 
-  /// Runs the handler on this thread, as soon as quotas allow; it responds now or later. For a
-  /// request to another cluster, returns instead the status with which the call or stream must end.
+  /// Runs the handler on this thread, as soon as the limiter allows; it responds now or later. For
+  /// a request to another cluster, returns instead the status with which the call or stream must
+  /// end.
   @Nullable Status serve(Q request, Responder<R> responder) {
     Status refused = cluster.validate(handler.context(request));
     if (refused != null) {
       timer.countFailure(refused.getCode());
       return refused;
     }
-    var tenants = load.tenants();
-    if (tenants == null || !tenants.appliesTo(rpc)) {
+    if (!load.limiter().appliesTo(rpc)) {
       handle(request, responder, _ -> {});
       return null;
     }
-    tenants.admit(
-        rpc,
-        request,
-        new TenantLimiter.Limited() {
-          @Override
-          public void run(Consumer<Message> onResponse) {
-            if (responder.isCancelled()) {
-              timer.countFailure(Status.Code.CANCELLED);
-            } else {
-              handle(request, responder, onResponse);
-            }
-          }
+    load.limiter()
+        .admit(
+            rpc,
+            request,
+            new RequestLimiter.Limited<>() {
+              @Override
+              public void run(Consumer<R> onResponse) {
+                if (responder.isCancelled()) {
+                  timer.countFailure(Status.Code.CANCELLED);
+                } else {
+                  handle(request, responder, onResponse);
+                }
+              }
 
-          @Override
-          public void reject(RegionError error) {
-            var _ =
-                respond(
-                    handler.context(request),
-                    Refusals.withRegionError(emptyResponse, ErrorMapper.regionError(error)),
-                    responder);
-          }
-        });
+              @Override
+              public void reject(RegionError error) {
+                var _ =
+                    respond(
+                        handler.context(request),
+                        Refusals.withRegionError(emptyResponse, ErrorMapper.regionError(error)),
+                        responder);
+              }
+            });
     return null;
   }
 
-  private void handle(Q request, Responder<R> responder, Consumer<Message> onResponse) {
+  private void handle(Q request, Responder<R> responder, Consumer<R> onResponse) {
     var context = handler.context(request);
     var stages = timer.start();
     var inFlight =

@@ -1,6 +1,5 @@
 package dev.cairn.server.grpc;
 
-import dev.cairn.net.access.Permission;
 import dev.cairn.server.grpc.access.StorePermissions;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -48,7 +47,7 @@ final class StreamMemoryInterceptor extends ServerStreamTracer.Factory
             .map(method -> method.getMethodDescriptor())
             .filter(method -> method.getType() != MethodType.UNARY)
             .map(method -> method.getFullMethodName())
-            .filter(name -> StorePermissions.TABLE.required(name) != Permission.MEMBER)
+            .filter(name -> !StorePermissions.isForMembers(name))
             .collect(Collectors.toUnmodifiableSet());
   }
 

@@ -3,8 +3,8 @@ package dev.cairn.server.grpc;
 import com.google.protobuf.Message;
 import dev.cairn.base.env.Clock;
 import dev.cairn.server.grpc.access.ErrorResponses;
+import dev.cairn.server.handler.RequestLimiter;
 import dev.cairn.server.handler.Rpc;
-import dev.cairn.server.quota.TenantLimiter;
 import dev.cairn.server.region.HealthFeedbackSource;
 import io.grpc.BindableService;
 import io.grpc.ServerMethodDefinition;
@@ -25,10 +25,9 @@ import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.BatchRaftMessage;
 import kvproto.tikvpb.TikvGrpc;
-import org.jspecify.annotations.Nullable;
 
-/// Implements `tikvpb.Tikv`: the rows of [dev.cairn.server.rpc.RpcTable], unary and in
-/// BatchCommands, and the Raft streams between stores. Other methods return UNIMPLEMENTED.
+/// Implements `tikvpb.Tikv`: the given rows of the RPC table, unary and in BatchCommands, and the
+/// Raft streams between stores. Other methods return UNIMPLEMENTED.
 public final class TikvService implements TikvGrpc.AsyncService, BindableService {
   private final Map<String, RpcEndpoint<?, ?>> endpoints = new HashMap<>();
   private final RaftInbound raft;
@@ -45,24 +44,13 @@ public final class TikvService implements TikvGrpc.AsyncService, BindableService
   /// @param feedback the slow score, reported to the same clients
   /// @param inFlight requests that wait for a response
   /// @param clock times the feedback
-  /// @param tenants null if the service enforces no quotas
   public record LoadTracking(
       IntSupplier percent,
       ResponseMemoryQuota responseQuota,
       HealthFeedbackSource feedback,
       InFlightRequests inFlight,
       Clock clock,
-      @Nullable TenantLimiter tenants) {
-    /// Without quotas.
-    public LoadTracking(
-        IntSupplier percent,
-        ResponseMemoryQuota responseQuota,
-        HealthFeedbackSource feedback,
-        InFlightRequests inFlight,
-        Clock clock) {
-      this(percent, responseQuota, feedback, inFlight, clock, null);
-    }
-  }
+      RequestLimiter limiter) {}
 
   /// @param onUnexpected receives exceptions that a request threw; the request fails with INTERNAL
   public TikvService(

@@ -1,5 +1,5 @@
-/// The gRPC services of a store. They run on the event loop that received the bytes and never block
-/// it.
+/// The gRPC services that every store has. They run on the event loop that received the bytes and
+/// never block it.
 ///
 /// Start with [dev.cairn.server.grpc.GrpcServer] (the server) and
 /// [dev.cairn.server.grpc.TikvService] (the methods). [dev.cairn.server.grpc.RpcEndpoint] checks

@@ -52,6 +52,11 @@ public record ReadExecutor(
     this(kv, diskPool, pool, load, quota, clock, new FairQueue(pool, clock));
   }
 
+  /// An executor for `other` that shares this one's pools, queue and quota.
+  public ReadExecutor withKv(ReplicatedKv other) {
+    return new ReadExecutor(other, diskPool, pool, load, quota, clock, queue);
+  }
+
   /// The request-specific part of a multi-key read.
   public interface ReadTask<R> extends ReadTarget<R> {
     /// Performs the read, adding results to `permit` as they are found.

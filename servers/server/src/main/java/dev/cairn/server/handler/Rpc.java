@@ -16,8 +16,9 @@ import kvproto.tikvpb.BatchCommandsRequest.Request;
 import kvproto.tikvpb.BatchCommandsResponse.Response;
 import org.jspecify.annotations.Nullable;
 
-/// One row of the RPC table: a unary method of `tikvpb.Tikv` with all that serving, metrics and
-/// access checks know about it. A row starts with [#named], followed by its access rule. Immutable.
+/// One row of the RPC table: a unary method of `tikvpb.Tikv` with all that serving, metrics, access
+/// checks and quotas know about it. A row starts with [#named], followed by its access rule.
+/// Immutable.
 ///
 /// @param <D> what the handler is created from
 /// @param <Q> the request
@@ -32,7 +33,8 @@ public record Rpc<D, Q extends Message, R extends Message>(
     Kind kind,
     @Nullable BatchFields<Q, R> batch,
     UnaryOperator<R> refusalForm,
-    Function<R, List<KeyError>> keyErrors) {
+    Function<R, List<KeyError>> keyErrors,
+    Cost<Q, R> cost) {
 
   /// How a request counts in the totals that PD receives, and whether it can change data.
   public enum Kind {
@@ -53,7 +55,13 @@ public record Rpc<D, Q extends Message, R extends Message>(
   /// Who may send a request.
   ///
   /// @param keys for READ and WRITE, whether all keys of a request lie in the caller's keyspaces
-  public record Access<Q>(Permission permission, BiPredicate<KeyScope, Q> keys) {}
+  /// @param readOnlyForm the request that is served to a caller who may only read; null denies it
+  public record Access<Q>(
+      Permission permission, BiPredicate<KeyScope, Q> keys, Function<Q, @Nullable Q> readOnlyForm) {
+    Access(Permission permission, BiPredicate<KeyScope, Q> keys) {
+      this(permission, keys, request -> request);
+    }
+  }
 
   /// The accessors of a command's fields in the BatchCommands messages.
   public record BatchFields<Q, R>(
@@ -83,7 +91,14 @@ public record Rpc<D, Q extends Message, R extends Message>(
 
     private Rpc<D, Q, R> build(Access<Q> access, Kind kind) {
       return new Rpc<>(
-          method, newHandler, access, kind, null, UnaryOperator.identity(), _ -> List.of());
+          method,
+          newHandler,
+          access,
+          kind,
+          null,
+          UnaryOperator.identity(),
+          _ -> List.of(),
+          Cost.ordinary());
     }
   }
 
@@ -100,22 +115,45 @@ public record Rpc<D, Q extends Message, R extends Message>(
   /// Also serves the request as a command of BatchCommands.
   public Rpc<D, Q, R> batched(Function<Request, Q> getter, BiConsumer<Response.Builder, R> setter) {
     var fields = new BatchFields<>(getter, setter);
-    return new Rpc<>(method, newHandler, access, kind, fields, refusalForm, keyErrors);
+    return new Rpc<>(method, newHandler, access, kind, fields, refusalForm, keyErrors, cost);
   }
 
   /// Replaces the kind that the access rule implies.
   public Rpc<D, Q, R> withKind(Kind other) {
-    return new Rpc<>(method, newHandler, access, other, batch, refusalForm, keyErrors);
+    return new Rpc<>(method, newHandler, access, other, batch, refusalForm, keyErrors, cost);
   }
 
   /// For a response whose own error field some client ignores.
   public Rpc<D, Q, R> withRefusalForm(UnaryOperator<R> form) {
-    return new Rpc<>(method, newHandler, access, kind, batch, form, keyErrors);
+    return new Rpc<>(method, newHandler, access, kind, batch, form, keyErrors, cost);
   }
 
   /// For a response whose key errors make a transaction retry.
   public Rpc<D, Q, R> withKeyErrors(Function<R, List<KeyError>> errors) {
-    return new Rpc<>(method, newHandler, access, kind, batch, refusalForm, errors);
+    return new Rpc<>(method, newHandler, access, kind, batch, refusalForm, errors, cost);
+  }
+
+  /// For a request that readers may send, but that can also change data.
+  public Rpc<D, Q, R> withReadOnlyForm(Function<Q, @Nullable Q> form) {
+    var other = new Access<>(access.permission(), access.keys(), form);
+    return new Rpc<>(method, newHandler, other, kind, batch, refusalForm, keyErrors, cost);
+  }
+
+  /// For an RPC whose requests all have this weight. The default is LARGE.
+  public Rpc<D, Q, R> withWeight(Cost.Weight weight) {
+    return withWeight(_ -> weight);
+  }
+
+  /// For an RPC whose weight depends on the request.
+  public Rpc<D, Q, R> withWeight(Function<Q, Cost.Weight> weight) {
+    var other = new Cost<>(weight, cost.work());
+    return new Rpc<>(method, newHandler, access, kind, batch, refusalForm, keyErrors, other);
+  }
+
+  /// For a request that uses more than the size of its response shows.
+  public Rpc<D, Q, R> withWork(Function<R, Cost.Work> work) {
+    var other = new Cost<>(cost.weight(), work);
+    return new Rpc<>(method, newHandler, access, kind, batch, refusalForm, keyErrors, other);
   }
 
   /// Creates the handler.
@@ -127,6 +165,13 @@ public record Rpc<D, Q extends Message, R extends Message>(
   @SuppressWarnings("unchecked") // the caller found this row by the message's type
   public boolean isWithin(KeyScope scope, Message request) {
     return access.keys().test(scope, (Q) request);
+  }
+
+  /// What to serve in place of `request`, which must be this method's, to a caller who may only
+  /// read. Null if the request must be denied.
+  @SuppressWarnings("unchecked") // the caller found this row by the message's type
+  public @Nullable Message readOnlyForm(Message request) {
+    return access.readOnlyForm().apply((Q) request);
   }
 
   /// The keyspace of the first key of `request`, on an API V2 store.

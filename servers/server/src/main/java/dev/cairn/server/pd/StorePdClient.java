@@ -13,7 +13,6 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.net.placement.ActivityField;
 import dev.cairn.net.placement.BucketReports;
-import dev.cairn.net.placement.FeedTotals;
 import dev.cairn.net.placement.FormatFields;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRefusedException;
@@ -72,7 +71,7 @@ public final class StorePdClient implements PdGateway {
   private final PdHeartbeatStatus heartbeatStatus;
   private final StoreFormat format;
   private final Supplier<RequestCounts> requests;
-  private final Supplier<FeedTotals> feeds;
+  private final Consumer<StoreStats.Builder> extensionFields;
   private final Supplier<StoreActivity> activity;
   private final Clock clock;
   private final long startedNanos;
@@ -92,10 +91,10 @@ public final class StorePdClient implements PdGateway {
       PdHeartbeatStatus heartbeatStatus,
       StoreFormat format,
       Supplier<RequestCounts> requests,
-      Supplier<FeedTotals> feeds,
+      Consumer<StoreStats.Builder> extensionFields,
       Supplier<StoreActivity> activity) {
     this.activity = activity;
-    this.feeds = feeds;
+    this.extensionFields = extensionFields;
     this.requests = requests;
     this.clock = env.clock();
     this.startedNanos = clock.monotonicNanos();
@@ -140,11 +139,10 @@ public final class StorePdClient implements PdGateway {
             .setUnknownFields(FormatFields.of(format.report()))
             .mergeUnknownFields(self.getUnknownFields())
             .mergeUnknownFields(requestTotals(report.flow()))
-            .mergeUnknownFields(feeds.get().toFields())
-            .mergeUnknownFields(ActivityField.of(activity.get()))
-            .build();
+            .mergeUnknownFields(ActivityField.of(activity.get()));
+    extensionFields.accept(stats);
     var _ =
-        pd.storeHeartbeat(stats, peers)
+        pd.storeHeartbeat(stats.build(), peers)
             .whenComplete((response, failure) -> {
               var listener = commandListener;
               if (onHeartbeatResult(failure) && listener != null) {

@@ -17,7 +17,7 @@ import kvproto.kvrpcpb.Context;
 /// clock destroys anything early.
 ///
 /// At most one such write is in flight. A refused one is not repeated; the next scan tries again.
-final class ExpiredPairRemover {
+public final class ExpiredPairRemover {
   private static final int KEYS_MIN = 256;
   private static final int KEYS_MAX = 4_096;
   private static final int BYTES_MAX = 256 << 10;
@@ -33,7 +33,7 @@ final class ExpiredPairRemover {
   }
 
   /// Starts deleting the skipped pairs if there are enough of them. Never blocks.
-  void remove(Context context, ColumnFamily family, Skipped skipped) {
+  public void remove(Context context, ColumnFamily family, Skipped skipped) {
     if (skipped.keys.size() < KEYS_MIN && !skipped.isFull()) {
       return;
     }
@@ -51,20 +51,20 @@ final class ExpiredPairRemover {
   }
 
   /// The first keys that one scan found expired. Not thread-safe.
-  static final class Skipped {
+  public static final class Skipped {
     private final List<byte[]> keys = new ArrayList<>();
     private final long nowSeconds;
     private int bytes;
 
-    Skipped(long nowSeconds) {
+    public Skipped(long nowSeconds) {
       this.nowSeconds = nowSeconds;
     }
 
-    boolean isFull() {
+    public boolean isFull() {
       return keys.size() >= KEYS_MAX || bytes >= BYTES_MAX;
     }
 
-    void add(byte[] storedKey) {
+    public void add(byte[] storedKey) {
       keys.add(storedKey);
       bytes += storedKey.length;
     }

@@ -3,7 +3,8 @@ package dev.cairn.server.raw;
 import com.google.protobuf.Message;
 import dev.cairn.server.admission.WriteQueueLimit;
 import dev.cairn.server.error.Refusals;
-import dev.cairn.server.function.FunctionRuntime;
+import dev.cairn.server.handler.Cost.Weight;
+import dev.cairn.server.handler.Cost.Work;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.Rpc;
@@ -20,35 +21,42 @@ public final class RawRpcs {
       List.of(
           rpc("RawGet", raw -> new RawGet(raw.reads, raw.rules))
               .reads((scope, get) -> scope.key(get.getKey()))
-              .batched(Request::getRawGet, Response.Builder::setRawGet),
+              .batched(Request::getRawGet, Response.Builder::setRawGet)
+              .withWeight(Weight.SMALL),
           rpc("RawGetKeyTTL", raw -> new RawGetKeyTtl(raw.reads, raw.rules))
-              .reads((scope, get) -> scope.key(get.getKey())),
+              .reads((scope, get) -> scope.key(get.getKey()))
+              .withWeight(Weight.SMALL),
           rpc("RawBatchGet", raw -> new RawBatchGet(raw.reads, raw.rules))
               .reads((scope, get) -> scope.keys(get.getKeysList()))
               .batched(Request::getRawBatchGet, Response.Builder::setRawBatchGet)
-              .withRefusalForm(Refusals::repeatInRegionError),
+              .withRefusalForm(Refusals::repeatInRegionError)
+              .withWeight(get -> Weight.ofKeys(get.getKeysCount())),
           rpc("RawScan", raw -> new RawScan(raw.reads, raw.rules, raw.remover))
               .reads((scope, scan) ->
                   scope.range(scan.getStartKey(), scan.getEndKey(), scan.getReverse()))
               .batched(Request::getRawScan, Response.Builder::setRawScan)
-              .withRefusalForm(Refusals::repeatInRegionError),
+              .withRefusalForm(Refusals::repeatInRegionError)
+              .withWeight(scan -> Weight.ofKeys(scan.getLimit())),
           rpc("RawBatchScan", raw -> new RawBatchScan(raw.reads, raw.rules, raw.remover))
               .reads((scope, scan) -> scope.ranges(scan.getRangesList(), scan.getReverse()))
               .batched(Request::getRawBatchScan, Response.Builder::setRawBatchScan)
               .withRefusalForm(Refusals::repeatInRegionError),
           rpc("RawChecksum", raw -> new RawChecksum(raw.reads, raw.rules))
               .reads((scope, checksum) -> scope.ranges(checksum.getRangesList(), false))
-              .withRefusalForm(Refusals::repeatInRegionError),
+              .withRefusalForm(Refusals::repeatInRegionError)
+              .withWork(checksum -> Work.reading(checksum.getTotalBytes())),
           rpc("RawPut", raw -> new RawPut(raw.writer))
               .writes((scope, put) -> scope.key(put.getKey()))
-              .batched(Request::getRawPut, Response.Builder::setRawPut),
+              .batched(Request::getRawPut, Response.Builder::setRawPut)
+              .withWeight(Weight.SMALL),
           rpc("RawBatchPut", raw -> new RawBatchPut(raw.writer))
               .writes((scope, put) ->
                   scope.keys(put.getPairsList().stream().map(KvPair::getKey).toList()))
               .batched(Request::getRawBatchPut, Response.Builder::setRawBatchPut),
           rpc("RawDelete", raw -> new RawDelete(raw.writer))
               .writes((scope, delete) -> scope.key(delete.getKey()))
-              .batched(Request::getRawDelete, Response.Builder::setRawDelete),
+              .batched(Request::getRawDelete, Response.Builder::setRawDelete)
+              .withWeight(Weight.SMALL),
           rpc("RawBatchDelete", raw -> new RawBatchDelete(raw.writer))
               .writes((scope, delete) -> scope.keys(delete.getKeysList()))
               .batched(Request::getRawBatchDelete, Response.Builder::setRawBatchDelete),
@@ -56,30 +64,31 @@ public final class RawRpcs {
               .writes((scope, delete) -> scope.range(delete.getStartKey(), delete.getEndKey()))
               .batched(Request::getRawDeleteRange, Response.Builder::setRawDeleteRange),
           rpc("RawCompareAndSwap", raw -> new RawCompareAndSwap(raw.writer))
-              .writes((scope, swap) -> scope.key(swap.getKey())),
-          // RequestPolicy makes the call read-only unless the caller may also write its ranges.
-          rpc("RawCoprocessor", raw -> new RawCoprocessor(raw.writer, raw.functions, raw.remover))
-              .reads((scope, call) -> scope.ranges(call.getRangesList(), false))
-              .withKind(Rpc.Kind.WRITE)
-              .batched(Request::getRawCoprocessor, Response.Builder::setRawCoprocessor));
+              .writes((scope, swap) -> scope.key(swap.getKey()))
+              .withWeight(Weight.SMALL));
 
   private final ReadExecutor reads;
   private final RawRules rules;
   private final RawWriteExecutor writer;
   private final ExpiredPairRemover remover;
-  private final FunctionRuntime functions;
 
   /// Writes share the Regions and the memory quota of `reads`. `passedTimestamp` supplies, without
   /// blocking, a timestamp that PD and the store's own clock have both reached, or 0.
   public RawRpcs(
-      ReadExecutor reads, RawRules rules, LongSupplier passedTimestamp, FunctionRuntime functions) {
+      ReadExecutor reads, RawRules rules, LongSupplier passedTimestamp, RawWriteGate gate) {
     var queue = new WriteQueueLimit(reads.clock());
     this.reads = reads;
     this.rules = rules;
-    this.writer =
-        new RawWriteExecutor(reads.kv(), reads.quota(), queue, rules, functions.heldWrites());
-    this.functions = functions;
+    this.writer = new RawWriteExecutor(reads.kv(), reads.quota(), queue, rules, gate);
     this.remover = new ExpiredPairRemover(writer, passedTimestamp);
+  }
+
+  public RawWriteExecutor writer() {
+    return writer;
+  }
+
+  public ExpiredPairRemover remover() {
+    return remover;
   }
 
   private static <Q extends Message, R extends Message> Rpc.Builder<RawRpcs, Q, R> rpc(

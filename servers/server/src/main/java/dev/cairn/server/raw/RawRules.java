@@ -36,12 +36,12 @@ public record RawRules(RawFormat format, int keyBytesMax, long responseBytesMax,
   private static final long MILLIS_PER_SECOND = 1_000;
 
   /// The current time. Call it once per request.
-  long nowSeconds() {
+  public long nowSeconds() {
     return clock.wallMillis() / MILLIS_PER_SECOND;
   }
 
   /// Checks the request's API version.
-  @Nullable String validateApiVersion(String command, Context context) {
+  public @Nullable String validateApiVersion(String command, Context context) {
     int expected = format == RawFormat.V2 ? APIVersion.V2_VALUE : APIVersion.V1_VALUE;
     return context.getApiVersionValue() == expected
         ? ContextEnums.check(context)
@@ -69,7 +69,8 @@ public record RawRules(RawFormat format, int keyBytesMax, long responseBytesMax,
     return invalid != null ? invalid : validateKeySize(key);
   }
 
-  @Nullable String validateWrites(String command, Context context, Iterable<ByteString> keys) {
+  public @Nullable String validateWrites(
+      String command, Context context, Iterable<ByteString> keys) {
     String invalid = validateReads(command, context, keys);
     for (ByteString key : keys) {
       if (invalid != null) {
@@ -89,7 +90,7 @@ public record RawRules(RawFormat format, int keyBytesMax, long responseBytesMax,
   }
 
   /// Checks the range from `low` to `high`. Without keyspaces, an empty bound is open.
-  @Nullable String validateRange(String command, ByteString low, ByteString high) {
+  public @Nullable String validateRange(String command, ByteString low, ByteString high) {
     return format == RawFormat.V2
             && !(isRawKey(low) && KeyPrefix.isShared(low, high, KeyPrefix.KEYSPACE_BYTES))
         ? command
@@ -108,13 +109,13 @@ public record RawRules(RawFormat format, int keyBytesMax, long responseBytesMax,
     return "'" + Printable.of(key.toByteArray()) + "'";
   }
 
-  @Nullable String validateKeySize(ByteString key) {
+  public @Nullable String validateKeySize(ByteString key) {
     return key.size() <= keyBytesMax
         ? null
         : "max key size exceeded, size: " + key.size() + ", limit: " + keyBytesMax;
   }
 
-  @Nullable String validateTtl(long ttlSeconds) {
+  public @Nullable String validateTtl(long ttlSeconds) {
     return ttlSeconds == 0 || format.hasExpiry()
         ? null
         : "ttl is not enabled, but get put request with ttl";
@@ -133,7 +134,7 @@ public record RawRules(RawFormat format, int keyBytesMax, long responseBytesMax,
   }
 
   /// Encodes a key or range bound for storage.
-  byte[] storedKey(ByteString key) {
+  public byte[] storedKey(ByteString key) {
     byte[] bytes = WireBytes.of(key);
     return format == RawFormat.V2 && bytes.length > 0 ? MemComparable.encode(bytes) : bytes;
   }
@@ -144,7 +145,7 @@ public record RawRules(RawFormat format, int keyBytesMax, long responseBytesMax,
   }
 
   /// Encodes a value that expires `ttlSeconds` after `nowSeconds`.
-  byte[] storedValue(ByteString value, long ttlSeconds, long nowSeconds) {
+  public byte[] storedValue(ByteString value, long ttlSeconds, long nowSeconds) {
     return format.encode(WireBytes.of(value), RawFormat.expiry(ttlSeconds, nowSeconds));
   }
 }

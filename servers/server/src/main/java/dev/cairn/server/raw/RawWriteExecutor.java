@@ -7,7 +7,6 @@ import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
-import dev.cairn.functions.run.HeldWrites;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.admission.RequestPriority;
 import dev.cairn.server.admission.WriteQueueLimit;
@@ -17,8 +16,8 @@ import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
 /// Submits raw writes to their Regions, within the store's memory quota and queue limit.
-record RawWriteExecutor(
-    ReplicatedKv kv, MemoryQuota quota, WriteQueueLimit queue, RawRules rules, HeldWrites held) {
+public record RawWriteExecutor(
+    ReplicatedKv kv, MemoryQuota quota, WriteQueueLimit queue, RawRules rules, RawWriteGate gate) {
   /// Submits a write. `done` receives null once it is applied, or the error. `bytes` is the size of
   /// its keys and values.
   void write(
@@ -61,6 +60,6 @@ record RawWriteExecutor(
           quota.releaseWrite(bytes);
           done.accept(outcome);
         };
-    held.submit(region, () -> kv.write(target, command, listener));
+    gate.submit(region, () -> kv.write(target, command, listener));
   }
 }

@@ -23,7 +23,7 @@ import kvproto.kvrpcpb.KeyError;
 /// @param tso refreshes `limit`
 /// @param quota bounds the requests that wait for PD
 /// @param pool continues them
-record MaxTsGuard(
+public record MaxTsGuard(
     MaxTsLimit limit,
     BoundedTso tso,
     ConcurrencyManager concurrencyManager,
@@ -34,7 +34,7 @@ record MaxTsGuard(
   /// @param bytes its size
   /// @param onKeyError sends a final error
   /// @param onRegionError sends a retryable one
-  record Request(
+  public record Request(
       Context context,
       long timestamp,
       long bytes,
@@ -46,7 +46,7 @@ record MaxTsGuard(
   }
 
   /// Runs `work`, usually at once, or sends an error.
-  void run(Request request, Runnable work) {
+  public void run(Request request, Runnable work) {
     if (limit.allows(request.timestamp())) {
       work.run();
     } else if (quota.tryAcquireWrite(request.bytes())) {

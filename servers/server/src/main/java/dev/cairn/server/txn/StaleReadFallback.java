@@ -14,7 +14,7 @@ import kvproto.kvrpcpb.Context;
 /// @param delegate the wrapped handler
 /// @param withContext copies a request with another context
 /// @param regionErrorOf returns a response's Region error, or the default instance if it has none
-record StaleReadFallback<Q, R>(
+public record StaleReadFallback<Q, R>(
     RequestHandler<Q, R> delegate,
     BiFunction<Q, Context, Q> withContext,
     Function<R, Error> regionErrorOf)

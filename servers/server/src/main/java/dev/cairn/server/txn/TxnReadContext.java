@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// The dependencies and common steps of the transactional read handlers.
 ///
 /// @param guard rejects timestamps ahead of PD
-record TxnReadContext(
+public record TxnReadContext(
     ReadExecutor readExecutor,
     ConcurrencyManager memoryLocks,
     LatestWriteCache newest,
@@ -40,7 +40,7 @@ record TxnReadContext(
   private static final byte[] NO_PRIMARY = {};
 
   /// A read that targets the leader by default and turns a corrupt record into a key error.
-  interface TxnReadTask<R> extends ReadExecutor.ReadTask<R> {
+  public interface TxnReadTask<R> extends ReadExecutor.ReadTask<R> {
     /// Performs the read, adding results to `permit` as they are found.
     R find(RegionView view, MemoryPermit permit);
 
@@ -84,13 +84,14 @@ record TxnReadContext(
 
   /// The timestamp to validate against PD. A stale read is already bounded by the resolved
   /// timestamp.
-  static long maxTs(Context context, long timestamp) {
+  public static long maxTs(Context context, long timestamp) {
     return context.getStaleRead() ? 0 : timestamp;
   }
 
   /// Targets the replicas that may serve `ranges` at `timestamp`: the leader, or any replica for a
   /// stale read or replica read.
-  static RegionContext regionContext(Context context, long timestamp, List<KeyRange> ranges) {
+  public static RegionContext regionContext(
+      Context context, long timestamp, List<KeyRange> ranges) {
     if (context.getStaleRead()) {
       return RegionRequests.regionContext(context, new ReadFrom.Past(timestamp)).at(timestamp);
     }
@@ -115,7 +116,7 @@ record TxnReadContext(
 
   /// The read options of a request. A stale read ignores locks, because data below the safe ts can
   /// no longer change; see [ReadFrom.Past].
-  static MvccReadOptions readOptions(Context context, long timestamp) {
+  public static MvccReadOptions readOptions(Context context, long timestamp) {
     return readOptions(context, timestamp, false);
   }
 
@@ -139,7 +140,7 @@ record TxnReadContext(
   }
 
   /// The key error for a read result, or null.
-  static @Nullable KeyError keyError(Key key, GetResult found, MvccReadOptions options) {
+  public static @Nullable KeyError keyError(Key key, GetResult found, MvccReadOptions options) {
     return switch (found) {
       case GetResult.Locked(var lock) -> KeyErrors.locked(key, lock);
       case GetResult.NewerVersion(var version) ->

@@ -2,7 +2,6 @@ package dev.cairn.server.txn;
 
 import com.google.protobuf.Message;
 import dev.cairn.base.env.Loops;
-import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.mvcc.Flashback;
@@ -14,6 +13,7 @@ import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.net.access.Permission;
 import dev.cairn.server.admission.WriteQueueLimit;
 import dev.cairn.server.error.Refusals;
+import dev.cairn.server.handler.Cost.Weight;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.Rpc;
@@ -24,18 +24,19 @@ import kvproto.kvrpcpb.PrewriteResponse;
 import kvproto.tikvpb.BatchCommandsRequest.Request;
 import kvproto.tikvpb.BatchCommandsResponse.Response;
 
-/// The transactional and coprocessor rows of the RPC table. An instance holds what the handlers of
-/// one store share.
+/// The transactional rows of the RPC table. An instance holds what the handlers of one store share.
 public final class TxnRpcs {
   public static final List<Rpc<TxnRpcs, ?, ?>> ROWS =
       List.of(
           rpc("KvGet", txn -> KvGet.create(txn.read))
               .reads((scope, get) -> scope.key(get.getKey()))
-              .batched(Request::getGet, Response.Builder::setGet),
+              .batched(Request::getGet, Response.Builder::setGet)
+              .withWeight(get -> Weight.ofSource(get.getContext())),
           rpc("KvBatchGet", txn -> KvBatchGet.create(txn.read))
               .reads((scope, get) -> scope.keys(get.getKeysList()))
               .batched(Request::getBatchGet, Response.Builder::setBatchGet)
-              .withRefusalForm(Refusals::repeatInPair),
+              .withRefusalForm(Refusals::repeatInPair)
+              .withWeight(get -> Weight.ofKeys(get.getKeysCount())),
           rpc("KvBufferBatchGet", txn -> new KvBufferBatchGet(txn.read))
               .reads((scope, get) -> scope.keys(get.getKeysList()))
               .batched(Request::getBufferBatchGet, Response.Builder::setBufferBatchGet),
@@ -45,14 +46,8 @@ public final class TxnRpcs {
                       ? scope.openRange(scan.getEndKey(), scan.getStartKey())
                       : scope.openRange(scan.getStartKey(), scan.getEndKey()))
               .batched(Request::getScan, Response.Builder::setScan)
-              .withRefusalForm(Refusals::repeatInPair),
-          rpc("Coprocessor", txn -> txn.coprocessor)
-              .reads((scope, query) ->
-                  query.getRangesCount() > 0
-                      && query.getRangesList().stream()
-                          .allMatch(range -> scope.openRange(range.getStart(), range.getEnd())))
-              .batched(Request::getCoprocessor, Response.Builder::setCoprocessor),
-
+              .withRefusalForm(Refusals::repeatInPair)
+              .withWeight(scan -> Weight.ofKeys(scan.getLimit())),
           // A lock's primary and secondary keys count too: whoever resolves it writes to them.
           rpc("KvPrewrite", txn -> TxnWrites.prewrite(txn.write))
               .writes((scope, prewrite) ->
@@ -60,12 +55,14 @@ public final class TxnRpcs {
                       && scope.key(prewrite.getPrimaryLock())
                       && prewrite.getSecondariesList().stream().allMatch(scope::key))
               .batched(Request::getPrewrite, Response.Builder::setPrewrite)
-              .withKeyErrors(PrewriteResponse::getErrorsList),
+              .withKeyErrors(PrewriteResponse::getErrorsList)
+              .withWeight(prewrite -> Weight.ofSource(prewrite.getContext())),
           rpc("KvPessimisticLock", txn -> TxnWrites.pessimisticLock(txn.write))
               .writes((scope, lock) ->
                   scope.mutations(lock.getMutationsList()) && scope.key(lock.getPrimaryLock()))
               .batched(Request::getPessimisticLock, Response.Builder::setPessimisticLock)
-              .withKeyErrors(PessimisticLockResponse::getErrorsList),
+              .withKeyErrors(PessimisticLockResponse::getErrorsList)
+              .withWeight(lock -> Weight.ofKeys(lock.getMutationsCount())),
           rpc("KvFlush", txn -> TxnWrites.flush(txn.write))
               .writes((scope, flush) ->
                   scope.mutations(flush.getMutationsList()) && scope.key(flush.getPrimaryKey()))
@@ -73,22 +70,27 @@ public final class TxnRpcs {
           rpc("KvCommit", txn -> TxnWrites.commit(txn.write))
               .writes((scope, commit) -> scope.keys(commit.getKeysList()))
               .batched(Request::getCommit, Response.Builder::setCommit)
-              .withKeyErrors(commit -> commit.hasError() ? List.of(commit.getError()) : List.of()),
+              .withKeyErrors(commit -> commit.hasError() ? List.of(commit.getError()) : List.of())
+              .withWeight(Weight.SETTLES_LOCKS),
           rpc("KvBatchRollback", txn -> TxnWrites.batchRollback(txn.write))
               .writes((scope, rollback) -> scope.keys(rollback.getKeysList()))
-              .batched(Request::getBatchRollback, Response.Builder::setBatchRollback),
+              .batched(Request::getBatchRollback, Response.Builder::setBatchRollback)
+              .withWeight(Weight.SETTLES_LOCKS),
           rpc(
                   "KVPessimisticRollback",
                   txn -> TxnWrites.pessimisticRollback(txn.write, txn.resolver))
               .writes((scope, rollback) -> scope.keys(rollback.getKeysList()))
               .batched(Request::getPessimisticRollback, Response.Builder::setPessimisticRollback)
-              .withRefusalForm(Refusals::repeatInRegionError),
+              .withRefusalForm(Refusals::repeatInRegionError)
+              .withWeight(Weight.SETTLES_LOCKS),
           rpc("KvCleanup", txn -> TxnWrites.cleanup(txn.write))
               .writes((scope, cleanup) -> scope.key(cleanup.getKey()))
-              .batched(Request::getCleanup, Response.Builder::setCleanup),
+              .batched(Request::getCleanup, Response.Builder::setCleanup)
+              .withWeight(Weight.SETTLES_LOCKS),
           rpc("KvTxnHeartBeat", txn -> TxnWrites.heartBeat(txn.write))
               .writes((scope, heartBeat) -> scope.key(heartBeat.getPrimaryLock()))
-              .batched(Request::getTxnHeartBeat, Response.Builder::setTxnHeartBeat),
+              .batched(Request::getTxnHeartBeat, Response.Builder::setTxnHeartBeat)
+              .withWeight(Weight.SETTLES_LOCKS),
           rpc(
                   "KvDeleteRange",
                   txn -> new KvDeleteRange(txn.kv, txn.write.quota(), txn.write.rules()))
@@ -101,22 +103,27 @@ public final class TxnRpcs {
               .batched(Request::getBroadcastTxnStatus, Response.Builder::setBroadcastTxnStatus)
               .withKind(Rpc.Kind.OTHER),
 
-          // Readers send these three when they meet a lock. RequestPolicy removes their effects
-          // for a caller without write access.
+          // Readers send these three when they meet a lock. They have no effect for a caller
+          // without write access; see RequestPolicy.
           rpc("KvCheckTxnStatus", txn -> TxnWrites.checkTxnStatus(txn.write))
               .reads((scope, check) -> scope.key(check.getPrimaryKey()))
               .batched(Request::getCheckTxnStatus, Response.Builder::setCheckTxnStatus)
-              .withKind(Rpc.Kind.WRITE),
+              .withKind(Rpc.Kind.WRITE)
+              .withWeight(Weight.SETTLES_LOCKS)
+              .withReadOnlyForm(StatusQueries::of),
           rpc("KvCheckSecondaryLocks", txn -> TxnWrites.checkSecondaryLocks(txn.write))
               .reads((scope, check) -> scope.keys(check.getKeysList()))
               .batched(Request::getCheckSecondaryLocks, Response.Builder::setCheckSecondaryLocks)
               .withKind(Rpc.Kind.WRITE)
-              .withRefusalForm(Refusals::repeatInRegionError),
+              .withRefusalForm(Refusals::repeatInRegionError)
+              .withWeight(Weight.SETTLES_LOCKS)
+              .withReadOnlyForm(StatusQueries::of),
           rpc("KvResolveLock", txn -> TxnWrites.resolveLock(txn.write, txn.resolver))
               .reads((scope, resolve) -> scope.keys(resolve.getKeysList()))
               .batched(Request::getResolveLock, Response.Builder::setResolveLock)
               .withKind(Rpc.Kind.WRITE)
-              .withRefusalForm(Refusals::repeatInRegionError),
+              .withRefusalForm(Refusals::repeatInRegionError)
+              .withWeight(Weight.SETTLES_LOCKS),
 
           // Diagnosis and administration.
           rpc(
@@ -149,8 +156,6 @@ public final class TxnRpcs {
   private final TxnWriteAdmission write;
   private final RegionLockResolver resolver;
   private final Flashback flashback;
-  private final RequestHandler<kvproto.coprocessor.Request, kvproto.coprocessor.Response>
-      coprocessor;
 
   /// What the handlers need besides the Regions.
   ///
@@ -167,14 +172,7 @@ public final class TxnRpcs {
       FormatGate format) {}
 
   /// Writes share the Regions and the memory quota of `reads`.
-  ///
-  /// @param queryBytesMax the memory that one coprocessor request may hold
-  public TxnRpcs(
-      ReadExecutor reads,
-      Dependencies dependencies,
-      TxnRules rules,
-      RandomSource random,
-      long queryBytesMax) {
+  public TxnRpcs(ReadExecutor reads, Dependencies dependencies, TxnRules rules) {
     var transactions = dependencies.transactions();
     kv = reads.kv();
     read = readContext(reads, dependencies, rules);
@@ -189,8 +187,10 @@ public final class TxnRpcs {
             dependencies.format());
     resolver = new RegionLockResolver(kv, transactions);
     flashback = new Flashback(kv, transactions);
-    coprocessor =
-        CoprocessorHandler.create(readContext(reads, dependencies, rules), random, queryBytesMax);
+  }
+
+  public TxnReadContext reads() {
+    return read;
   }
 
   private static TxnReadContext readContext(

@@ -38,7 +38,7 @@ public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax)
   private static final int GROUP_BYTES = 8;
 
   /// Checks the request's API version and the other enums of its context.
-  @Nullable String validateApiVersion(String command, Context context) {
+  public @Nullable String validateApiVersion(String command, Context context) {
     boolean isV1 = context.getApiVersionValue() == APIVersion.V1_VALUE;
     boolean isV2 = context.getApiVersionValue() == APIVersion.V2_VALUE;
     boolean accepted =
@@ -66,7 +66,7 @@ public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax)
   }
 
   /// Checks the encoded keys of a write.
-  @Nullable String validateWrites(String command, Context context, Collection<Key> keys) {
+  public @Nullable String validateWrites(String command, Context context, Collection<Key> keys) {
     String invalid = validateReads(command, context, keys);
     for (Key key : keys) {
       if (invalid == null && decodedLength(key) > keyBytesMax) {
@@ -84,7 +84,8 @@ public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax)
   }
 
   /// Checks a range of unencoded keys.
-  @Nullable String validateRange(String command, Context context, ByteString low, ByteString high) {
+  public @Nullable String validateRange(
+      String command, Context context, ByteString low, ByteString high) {
     String invalid = validateApiVersion(command, context);
     if (invalid != null || format != RawFormat.V2) {
       return invalid;

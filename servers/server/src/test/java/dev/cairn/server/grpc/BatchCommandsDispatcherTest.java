@@ -5,6 +5,7 @@ import static dev.cairn.server.grpc.GrpcTestServer.context;
 import static dev.cairn.server.grpc.GrpcTestServer.contextBuilder;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionError;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -36,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class BatchCommandsDispatcherTest {
-  private final GrpcTestServer store = new GrpcTestServer();
+  private final GrpcTestServer store = GrpcTestServer.withExtensions(RawFormat.V1);
   private final ResponseCollector responses = new ResponseCollector();
   private final StreamObserver<BatchCommandsRequest> requests =
       TikvGrpc.newStub(store.channel).batchCommands(responses);
@@ -172,6 +173,18 @@ final class BatchCommandsDispatcherTest {
             .addRequestIds(7)
             .build());
     assertThat(responses.take(1).get(7L)).satisfies(one -> assertThat(one.hasRawGet()).isTrue());
+  }
+
+  @Test
+  void theCommandOfAMissingExtensionGetsAnError() {
+    assertThat(
+            UnservedCommands.response(Request.CmdCase.COPROCESSOR).getCoprocessor().getOtherError())
+        .isEqualTo("Cairn does not support the command Coprocessor");
+    assertThat(
+            UnservedCommands.response(Request.CmdCase.RAWCOPROCESSOR)
+                .getRawCoprocessor()
+                .getError())
+        .isEqualTo("Cairn does not support the command RawCoprocessor");
   }
 
   @Test

@@ -47,7 +47,7 @@ final class CoprocessorTest {
   private static final String TABLE_END = "tAAAAAAAA_s";
   private static final String EMPTY_ROW = "\0";
 
-  private GrpcTestServer store = new GrpcTestServer();
+  private GrpcTestServer store = GrpcTestServer.withExtensions(RawFormat.V1);
   private TxnRequestSender txn = new TxnRequestSender(store.client(), context());
 
   @AfterEach
@@ -264,7 +264,7 @@ final class CoprocessorTest {
   @Test
   void aKeyspacePrefixIsHiddenFromThePlanAndRestoredInThePageRange() throws Exception {
     store.close();
-    store = new GrpcTestServer(RawFormat.V2);
+    store = GrpcTestServer.withExtensions(RawFormat.V2);
     var context = contextBuilder().setApiVersion(APIVersion.V2).build();
     txn = new TxnRequestSender(store.client(), context);
     var keyspace = "x\0\0\1";

@@ -24,18 +24,23 @@ import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.server.admission.MemoryQuota;
-import dev.cairn.server.function.FunctionRuntime;
+import dev.cairn.server.extension.OpenExtensions;
+import dev.cairn.server.extension.RequestPaths;
+import dev.cairn.server.extension.StoreContext;
+import dev.cairn.server.extension.StoreExtension;
+import dev.cairn.server.extension.Teardown;
+import dev.cairn.server.feature.coprocessor.CoprocessorExtension;
+import dev.cairn.server.feature.function.FunctionExtension;
+import dev.cairn.server.feature.importer.ImportExtension;
 import dev.cairn.server.handler.ReadExecutor;
-import dev.cairn.server.importer.SstImporter;
-import dev.cairn.server.raw.RawImportFormat;
+import dev.cairn.server.handler.Rpc;
+import dev.cairn.server.handler.RpcTable;
+import dev.cairn.server.memory.MemoryPlan;
 import dev.cairn.server.raw.RawRpcs;
 import dev.cairn.server.raw.RawRules;
 import dev.cairn.server.region.HealthFeedbackSource;
 import dev.cairn.server.region.RegionRpcs;
-import dev.cairn.server.rpc.RpcTable;
 import dev.cairn.server.trace.CompletedRequest;
-import dev.cairn.server.txn.DuplicateScan;
-import dev.cairn.server.txn.TxnImportFormat;
 import dev.cairn.server.txn.TxnRpcs;
 import dev.cairn.server.txn.TxnRules;
 import io.grpc.ManagedChannel;
@@ -47,7 +52,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -58,10 +62,10 @@ import kvproto.raft_serverpb.RaftMessage;
 import kvproto.raft_serverpb.SnapshotChunk;
 import kvproto.tikvpb.BatchRaftMessage;
 import kvproto.tikvpb.TikvGrpc;
-import org.jspecify.annotations.Nullable;
 
-/// The real gRPC server and services over a [ScriptedKv], with a client.
-final class GrpcTestServer implements AutoCloseable {
+/// The real gRPC server and services over a [ScriptedKv], with a client. It has only the extensions
+/// that a test asks for.
+public final class GrpcTestServer implements AutoCloseable {
   static final long CLUSTER = 77;
   static final long IN_FLIGHT_BYTES_MAX = 64 << 20;
   static final long OUTGOING_BYTES_MAX = 64 << 20;
@@ -69,6 +73,10 @@ final class GrpcTestServer implements AutoCloseable {
   static final int MESSAGE_BYTES_MAX = 64 << 20;
   static final int QUERY_BYTES_MAX = 16 << 20;
   private static final int KEY_BYTES_MAX = 8 << 10;
+
+  /// A query may hold half of the direct memory.
+  private static final MemoryPlan MEMORY =
+      new MemoryPlan(1 << 30, 256 << 20, 2L * QUERY_BYTES_MAX, 256 << 20);
 
   final ScriptedKv kv = new ScriptedKv();
   final ScriptedSplitter splitting = new ScriptedSplitter();
@@ -127,9 +135,12 @@ final class GrpcTestServer implements AutoCloseable {
   /// The detector's address as this store knows it.
   volatile String detectorAddress = "";
 
-  private @Nullable Path imports;
+  final RpcTable rpcs;
+
+  private final Path dataDir = createDataDir();
+  private final Teardown teardown = new Teardown();
   private final Loop timers;
-  private final FunctionRuntime functions;
+
   private final Loops.Pool readPool;
   private final ChannelPool channels;
 
@@ -137,7 +148,7 @@ final class GrpcTestServer implements AutoCloseable {
     this(RawFormat.V1);
   }
 
-  GrpcTestServer(RawFormat format) {
+  GrpcTestServer(RawFormat format, StoreExtension.Provider... providers) {
     timers =
         env.loops().open("test-timers", thrown -> unexpected.add(new RuntimeException(thrown)));
     readPool =
@@ -159,32 +170,23 @@ final class GrpcTestServer implements AutoCloseable {
     var feedback = new HealthFeedbackSource(() -> 1, () -> slowScore);
     var limit = new MaxTsLimit(env.clock(), this::askPd);
     var txn = new TxnRpcs.Dependencies(transactions, memoryLocks, readPool, limit, formatGate);
-    var rules = new TxnRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX);
-    functions =
-        new FunctionRuntime(
-            new FunctionRuntime.Dependencies(
-                env,
-                kv,
-                format,
-                KEY_BYTES_MAX,
-                formatGate,
-                () -> "",
-                unexpected::add,
-                fatal -> unexpected.add(new IllegalStateException(fatal))),
-            1,
-            0,
-            new PrometheusRegistry());
+    var context = extensionContext(format, txn);
+    var extensions = open(List.of(providers), context, new RequestPaths(reading, destroyer));
+    var paths = extensions.paths();
+    var bound =
+        extensions.rpcs(
+            new RawRpcs(
+                paths.reads(),
+                context.rawRules(),
+                () -> Timestamps.ofMillis(clock.wallMillis() - clockAheadMillis),
+                paths.rawWrites()),
+            new TxnRpcs(paths.reads(), txn, context.txnRules()),
+            new RegionRpcs(splitting, paths.destroyer(), format, () -> safeTimestamp, feedback));
+    rpcs = new RpcTable(bound.stream().map(Rpc.Bound::rpc).toList());
     var service =
         new TikvService(
             CLUSTER,
-            RpcTable.bind(
-                new RawRpcs(
-                    reading,
-                    new RawRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX, clock),
-                    () -> Timestamps.ofMillis(clock.wallMillis() - clockAheadMillis),
-                    functions),
-                new TxnRpcs(reading, txn, rules, env.random(), QUERY_BYTES_MAX),
-                new RegionRpcs(splitting, destroyer, format, () -> safeTimestamp, feedback)),
+            bound,
             new NoRaft(),
             grpcMetrics,
             new TikvService.LoadTracking(
@@ -192,7 +194,8 @@ final class GrpcTestServer implements AutoCloseable {
                 new ResponseMemoryQuota(responses),
                 feedback,
                 inFlight,
-                env.clock()),
+                env.clock(),
+                paths.limiter()),
             unexpected::add);
     front =
         GrpcServer.start(
@@ -200,27 +203,57 @@ final class GrpcTestServer implements AutoCloseable {
             new GrpcServer.ListenConfig(new HostPort("127.0.0.1", 0), "--addr", Tls.NONE),
             limits,
             grpcMetrics.failures(),
-            List.of(
-                service,
-                new DeadlockService(detector, transactions::lockWaits),
-                importService(format, reading)));
+            extensions.services(service, new DeadlockService(detector, transactions::lockWaits)));
     channel = channels.channel(front.address().toString());
   }
 
-  private ImportService importService(RawFormat format, ReadExecutor reading) {
+  /// A server with the extensions that need no Raft store, which are all that have RPC rows.
+  static GrpcTestServer withExtensions(RawFormat format) {
+    return new GrpcTestServer(
+        format,
+        ImportExtension::new,
+        (context, paths) -> new FunctionExtension(context, paths, 1),
+        (context, _) -> new CoprocessorExtension(context));
+  }
+
+  /// The RPC table of a store with all extensions.
+  public static RpcTable allRpcs() {
+    try (var server = withExtensions(RawFormat.V1)) {
+      return server.rpcs;
+    }
+  }
+
+  private StoreContext extensionContext(RawFormat format, TxnRpcs.Dependencies txn) {
+    return new StoreContext(
+        CLUSTER,
+        env,
+        env,
+        dataDir,
+        MEMORY,
+        metrics,
+        new StartupGate(),
+        () -> hasRoom,
+        new RawRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX, clock),
+        new TxnRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX),
+        txn,
+        null,
+        teardown,
+        fatal -> unexpected.add(new IllegalStateException(fatal)),
+        unexpected::add);
+  }
+
+  private static OpenExtensions open(
+      List<StoreExtension.Provider> providers, StoreContext context, RequestPaths paths) {
     try {
-      imports = Files.createTempDirectory("imports");
-      var load =
-          SstImporter.open(
-              new SstImporter.Dependencies(
-                  kv, readPool, timers, admission, () -> hasRoom, env, imports));
-      return new ImportService(
-          load,
-          new ImportService.Formats(
-              new TxnImportFormat(new TxnRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX)),
-              new RawImportFormat(new RawRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX, clock))),
-          new DuplicateScan(reading),
-          unexpected::add);
+      return OpenExtensions.open(providers, context, paths);
+    } catch (IOException broken) {
+      throw new UncheckedIOException(broken);
+    }
+  }
+
+  private static Path createDataDir() {
+    try {
+      return Files.createTempDirectory("store");
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);
     }
@@ -282,11 +315,11 @@ final class GrpcTestServer implements AutoCloseable {
     channels.close();
     front.close();
     readPool.close();
-    functions.close();
+    teardown.close();
     timers.close();
     eventLoops.close();
     try {
-      env.disk().deleteRecursively(Objects.requireNonNull(imports));
+      env.disk().deleteRecursively(dataDir);
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);
     }

@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import dev.cairn.engine.replicated.RawFormat;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -35,7 +36,7 @@ final class HostileInputTest {
   private static final int REQUESTS_PER_METHOD = 150;
   private static final Set<Status.Code> ALLOWED = Set.of(Status.Code.INVALID_ARGUMENT);
 
-  private final GrpcTestServer store = new GrpcTestServer();
+  private final GrpcTestServer store = GrpcTestServer.withExtensions(RawFormat.V1);
 
   @BeforeAll
   void serve() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.RocksOptions;
@@ -58,7 +59,7 @@ final class ImportTest {
 
   @TempDir Path directory;
 
-  private final GrpcTestServer store = new GrpcTestServer();
+  private final GrpcTestServer store = GrpcTestServer.withExtensions(RawFormat.V1);
   private final ImportSSTGrpc.ImportSSTStub streams = ImportSSTGrpc.newStub(store.channel);
   private final ImportSSTGrpc.ImportSSTBlockingStub calls =
       ImportSSTGrpc.newBlockingStub(store.channel);

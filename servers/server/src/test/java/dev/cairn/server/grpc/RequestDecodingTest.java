@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.engine.replicated.RawFormat;
 import io.grpc.StatusException;
 import java.util.Collections;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class RequestDecodingTest {
-  private final GrpcTestServer store = new GrpcTestServer();
+  private final GrpcTestServer store = GrpcTestServer.withExtensions(RawFormat.V1);
 
   @AfterEach
   void close() {

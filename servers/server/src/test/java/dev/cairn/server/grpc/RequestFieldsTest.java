@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import dev.cairn.server.rpc.RpcTable;
+import dev.cairn.server.feature.backup.BackupService;
+import dev.cairn.server.feature.backup.LogBackupService;
+import dev.cairn.server.feature.importer.ImportService;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
@@ -55,7 +57,9 @@ final class RequestFieldsTest {
   void everyFieldAndEnumValueIsClassified() throws IOException, ReflectiveOperationException {
     var table = table();
     var found = new TreeSet<String>();
-    RpcTable.rows().forEach(rpc -> collect(rpc.method().getInputType(), table, found));
+    GrpcTestServer.allRpcs()
+        .rows()
+        .forEach(rpc -> collect(rpc.method().getInputType(), table, found));
     for (var service : SERVICES) {
       for (var method : service.getDeclaredMethods()) {
         boolean isRpc =

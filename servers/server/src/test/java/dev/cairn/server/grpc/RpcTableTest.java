@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.access.Permission;
 import dev.cairn.server.grpc.access.StorePermissions;
-import dev.cairn.server.rpc.RpcTable;
+import dev.cairn.server.handler.RpcTable;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /// Checks what a store derives from the rows of [RpcTable].
 final class RpcTableTest {
-  private final GrpcTestServer store = new GrpcTestServer();
+  private final GrpcTestServer store = GrpcTestServer.withExtensions(RawFormat.V1);
 
   @AfterEach
   void close() {
@@ -35,8 +36,8 @@ final class RpcTableTest {
   /// A row that names the wrong method fails here, because its handler takes another request.
   @Test
   void everyRowIsServedAndMeasuredUnderItsOwnLabel() {
-    RpcTable.rows().forEach(rpc -> sendEmpty(rpc.method().getName()));
-    awaitMeasured(RpcTable.rows().size());
+    store.rpcs.rows().forEach(rpc -> sendEmpty(rpc.method().getName()));
+    awaitMeasured(store.rpcs.rows().size());
     assertThat(durationCounts()).containsOnly(1L);
     assertThat(store.unexpected).isEmpty();
   }
@@ -44,7 +45,8 @@ final class RpcTableTest {
   @Test
   void aMethodWithoutARowIsUnimplementedAndRequiresAdmin() {
     assertThatThrownBy(() -> sendEmpty("KvImport")).hasMessageContaining("UNIMPLEMENTED");
-    assertThat(StorePermissions.TABLE.required("tikvpb.Tikv/KvImport")).isEqualTo(Permission.ADMIN);
+    assertThat(StorePermissions.of(store.rpcs).required("tikvpb.Tikv/KvImport"))
+        .isEqualTo(Permission.ADMIN);
   }
 
   @Test

@@ -22,6 +22,8 @@ final class LibraryBoundaryTest {
                   "net",
                   "multiraft.transport.grpc",
                   "server.grpc",
+                  "server.extension",
+                  "server.feature",
                   "pd.api.grpc",
                   "backup.cluster",
                   "client",

@@ -101,7 +101,7 @@ final class AuthorizedBatchCall
       return Request.newBuilder().setField(field, command).build();
     }
     var route = ROUTES.getOrDefault(field.getMessageType(), field.getFullName());
-    var required = StorePermissions.TABLE.required(route);
+    var required = policy.permissions().required(route);
     return switch (policy.decide(access.role(caller), required, command)) {
       case Verdict.Serve(var request) -> {
         if (required == Permission.ADMIN) {
@@ -119,7 +119,8 @@ final class AuthorizedBatchCall
       }
       case Verdict.Deny() -> {
         var text = access.deny(caller, route, required);
-        substitute(id, field, ErrorResponses.refusal(command, emptyResponse(field), text));
+        substitute(
+            id, field, ErrorResponses.refusal(policy.rpcs(), command, emptyResponse(field), text));
         yield PLACEHOLDER;
       }
     };

@@ -3,7 +3,7 @@ package dev.cairn.server.grpc.access;
 import com.google.protobuf.Message;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.server.error.Refusals;
-import dev.cairn.server.rpc.RpcTable;
+import dev.cairn.server.handler.RpcTable;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -27,13 +27,13 @@ public final class ErrorResponses {
   }
 
   /// The response of `prototype`'s type that refuses `request`, whether or not it has a handler.
-  static Message refusal(Message request, Message prototype, String text) {
-    var rpc = RpcTable.forRequest(request.getDescriptorForType());
+  static Message refusal(RpcTable rpcs, Message request, Message prototype, String text) {
+    var rpc = rpcs.forRequest(request.getDescriptorForType());
     return rpc == null ? Refusals.of(prototype, text) : rpc.refusal(prototype, text);
   }
 
   /// Ends a call with a denial.
-  static void deny(ServerCall<?, ?> call, String text) {
+  static void deny(RpcTable rpcs, ServerCall<?, ?> call, String text) {
     var method = call.getMethodDescriptor();
     boolean isKvCall =
         method.getType() == MethodDescriptor.MethodType.UNARY
@@ -43,7 +43,7 @@ public final class ErrorResponses {
       call.close(Status.PERMISSION_DENIED.withDescription(text), new Metadata());
     } else {
       var request = prototype(method.getRequestMarshaller());
-      respond(call, refusal(request, prototype, text));
+      respond(call, refusal(rpcs, request, prototype, text));
     }
   }
 

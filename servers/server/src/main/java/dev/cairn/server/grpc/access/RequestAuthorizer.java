@@ -11,14 +11,13 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import kvproto.cdcpb.ChangeDataGrpc;
 import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.TikvGrpc;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the [RequestPolicy] to unary reads and writes and to the commands of BatchCommands.
-/// Thread-safe.
+/// Services other than `tikvpb.Tikv` check the keys of their requests themselves. Thread-safe.
 public record RequestAuthorizer(AccessControl access, RequestPolicy policy)
     implements ServerInterceptor {
   private static final String BATCH = TikvGrpc.getBatchCommandsMethod().getFullMethodName();
@@ -30,10 +29,10 @@ public record RequestAuthorizer(AccessControl access, RequestPolicy policy)
     if (route.equals(BATCH)) {
       return startBatch(call, headers, next);
     }
-    if (ChangeDataGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+    if (!route.startsWith(StorePermissions.TIKV)) {
       return next.startCall(call, headers);
     }
-    var required = StorePermissions.TABLE.required(route);
+    var required = policy.permissions().required(route);
     var listener = next.startCall(call, headers);
     return required == Permission.READ || required == Permission.WRITE
         ? new UnaryListener<>(this, call, required, listener)
@@ -96,7 +95,10 @@ public record RequestAuthorizer(AccessControl access, RequestPolicy policy)
           ErrorResponses.respond(call, Refusals.withRegionError(prototype, error));
         }
         case Verdict.Deny() ->
-            ErrorResponses.deny(call, access.deny(caller, method.getFullMethodName(), required));
+            ErrorResponses.deny(
+                authorizer.policy.rpcs(),
+                call,
+                access.deny(caller, method.getFullMethodName(), required));
       }
     }
   }

@@ -1,25 +1,21 @@
 package dev.cairn.server.grpc.access;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.net.access.KeyspaceSet;
 import dev.cairn.net.access.Permission;
+import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.access.Role;
 import dev.cairn.server.handler.KeyScope;
-import dev.cairn.server.rpc.RpcTable;
+import dev.cairn.server.handler.RpcTable;
 import dev.cairn.server.txn.StatusQueries;
 import java.util.Optional;
 import java.util.function.LongFunction;
-import kvproto.cairnpb.FunctionCall;
 import kvproto.errorpb.Error;
 import kvproto.errorpb.RegionNotFound;
-import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
-import kvproto.kvrpcpb.CheckTxnStatusRequest;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.PessimisticRollbackRequest;
-import kvproto.kvrpcpb.RawCoprocessorRequest;
 import kvproto.kvrpcpb.ResolveLockRequest;
 import kvproto.kvrpcpb.ResolveLockResponse;
 
@@ -32,7 +28,11 @@ import kvproto.kvrpcpb.ResolveLockResponse;
 ///
 /// @param format only API V2 has keyspaces; otherwise a role needs access to all data
 /// @param ledRegions finds a Region that this store leads
-public record RequestPolicy(RawFormat format, LongFunction<Optional<Region>> ledRegions) {
+public record RequestPolicy(
+    RpcTable rpcs,
+    PermissionTable permissions,
+    RawFormat format,
+    LongFunction<Optional<Region>> ledRegions) {
   private static final Verdict IGNORE_RESOLVE =
       new Verdict.Respond(ResolveLockResponse.getDefaultInstance());
 
@@ -75,7 +75,7 @@ public record RequestPolicy(RawFormat format, LongFunction<Optional<Region>> led
     if (keyspaces.isAll()) {
       return true;
     }
-    var rpc = RpcTable.forRequest(request.getDescriptorForType());
+    var rpc = rpcs.forRequest(request.getDescriptorForType());
     return format == RawFormat.V2 && rpc != null && rpc.isWithin(new KeyScope(keyspaces), request);
   }
 
@@ -101,22 +101,12 @@ public record RequestPolicy(RawFormat format, LongFunction<Optional<Region>> led
         : otherwise;
   }
 
-  private static Verdict withoutEffects(Message request) {
-    return switch (request) {
-      case CheckTxnStatusRequest check -> new Verdict.Serve(StatusQueries.of(check));
-      case CheckSecondaryLocksRequest check -> new Verdict.Serve(StatusQueries.of(check));
-      case ResolveLockRequest _ -> IGNORE_RESOLVE;
-      case RawCoprocessorRequest call -> readOnly(call);
-      default -> new Verdict.Serve(request);
-    };
-  }
-
-  private static Verdict readOnly(RawCoprocessorRequest call) {
-    try {
-      var input = FunctionCall.newBuilder().mergeFrom(call.getData()).setReadOnly(true).build();
-      return new Verdict.Serve(call.toBuilder().setData(input.toByteString()).build());
-    } catch (InvalidProtocolBufferException _) {
-      return new Verdict.Deny();
+  private Verdict withoutEffects(Message request) {
+    if (request instanceof ResolveLockRequest) {
+      return IGNORE_RESOLVE;
     }
+    var rpc = rpcs.forRequest(request.getDescriptorForType());
+    var readOnly = rpc == null ? null : rpc.readOnlyForm(request);
+    return readOnly == null ? new Verdict.Deny() : new Verdict.Serve(readOnly);
   }
 }

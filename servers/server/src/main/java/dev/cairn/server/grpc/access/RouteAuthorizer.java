@@ -16,15 +16,16 @@ import java.util.function.Consumer;
 
 /// Denies a call that the caller's role does not permit, before its request is read, and audits
 /// admin calls when they end. Thread-safe.
-public record RouteAuthorizer(AccessControl access) implements ServerInterceptor {
+public record RouteAuthorizer(AccessControl access, RequestPolicy policy)
+    implements ServerInterceptor {
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     var route = call.getMethodDescriptor().getFullMethodName();
-    var required = StorePermissions.TABLE.required(route);
+    var required = policy.permissions().required(route);
     var caller = identify(access, call);
     if (!access.role(caller).permits(required)) {
-      ErrorResponses.deny(call, access.deny(caller, route, required));
+      ErrorResponses.deny(policy.rpcs(), call, access.deny(caller, route, required));
       return new ServerCall.Listener<>() {};
     }
     return required == Permission.ADMIN
@@ -32,7 +33,8 @@ public record RouteAuthorizer(AccessControl access) implements ServerInterceptor
         : next.startCall(call, headers);
   }
 
-  static Caller identify(AccessControl access, ServerCall<?, ?> call) {
+  /// The client of a call.
+  public static Caller identify(AccessControl access, ServerCall<?, ?> call) {
     var attributes = call.getAttributes();
     return access.identify(
         attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION),

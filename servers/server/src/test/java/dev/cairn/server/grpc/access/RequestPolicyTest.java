@@ -14,10 +14,13 @@ import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.net.access.KeyspaceSet;
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.Role;
+import dev.cairn.server.grpc.GrpcTestServer;
 import dev.cairn.server.grpc.access.RequestPolicy.Verdict;
+import dev.cairn.server.handler.RpcTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongFunction;
 import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
 import kvproto.kvrpcpb.Context;
 import kvproto.tikvpb.TikvGrpc;
@@ -28,8 +31,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Requests are in protobuf's text format. In the keyspace ids, which are three characters, `001`
 /// is the caller's own and `002` is the next one.
 final class RequestPolicyTest {
+  private static final RpcTable RPCS = GrpcTestServer.allRpcs();
   private static final KeyspaceSet OWN = new KeyspaceSet(false, Set.of(0x303031));
   private static final Role WRITER = new Role(Role.Kind.CLIENT, OWN, OWN);
+
+  private static RequestPolicy policy(RawFormat format, LongFunction<Optional<Region>> ledRegions) {
+    return new RequestPolicy(RPCS, StorePermissions.of(RPCS), format, ledRegions);
+  }
 
   private static Verdict decide(RequestPolicy policy, String method, String text)
       throws TextFormat.ParseException {
@@ -42,7 +50,7 @@ final class RequestPolicyTest {
     Message.Builder request =
         ErrorResponses.prototype(descriptor.getRequestMarshaller()).newBuilderForType();
     TextFormat.merge(text, request);
-    return policy.decide(WRITER, StorePermissions.TABLE.required(route), request.build());
+    return policy.decide(WRITER, policy.permissions().required(route), request.build());
   }
 
   /// `?` is in turn the caller's keyspace and two others.
@@ -92,11 +100,11 @@ final class RequestPolicyTest {
           """)
   void everyKeyOfARequestMustBeInTheCallersKeyspace(String method, String request)
       throws Exception {
-    var v2 = new RequestPolicy(RawFormat.V2, _ -> Optional.empty());
+    var v2 = policy(RawFormat.V2, _ -> Optional.empty());
     assertThat(decide(v2, method, request.replace("?", "001"))).isInstanceOf(Verdict.Serve.class);
     assertThat(decide(v2, method, request.replace("?", "000"))).isInstanceOf(Verdict.Deny.class);
     assertThat(decide(v2, method, request.replace("?", "002"))).isInstanceOf(Verdict.Deny.class);
-    var v1 = new RequestPolicy(RawFormat.V1, _ -> Optional.empty());
+    var v1 = policy(RawFormat.V1, _ -> Optional.empty());
     assertThat(decide(v1, method, request.replace("?", "001"))).isInstanceOf(Verdict.Deny.class);
   }
 
@@ -119,7 +127,7 @@ final class RequestPolicyTest {
           """)
   void requestsThatCouldReachBeyondTheKeyspaceAreDenied(String method, String request)
       throws Exception {
-    var policy = new RequestPolicy(RawFormat.V2, _ -> Optional.empty());
+    var policy = policy(RawFormat.V2, _ -> Optional.empty());
     assertThat(decide(policy, method, request)).isInstanceOf(Verdict.Deny.class);
   }
 
@@ -137,7 +145,7 @@ final class RequestPolicyTest {
       String start, String end, long version, String resolve, String rollback) throws Exception {
     var region =
         new Region(7, new KeyRange(stored(start), stored(end)), new Epoch(1, 5), List.of(), 0);
-    var policy = new RequestPolicy(RawFormat.V2, _ -> Optional.of(region));
+    var policy = policy(RawFormat.V2, _ -> Optional.of(region));
     var request = "context{region_id:7 region_epoch{version:" + version + "}}";
     assertThat(decide(policy, "KvResolveLock", request).getClass().getSimpleName())
         .isEqualTo(resolve);
@@ -154,8 +162,7 @@ final class RequestPolicyTest {
             .build();
     var reader = new Role(Role.Kind.CLIENT, OWN, new KeyspaceSet(false, Set.of()));
     var verdict =
-        new RequestPolicy(RawFormat.V2, _ -> Optional.empty())
-            .decide(reader, Permission.READ, check);
+        policy(RawFormat.V2, _ -> Optional.empty()).decide(reader, Permission.READ, check);
     var query = (CheckSecondaryLocksRequest) ((Verdict.Serve) verdict).request();
     assertThat(query.getKeysList()).isEqualTo(check.getKeysList());
     assertThat(query.getContext().getRegionId()).isZero();

@@ -1,0 +1,22 @@
+package dev.cairn.server;
+
+import dev.cairn.net.access.AccessControl;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.server.pd.ClockReporter;
+import dev.cairn.server.pd.PdHeartbeatStatus;
+import dev.cairn.server.pd.StoreFormat;
+import org.jspecify.annotations.Nullable;
+
+/// What a store has opened and found out once it has reached PD.
+///
+/// @param access null without roles
+record ClusterHandles(
+    DataDir dataDir,
+    StoreFormat format,
+    ClusterConnections cluster,
+    @Nullable AccessControl access,
+    long clusterId,
+    PdWait pdWait,
+    PdHeartbeatStatus pdContact,
+    ClockReporter clockReporter,
+    HostPort statusAddress) {}

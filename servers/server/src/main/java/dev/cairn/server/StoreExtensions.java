@@ -1,0 +1,31 @@
+package dev.cairn.server;
+
+import dev.cairn.server.config.LiveSettings;
+import dev.cairn.server.extension.StoreExtension;
+import dev.cairn.server.feature.backup.BackupExtension;
+import dev.cairn.server.feature.coprocessor.CoprocessorExtension;
+import dev.cairn.server.feature.feed.FeedExtension;
+import dev.cairn.server.feature.function.FunctionExtension;
+import dev.cairn.server.feature.importer.ImportExtension;
+import dev.cairn.server.feature.quota.QuotaExtension;
+import java.util.List;
+
+/// The one list of a store's extensions. It gives each its settings.
+final class StoreExtensions {
+  private StoreExtensions() {}
+
+  /// Backup is first, so that the writes of all others pass its guard.
+  static List<StoreExtension.Provider> all(LiveSettings settings) {
+    var config = settings.get();
+    return List.of(
+        (context, paths) ->
+            new BackupExtension(
+                context, paths, () -> settings.get().logBackup().limits(context.memory())),
+        (context, _) -> new FeedExtension(context, config.extension().changeFeed()),
+        ImportExtension::new,
+        (context, paths) ->
+            new FunctionExtension(context, paths, config.readpool().maxThreadCount()),
+        (context, _) -> new QuotaExtension(context),
+        (context, _) -> new CoprocessorExtension(context));
+  }
+}

@@ -1,0 +1,173 @@
+package dev.cairn.server.feature.backup;
+
+import dev.cairn.backup.full.FullBackupWorker;
+import dev.cairn.backup.log.FlushResult;
+import dev.cairn.backup.log.LogBackupLimits;
+import dev.cairn.backup.log.LogBackupWorker;
+import dev.cairn.backup.log.RangeDeletionGuard;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.error.Invariant;
+import dev.cairn.engine.replicated.GcSafePoints;
+import dev.cairn.mvcc.history.BreakRecordingKv;
+import dev.cairn.net.access.Permission;
+import dev.cairn.net.access.PermissionTable;
+import dev.cairn.net.channel.Deadline;
+import dev.cairn.server.extension.RequestPaths;
+import dev.cairn.server.extension.RunningStore;
+import dev.cairn.server.extension.StoreContext;
+import dev.cairn.server.extension.StoreExtension;
+import dev.cairn.server.pd.GcSafePointSource;
+import io.grpc.BindableService;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs a store's full backup and log backup workers, and serves the requests of a restore.
+public final class BackupExtension implements StoreExtension {
+  private static final Logger log = LoggerFactory.getLogger(BackupExtension.class);
+
+  private final StoreContext context;
+  private final Supplier<LogBackupLimits> limits;
+  private final RangeDeletionGuard guard;
+  private final BackupService fullBackup;
+  private final LogBackupService logBackup = new LogBackupService();
+  private final RestoreService restore;
+  private volatile @Nullable Started started;
+
+  private record Started(RunningStore running, LogBackupWorker logWorker) {}
+
+  /// @param limits supplies the current settings of log backup
+  public BackupExtension(
+      StoreContext context, RequestPaths paths, Supplier<LogBackupLimits> limits) {
+    if (!(paths.kv() instanceof BreakRecordingKv recording)) {
+      throw new IllegalArgumentException(
+          "backup must be the first extension that wraps the store's ReplicatedKv");
+    }
+    this.context = context;
+    this.limits = limits;
+    this.guard = new RangeDeletionGuard(recording);
+    this.fullBackup = openFullBackup(context);
+    this.restore =
+        new RestoreService(
+            guard,
+            paths.reads().quota(),
+            paths.reads().diskPool(),
+            context.rawRules(),
+            this::syncSafePoints,
+            context.onRequestFailure());
+  }
+
+  private static BackupService openFullBackup(StoreContext context) {
+    var worker =
+        new FullBackupWorker(
+            new FullBackupWorker.Dependencies(
+                context.txn().memoryLocks(),
+                context.txn().maxTsLimit(),
+                context.format(),
+                context.env(),
+                context.memory().heap() / FullBackupWorker.HEAP_SHARES,
+                context.onRequestFailure(),
+                context.onFatal()));
+    context.teardown().push("backup worker", worker::close);
+    return new BackupService(
+        context.gate(),
+        context.clusterId(),
+        context.format(),
+        worker,
+        storage -> Storages.open(storage, context.env()));
+  }
+
+  private CompletableFuture<GcSafePoints> syncSafePoints() {
+    var current = started;
+    return current == null
+        ? CompletableFuture.failedFuture(new IllegalStateException("the store is starting"))
+        : new GcSafePointSource(current.running.pd()).advance(current.running.store());
+  }
+
+  @Override
+  public RequestPaths intercept(RequestPaths paths) {
+    return paths.withKv(
+        guard, (range, done) -> guard.destroyRange(range, context.gate()::destroyRange, done));
+  }
+
+  @Override
+  public List<BindableService> services() {
+    return List.of(fullBackup, logBackup, restore);
+  }
+
+  @Override
+  public PermissionTable addPermissions(PermissionTable table) {
+    return table.with(
+        Permission.INSPECT,
+        "logbackup.LogBackup/",
+        "GetLastFlushTSOfRegion",
+        "SubscribeFlushEvent");
+  }
+
+  @Override
+  public void start(RunningStore running) {
+    var worker =
+        new LogBackupWorker(
+            new LogBackupWorker.Dependencies(
+                running.store(),
+                context.txn().memoryLocks(),
+                context.format(),
+                new PdLogTaskGateway(running.pd(), logBackup.token()),
+                storage -> Storages.open(storage, context.env()),
+                context.env(),
+                limits,
+                context.onFatal()));
+    context.teardown().push("log backup", worker::close);
+    started = new Started(running, worker);
+    logBackup.attach(worker);
+    guard.attach(worker);
+    LogBackupMetrics.register(context.metrics(), worker);
+    worker.start();
+  }
+
+  /// Only a leader can advance checkpoints, so it flushes before the transfer. A second flush takes
+  /// what was applied meanwhile.
+  @Override
+  public void aroundLeaderTransfer(Runnable transfer) {
+    var worker = Invariant.present(started, "log backup worker").logWorker;
+    var deadline = Deadline.in(limits.get().forceFlushTimeout(), context.env().clock());
+    boolean flushed = flush(worker, deadline);
+    transfer.run();
+    if (flushed) {
+      flush(worker, deadline);
+    }
+  }
+
+  /// Flushes if a task is running, until `deadline` at most. Returns false on failure.
+  private static boolean flush(LogBackupWorker worker, Deadline deadline) {
+    if (!worker.isRunning()) {
+      return true;
+    }
+    var results =
+        worker
+            .forceFlushWaiting()
+            .completeOnTimeout(
+                List.of(new FlushResult("", false, "log-backup.force-flush-timeout has passed")),
+                deadline.remaining().toMillis(),
+                TimeUnit.MILLISECONDS)
+            .join();
+    for (var result : results) {
+      if (!result.success()) {
+        log.atWarn()
+            .addKeyValue("reason", result.error())
+            .log(
+                "log backup flush before shutdown failed; the next leaders scan the regions again");
+      }
+    }
+    return results.stream().allMatch(FlushResult::success);
+  }
+
+  @Override
+  public void endStreams() {
+    logBackup.endSubscriptions();
+  }
+}

@@ -1,0 +1,126 @@
+package dev.cairn.server.feature.backup;
+
+import dev.cairn.base.env.Loops;
+import dev.cairn.base.env.QueueLoad;
+import dev.cairn.engine.replicated.GcSafePoints;
+import dev.cairn.engine.replicated.ReplicatedKv;
+import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.grpc.NetworkMemory;
+import dev.cairn.server.handler.BulkWrites;
+import dev.cairn.server.handler.ReadExecutor;
+import dev.cairn.server.handler.ResponseCallback;
+import dev.cairn.server.raw.RawRules;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import kvproto.cairnpb.RestoreChecksumRequest;
+import kvproto.cairnpb.RestoreChecksumResponse;
+import kvproto.cairnpb.RestoreClearRequest;
+import kvproto.cairnpb.RestoreDescribeRequest;
+import kvproto.cairnpb.RestoreDescribeResponse;
+import kvproto.cairnpb.RestoreGrpc;
+import kvproto.cairnpb.RestoreWriteRequest;
+import kvproto.cairnpb.RestoreWriteResponse;
+import kvproto.cairnpb.SyncSafePointsRequest;
+import kvproto.cairnpb.SyncSafePointsResponse;
+
+/// Implements `cairnpb.Restore`, through which `cairn restore` writes and verifies data.
+final class RestoreService extends RestoreGrpc.RestoreImplBase {
+  private final RestoreWrite write;
+  private final RestoreChecksum checksum;
+  private final Supplier<CompletableFuture<GcSafePoints>> safePoints;
+  private final Consumer<RuntimeException> onUnexpected;
+
+  /// @param pool checks records and runs checksum scans
+  /// @param safePoints makes the store fetch the GC safe points
+  /// @param onUnexpected receives exceptions that a call threw; the call fails with INTERNAL
+  RestoreService(
+      ReplicatedKv kv,
+      MemoryQuota quota,
+      Loops.Pool pool,
+      RawRules rules,
+      Supplier<CompletableFuture<GcSafePoints>> safePoints,
+      Consumer<RuntimeException> onUnexpected) {
+    var clock = rules.clock();
+    var reads = new ReadExecutor(kv, pool, pool, new QueueLoad(clock, 1), quota, clock);
+    this.write = new RestoreWrite(kv, quota, pool, rules.format(), rules.keyBytesMax());
+    this.checksum = new RestoreChecksum(reads, rules.format());
+    this.safePoints = safePoints;
+    this.onUnexpected = onUnexpected;
+  }
+
+  @Override
+  public void describe(
+      RestoreDescribeRequest request, StreamObserver<RestoreDescribeResponse> observer) {
+    // Only a store that is starting redirects without a Region. It does not know the format level.
+    if (write.kv().redirect(/* region= */ 0) != null) {
+      observer.onError(
+          Status.UNAVAILABLE.withDescription("the store is starting").asRuntimeException());
+      return;
+    }
+    var response =
+        RestoreDescribeResponse.newBuilder()
+            .setRawFormat(write.format().name())
+            .setMaxKeySize(write.keyBytesMax())
+            .setIngestBytes(BulkWrites.ingestBytes(write.kv(), write.quota()));
+    serve(observer, callback -> callback.send(response.build()));
+  }
+
+  @Override
+  public void write(RestoreWriteRequest request, StreamObserver<RestoreWriteResponse> observer) {
+    serve(observer, callback -> write.handle(request, callback));
+  }
+
+  @Override
+  public void checksum(
+      RestoreChecksumRequest request, StreamObserver<RestoreChecksumResponse> observer) {
+    serve(observer, callback -> checksum.handle(request, callback));
+  }
+
+  @Override
+  public void clear(RestoreClearRequest request, StreamObserver<RestoreWriteResponse> observer) {
+    serve(observer, callback -> write.clear(request, callback));
+  }
+
+  @Override
+  public void syncSafePoints(
+      SyncSafePointsRequest request, StreamObserver<SyncSafePointsResponse> observer) {
+    serve(
+        observer,
+        callback -> {
+          var _ =
+              safePoints
+                  .get()
+                  .whenComplete((_, failure) -> {
+                    if (failure == null) {
+                      callback.send(SyncSafePointsResponse.getDefaultInstance());
+                    } else {
+                      observer.onError(
+                          Status.UNAVAILABLE
+                              .withDescription(failure.getMessage())
+                              .asRuntimeException());
+                    }
+                  });
+        });
+  }
+
+  private <R> void serve(StreamObserver<R> observer, Consumer<ResponseCallback<R>> handler) {
+    // With a cancel handler set, responding to a disconnected client does not throw.
+    ((ServerCallStreamObserver<R>) observer).setOnCancelHandler(() -> {});
+    try {
+      handler.accept(response -> {
+        var _ =
+            NetworkMemory.trySend(() -> {
+              observer.onNext(response);
+              observer.onCompleted();
+            });
+      });
+    } catch (RuntimeException bug) {
+      onUnexpected.accept(bug);
+      observer.onError(Status.INTERNAL.withDescription(bug.toString()).asRuntimeException());
+    }
+  }
+}

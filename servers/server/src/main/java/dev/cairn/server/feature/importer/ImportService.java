@@ -1,0 +1,182 @@
+package dev.cairn.server.feature.importer;
+
+import static java.util.Comparator.comparing;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.server.handler.RegionRequests;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.function.Consumer;
+import kvproto.import_sstpb.AddPartitionRangeRequest;
+import kvproto.import_sstpb.AddPartitionRangeResponse;
+import kvproto.import_sstpb.ClearRequest;
+import kvproto.import_sstpb.ClearResponse;
+import kvproto.import_sstpb.DuplicateDetectRequest;
+import kvproto.import_sstpb.DuplicateDetectResponse;
+import kvproto.import_sstpb.GetModeRequest;
+import kvproto.import_sstpb.GetModeResponse;
+import kvproto.import_sstpb.ImportSSTGrpc;
+import kvproto.import_sstpb.IngestRequest;
+import kvproto.import_sstpb.IngestResponse;
+import kvproto.import_sstpb.MultiIngestRequest;
+import kvproto.import_sstpb.RawWriteBatch;
+import kvproto.import_sstpb.RawWriteRequest;
+import kvproto.import_sstpb.RawWriteResponse;
+import kvproto.import_sstpb.RemovePartitionRangeRequest;
+import kvproto.import_sstpb.RemovePartitionRangeResponse;
+import kvproto.import_sstpb.SSTMeta;
+import kvproto.import_sstpb.SwitchMode;
+import kvproto.import_sstpb.SwitchModeRequest;
+import kvproto.import_sstpb.SwitchModeResponse;
+import kvproto.import_sstpb.UploadRequest;
+import kvproto.import_sstpb.UploadResponse;
+import kvproto.import_sstpb.WriteBatch;
+import kvproto.import_sstpb.WriteRequest;
+import kvproto.import_sstpb.WriteResponse;
+import kvproto.kvrpcpb.Context;
+
+/// Implements the part of `import_sstpb.ImportSST` that imports data sent by clients. Other methods
+/// return UNIMPLEMENTED.
+///
+/// The import mode is only recorded and forced partition ranges are ignored: the engine is not
+/// tuned for an import.
+public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
+  private final SstImporter importer;
+  private final ImportStream.Target target;
+  private final Formats formats;
+  private final DuplicateScan duplicates;
+  private volatile SwitchMode mode = SwitchMode.Normal;
+
+  /// The supported import formats.
+  public record Formats(TxnImportFormat txn, RawImportFormat raw) {}
+
+  /// @param onUnexpected receives exceptions that a call threw; the call fails with INTERNAL
+  public ImportService(
+      SstImporter importer,
+      Formats formats,
+      DuplicateScan duplicates,
+      Consumer<RuntimeException> onUnexpected) {
+    this.importer = importer;
+    this.target = new ImportStream.Target(importer, onUnexpected);
+    this.formats = formats;
+    this.duplicates = duplicates;
+  }
+
+  private static <R> void respond(StreamObserver<R> observer, R response) {
+    observer.onNext(response);
+    observer.onCompleted();
+  }
+
+  @Override
+  public void switchMode(SwitchModeRequest request, StreamObserver<SwitchModeResponse> observer) {
+    if (request.getMode() == SwitchMode.UNRECOGNIZED) {
+      observer.onError(
+          Status.INVALID_ARGUMENT
+              .withDescription("unknown import mode " + request.getModeValue())
+              .asRuntimeException());
+      return;
+    }
+    mode = request.getMode();
+    respond(observer, SwitchModeResponse.getDefaultInstance());
+  }
+
+  @Override
+  public void getMode(GetModeRequest request, StreamObserver<GetModeResponse> observer) {
+    respond(observer, GetModeResponse.newBuilder().setMode(mode).build());
+  }
+
+  @Override
+  public StreamObserver<UploadRequest> upload(StreamObserver<UploadResponse> observer) {
+    return new ImportStream<>(
+        target,
+        observer,
+        new ImportStream.Protocol<UploadRequest, ByteString, UploadResponse>(
+            meta ->
+                formats.txn().forUploadedSst(meta, importer.tempFile(ImportStream.fileName(meta))),
+            request ->
+                new ImportStream.Chunk<>(
+                    request.hasMeta() ? request.getMeta() : null,
+                    request.hasData() ? request.getData() : null),
+            _ -> UploadResponse.getDefaultInstance()));
+  }
+
+  @Override
+  public StreamObserver<WriteRequest> write(StreamObserver<WriteResponse> observer) {
+    return new ImportStream<>(
+        target,
+        observer,
+        new ImportStream.Protocol<WriteRequest, WriteBatch, WriteResponse>(
+            _ -> formats.txn(),
+            request ->
+                new ImportStream.Chunk<>(
+                    request.hasMeta() ? request.getMeta() : null,
+                    request.hasBatch() ? request.getBatch() : null),
+            meta -> WriteResponse.newBuilder().addMetas(meta).build()));
+  }
+
+  @Override
+  public StreamObserver<RawWriteRequest> rawWrite(StreamObserver<RawWriteResponse> observer) {
+    return new ImportStream<>(
+        target,
+        observer,
+        new ImportStream.Protocol<RawWriteRequest, RawWriteBatch, RawWriteResponse>(
+            _ -> formats.raw(),
+            request ->
+                new ImportStream.Chunk<>(
+                    request.hasMeta() ? request.getMeta() : null,
+                    request.hasBatch() ? request.getBatch() : null),
+            meta -> RawWriteResponse.newBuilder().addMetas(meta).build()));
+  }
+
+  @Override
+  public void ingest(IngestRequest request, StreamObserver<IngestResponse> observer) {
+    ingest(request.getContext(), List.of(request.getSst()), observer);
+  }
+
+  @Override
+  public void multiIngest(MultiIngestRequest request, StreamObserver<IngestResponse> observer) {
+    ingest(request.getContext(), request.getSstsList(), observer);
+  }
+
+  private void ingest(
+      Context context, List<SSTMeta> files, StreamObserver<IngestResponse> observer) {
+    importer.ingest(
+        RegionRequests.leaderContext(context),
+        // Values go in before the write records that make them visible.
+        files.stream()
+            .map(ImportStream::fileName)
+            .distinct()
+            .sorted(comparing(ImportStream::isWriteCf))
+            .toList(),
+        error ->
+            respond(
+                observer,
+                error == null
+                    ? IngestResponse.getDefaultInstance()
+                    : IngestResponse.newBuilder().setError(error).build()));
+  }
+
+  @Override
+  public void duplicateDetect(
+      DuplicateDetectRequest request, StreamObserver<DuplicateDetectResponse> observer) {
+    new DuplicateDetectStream(duplicates, request, observer).start();
+  }
+
+  @Override
+  public void clearFiles(ClearRequest request, StreamObserver<ClearResponse> observer) {
+    respond(observer, ClearResponse.getDefaultInstance());
+  }
+
+  @Override
+  public void addForcePartitionRange(
+      AddPartitionRangeRequest request, StreamObserver<AddPartitionRangeResponse> observer) {
+    respond(observer, AddPartitionRangeResponse.getDefaultInstance());
+  }
+
+  @Override
+  public void removeForcePartitionRange(
+      RemovePartitionRangeRequest request, StreamObserver<RemovePartitionRangeResponse> observer) {
+    respond(observer, RemovePartitionRangeResponse.getDefaultInstance());
+  }
+}

@@ -1,0 +1,226 @@
+package dev.cairn.server.feature.importer;
+
+import dev.cairn.base.env.Disk;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Loops;
+import dev.cairn.engine.replicated.RegionContext;
+import dev.cairn.engine.replicated.ReplicatedKv;
+import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.BulkWrites;
+import dev.cairn.store.ingest.IngestSubmitter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import kvproto.errorpb.Error;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Ingests staged files into their Regions as a series of [BulkWrites]. No follower needs to have
+/// received the file from the client, and an ingest can be repeated after a failure.
+///
+/// Clients send a Region's pairs to all of its stores but ask only the leader to ingest. The other
+/// stores delete their files after [#RETENTION]. A restart deletes all files.
+///
+/// Thread-safe.
+final class SstImporter {
+  private static final Logger log = LoggerFactory.getLogger(SstImporter.class);
+  private static final Duration RETENTION = Duration.ofMinutes(15);
+
+  private final Dependencies dependencies;
+  private final Map<String, StagedState> files = new ConcurrentHashMap<>();
+
+  /// What the importer uses.
+  ///
+  /// @param pool reads staged files
+  /// @param loop writes staged files
+  /// @param hasDiskSpace whether free disk space is above the reserve
+  /// @param directory owned by the importer
+  record Dependencies(
+      ReplicatedKv kv,
+      Loops.Pool pool,
+      Loop loop,
+      MemoryQuota quota,
+      BooleanSupplier hasDiskSpace,
+      Env env,
+      Path directory) {}
+
+  /// The location of a temporary file. The caller deletes the file.
+  record TempFile(Disk disk, Path path) {}
+
+  /// A completely received file.
+  private static final class StagedState {
+    /// The file offset up to which it has been ingested.
+    private volatile long ingestedOffset;
+
+    /// Whether an ingest has timed out, as on a slow network. The rest then goes in ordinary
+    /// writes.
+    private volatile boolean timedOut;
+  }
+
+  private SstImporter(Dependencies dependencies) {
+    this.dependencies = dependencies;
+  }
+
+  /// Empties the import directory and opens the importer.
+  static SstImporter open(Dependencies dependencies) throws IOException {
+    dependencies.env().disk().deleteRecursively(dependencies.directory());
+    dependencies.env().disk().createDirectories(dependencies.directory());
+    return new SstImporter(dependencies);
+  }
+
+  private Path path(String file) {
+    return dependencies.directory().resolve(file);
+  }
+
+  /// The thread that writes files, so that request threads do not wait for the disk.
+  Loop loop() {
+    return dependencies.loop();
+  }
+
+  /// Whether the disk has space for files.
+  boolean hasDiskSpace() {
+    return dependencies.hasDiskSpace().getAsBoolean();
+  }
+
+  /// Creates a staged file. The name must be new.
+  StagedFile createFile(String name) throws IOException {
+    return new StagedFile(dependencies.env().disk().openForWrite(path(name)));
+  }
+
+  /// A temporary file for use while the staged file `name` is written.
+  TempFile tempFile(String name) {
+    return new TempFile(dependencies.env().disk(), path(name + ".scratch"));
+  }
+
+  /// Completes a file and makes it available to [#ingest].
+  void finish(String name, StagedFile file) throws IOException {
+    file.finish();
+    file.close();
+    var staged = new StagedState();
+    files.put(name, staged);
+    dependencies.loop().schedule(RETENTION, () -> deleteFile(name, staged));
+  }
+
+  /// Deletes a file whose upload was aborted.
+  void abandon(String name, StagedFile file) throws IOException {
+    file.close();
+    dependencies.env().disk().delete(path(name));
+  }
+
+  /// Deletes the file, unless a newer one has taken its name.
+  private void deleteFile(String name, StagedState staged) {
+    if (files.remove(name, staged)) {
+      try {
+        dependencies.env().disk().delete(path(name));
+      } catch (IOException failed) {
+        log.atWarn()
+            .addKeyValue("file", path(name))
+            .addKeyValue("reason", failed)
+            .log("cannot delete an unused import file; it will be deleted at the next start");
+      }
+    }
+  }
+
+  /// Ingests the files. `done` receives null on success, or the error.
+  void ingest(RegionContext context, Collection<String> names, Consumer<@Nullable Error> done) {
+    long ingestBytes = BulkWrites.ingestBytes(dependencies.kv(), dependencies.quota());
+    long reserved = Math.max(StagedFile.BATCH_BYTES, ingestBytes);
+    if (!dependencies.quota().tryAcquireWrite(reserved)) {
+      done.accept(ErrorMapper.regionError(dependencies.quota().busyError()));
+      return;
+    }
+    new IngestTask(
+            context,
+            new ArrayDeque<>(names),
+            ingestBytes,
+            error -> {
+              dependencies.quota().releaseWrite(reserved);
+              done.accept(error);
+            })
+        .scheduleNext();
+  }
+
+  /// Ingests the files of one request, one write at a time.
+  private final class IngestTask implements Runnable {
+    private final RegionContext context;
+    private final ArrayDeque<String> remaining;
+    private final long ingestBytes;
+    private final Consumer<@Nullable Error> done;
+
+    IngestTask(
+        RegionContext context,
+        ArrayDeque<String> remaining,
+        long ingestBytes,
+        Consumer<@Nullable Error> done) {
+      this.context = context;
+      this.remaining = remaining;
+      this.ingestBytes = ingestBytes;
+      this.done = done;
+    }
+
+    void scheduleNext() {
+      if (!dependencies.pool().tryExecute(this)) {
+        done.accept(ErrorMapper.regionError(dependencies.quota().busyError()));
+      }
+    }
+
+    @Override
+    public void run() {
+      var name = remaining.peek();
+      if (name == null) {
+        done.accept(null);
+        return;
+      }
+      var staged = files.get(name);
+      if (staged == null) {
+        fail("import file " + name + " not found or expired; upload it again");
+        return;
+      }
+      try (Disk.File file = dependencies.env().disk().openForRead(path(name))) {
+
+        var batch =
+            StagedFile.readJoined(file, staged.ingestedOffset, staged.timedOut ? 0 : ingestBytes);
+        if (batch == null) {
+          remaining.remove();
+          deleteFile(name, staged);
+          scheduleNext();
+        } else {
+          BulkWrites.write(
+              dependencies.kv(),
+              context,
+              batch.changes(),
+              !staged.timedOut && file.size() > BulkWrites.WRITE_BYTES_MAX,
+              outcome -> onWritten(outcome, staged, batch.next()));
+        }
+      } catch (IOException failure) {
+        fail("cannot read import file " + name + ": " + failure);
+      }
+    }
+
+    private void onWritten(WriteOutcome outcome, StagedState staged, long next) {
+      if (outcome instanceof WriteOutcome.Refused(var error)) {
+        if (error.equals(IngestSubmitter.TIMED_OUT)) {
+          staged.timedOut = true;
+        }
+        done.accept(ErrorMapper.regionError(error));
+      } else {
+        staged.ingestedOffset = next;
+        scheduleNext();
+      }
+    }
+
+    private void fail(String reason) {
+      done.accept(Error.newBuilder().setMessage(reason).build());
+    }
+  }
+}

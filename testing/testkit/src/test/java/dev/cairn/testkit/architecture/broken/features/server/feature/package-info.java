@@ -1,0 +1,5 @@
+/// Fixture for an architecture rule.
+@NullMarked
+package dev.cairn.testkit.architecture.broken.features.server.feature;
+
+import org.jspecify.annotations.NullMarked;
