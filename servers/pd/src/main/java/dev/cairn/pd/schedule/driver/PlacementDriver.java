@@ -3,7 +3,6 @@ package dev.cairn.pd.schedule.driver;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Clock;
-import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.BootstrapOutcome;
@@ -38,11 +37,9 @@ import dev.cairn.pd.schedule.unsaferecovery.StoreRecoveryPlan;
 import dev.cairn.pd.schedule.unsaferecovery.SurvivingPeerReport;
 import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryController;
 import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryProgress;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -50,7 +47,6 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,12 +56,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A Region is checked on each of its heartbeats and by the patrol in [#tick].
 public final class PlacementDriver {
-  private static final int SPLIT_MAX = 2048;
-
   private final AsyncMetaStore asyncMeta;
   private final RaftCluster cluster;
-  private final IdAllocator ids;
   private final SchedulingCoordinator coordinator;
+  private final RegionSplits splits;
+  private final RegionLiveness liveness;
   private final Clock clock;
   private final UnsafeRecoveryController unsafeRecovery;
   private final Map<Long, Long> minResolvedTsByStore = new TreeMap<>();
@@ -80,7 +75,6 @@ public final class PlacementDriver {
       ScheduleConfig schedule,
       ReplicationConfig replication) {
     this.asyncMeta = new AsyncMetaStore(meta);
-    this.ids = ids;
     this.cluster =
         new RaftCluster(
             asyncMeta, clock, ids, replication.maxReplicas(), schedule.maxStoreDownTime());
@@ -88,6 +82,8 @@ public final class PlacementDriver {
     this.unsafeRecovery = new UnsafeRecoveryController(asyncMeta, clock, ids, cluster);
     this.coordinator =
         new SchedulingCoordinator(asyncMeta, clock, ids, cluster, schedule, replication);
+    this.splits = new RegionSplits(cluster, ids, coordinator);
+    this.liveness = new RegionLiveness(cluster);
   }
 
   /// Runs `work` on the scheduling state under the lock. Durable when this returns.
@@ -354,39 +350,14 @@ public final class PlacementDriver {
     return cluster.stores().isUnreachable(store);
   }
 
-  private boolean hasQuorum(RegionInfo info) {
-    return info.region().hasQuorumWithout(cluster.stores()::isUnreachable);
-  }
-
-  /// The Region as reported or, if it has since lost its quorum, with no leader and with the peers
-  /// on unreachable stores marked down.
+  /// See [RegionLiveness#withCurrentLiveness].
   public synchronized RegionInfo withCurrentLiveness(RegionInfo info) {
-    if (hasQuorum(info)) {
-      return info;
-    }
-    var down = new ArrayList<RegionInfo.DownPeer>();
-    for (var peer : info.region().peers()) {
-      if (cluster.stores().isUnreachable(peer.store())) {
-        var store = cluster.stores().get(peer.store());
-        long seconds = store == null ? 0 : store.millisSinceHeartbeat() / 1000;
-        down.add(new RegionInfo.DownPeer(peer, seconds));
-      }
-    }
-    return new RegionInfo(
-        info.region(), null, info.term(), info.pendingPeers(), down, info.traffic());
+    return liveness.withCurrentLiveness(info);
   }
 
-  /// Like [#withCurrentLiveness], but clients need a peer to contact. If no leader is known, names
-  /// a reachable voter, which responds with the actual leader or the reason there is none.
+  /// See [RegionLiveness#withRoutingLeader].
   public synchronized RegionInfo withRoutingLeader(RegionInfo info) {
-    var current = withCurrentLiveness(info);
-    return current.leader() != null
-        ? current
-        : current.voters().stream()
-            .filter(peer -> !cluster.stores().isUnreachable(peer.store()))
-            .findFirst()
-            .map(current::withLeader)
-            .orElse(info);
+    return liveness.withRoutingLeader(info);
   }
 
   /// The store's peer and leader totals.
@@ -470,101 +441,14 @@ public final class PlacementDriver {
     return cluster.regions().buckets(info);
   }
 
-  /// Allocates Region and peer ids for a split into `count` additional Regions.
+  /// See [RegionSplits#askSplit].
   public synchronized AskSplitResult askSplit(Region region, int count) {
-    if (count < 1 || count > SPLIT_MAX) {
-      return new AskSplitResult.Refused(
-          "a split must create 1 to %d new regions, not %d".formatted(SPLIT_MAX, count));
-    }
-    var known = cluster.regions().byId(region.id());
-    if (known == null) {
-      return new AskSplitResult.Refused("region " + region.id() + " is not known");
-    }
-    if (region.epoch().isOlderThan(known.region().epoch())) {
-      return new AskSplitResult.Refused(
-          "region %d is at epoch %s, but the split request has epoch %s"
-              .formatted(region.id(), known.region().epoch(), region.epoch()));
-    }
-    int peers = region.peers().size();
-    var newRegions = new ArrayList<AskSplitResult.NewRegion>(count);
-    long next = ids.next(count * (1 + peers));
-    for (int i = 0; i < count; i++) {
-      long id = next++;
-      var peerIds = new ArrayList<Long>(peers);
-      for (int j = 0; j < peers; j++) {
-        peerIds.add(next++);
-      }
-      newRegions.add(new AskSplitResult.NewRegion(id, peerIds));
-    }
-    return new AskSplitResult.Allocated(newRegions);
+    return splits.askSplit(region, count);
   }
 
-  /// Records the Regions that result from a split, given in key order, so that every key has a
-  /// Region until the new leaders report. Returns an error message, or null.
+  /// See [RegionSplits#reportSplit].
   public synchronized @Nullable String reportSplit(List<Region> regions) {
-    for (int i = 0; i < regions.size(); i++) {
-      var error = RegionsInfo.validate(regions.get(i));
-      if (error == null
-          && i > 0
-          && !regions.get(i).range().start().equals(regions.get(i - 1).range().end())) {
-        error = "region " + regions.get(i).id() + " does not start where the previous region ends";
-      }
-      if (error != null) {
-        return error;
-      }
-    }
-    var parent =
-        regions.stream()
-            .map(region -> cluster.regions().byId(region.id()))
-            .filter(Objects::nonNull)
-            .findFirst()
-            .orElse(null);
-    regions.forEach(splitRegion -> coordinator.recordRegionSplit(splitRegion.id()));
-    if (parent != null) {
-      // Update the parent first, so that it no longer overlaps the new Regions.
-      regions.stream()
-          .filter(splitRegion -> splitRegion.id() == parent.id())
-          .forEach(splitRegion -> putSplitRegion(splitRegion, parent));
-      regions.stream()
-          .filter(splitRegion -> splitRegion.id() != parent.id())
-          .forEach(splitRegion -> putSplitRegion(splitRegion, parent));
-    }
-    return null;
-  }
-
-  /// Infers a split Region's leader and peer states from the parent's peers on the same stores,
-  /// unless the Region has already been reported.
-  private void putSplitRegion(Region splitRegion, RegionInfo parent) {
-    var known = cluster.regions().byId(splitRegion.id());
-    if (known != null && !known.region().epoch().isOlderThan(splitRegion.epoch())) {
-      return;
-    }
-    var leader = parent.leader();
-    var pending =
-        splitRegion.peers().stream()
-            .filter(peer -> parent.pendingPeers().stream().anyMatch(isOnStore(peer.store())))
-            .toList();
-    var down = new ArrayList<RegionInfo.DownPeer>();
-    for (var downPeer : parent.downPeers()) {
-      var peer = splitRegion.peerOn(downPeer.peer().store());
-      if (peer != null) {
-        down.add(new RegionInfo.DownPeer(peer, downPeer.seconds()));
-      }
-    }
-    cluster
-        .regions()
-        .put(
-            new RegionInfo(
-                splitRegion,
-                leader == null ? null : splitRegion.peerOn(leader.store()),
-                splitRegion.id() == parent.id() ? parent.term() : 0,
-                pending,
-                down,
-                RegionInfo.Traffic.NONE));
-  }
-
-  private static Predicate<Peer> isOnStore(long store) {
-    return peer -> peer.store() == store;
+    return splits.reportSplit(regions);
   }
 
   /// Starts an operator that splits a Region at `keys`, or in the middle if the policy does not use
