@@ -73,7 +73,7 @@ final class ClusterFaults {
     if (node == null) {
       return false;
     }
-    var keys = node.keysIn(info.region().range());
+    var keys = EngineContents.keysIn(node.memory(), info.region().range());
     keys.remove(info.region().range().start());
     var chosen = new TreeSet<Key>();
     for (int i = context.random().nextInt(SPLIT_KEYS_MAX); i >= 0 && !keys.isEmpty(); i--) {

@@ -80,7 +80,9 @@ public final class CrashDrill {
       case SPLIT -> armCrashIf(clusterFaults.split());
       case MERGE -> armCrashIf(clusterFaults.merge());
       case REST -> armCrashIf(context.stores().stream().anyMatch(CrashDrill::hasHibernatedRegion));
-      case COMMIT -> armCrashIf(context.stores().stream().anyMatch(StoreNode::hasLocks));
+      case COMMIT ->
+          armCrashIf(
+              context.stores().stream().map(StoreNode::memory).anyMatch(EngineContents::hasLocks));
       case SNAPSHOT -> {
         boolean started = clusterFaults.removeReplica();
         if (started) {

@@ -1,14 +1,11 @@
 package dev.cairn.sim.node;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.cdc.FeedLimits;
 import dev.cairn.cdc.FeedWorker;
-import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
 import dev.cairn.engine.raftlog.RaftLog;
@@ -26,22 +23,17 @@ import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.mvcc.gc.GcRunner;
 import dev.cairn.mvcc.read.ConcurrencyManager;
-import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.sim.runtime.SimMachine;
 import dev.cairn.sim.runtime.SimProcess;
 import dev.cairn.sim.trace.TraceEvent.Kind;
 import dev.cairn.store.Store;
 import dev.cairn.store.lifecycle.Bootstrap;
 import dev.cairn.store.pd.RegionScheduleCommand;
-import dev.cairn.store.region.DataReads;
-import dev.cairn.store.region.LocalStateStorage;
 import dev.cairn.store.split.SplitReplay;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -169,13 +161,7 @@ public final class StoreNode implements RaftEndpoint {
           new SimEngine(
               memory, started.process, mutant, key -> cluster.monitor().onIngest(this, key));
       RaftLog log = SegmentRaftLog.open(env.disk(), HOME.resolve("raft"), logConfig);
-      if (mutant == Mutant.VOTE_NOT_PERSISTED) {
-        log = new LostVoteMutant(log);
-      } else if (mutant == Mutant.EPOCH_NOT_CHECKED) {
-        log = new UncheckedEpochMutant(log, memory);
-      } else if (mutant == Mutant.SPLIT_NOT_REPLAYED) {
-        DroppedLogMutant.beforeStart(engine, log);
-      }
+      log = StoreMutants.wrapLog(mutant, log, engine, memory);
       SplitReplay.run(engine, log);
       var net = env.loops().open("net", this::onFatal);
       var pdClient = new SimPdClient(cluster.pd(), started.process, net::execute, mutant);
@@ -203,7 +189,7 @@ public final class StoreNode implements RaftEndpoint {
       }
       started.log = log;
       started.store = store;
-      started.kv = withMutant(store, started.process);
+      started.kv = StoreMutants.wrapKv(mutant, store, started.process, timers());
       cluster.trace().event(machine.name(), Kind.SERVES, 0, id, "");
       if (cluster.hasBackup()) {
         serveTxn(service -> {
@@ -217,68 +203,6 @@ public final class StoreNode implements RaftEndpoint {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start " + machine.name(), e);
     }
-  }
-
-  private ReplicatedKv withMutant(Store store, SimProcess process) {
-    return switch (cluster.mutant()) {
-      case CONFIRM_BEFORE_READ, SAFE_POINT_IGNORED, UNDETERMINED_AS_STALE ->
-          new SkippedCheckMutant(store, cluster.mutant());
-      case ACK_BEFORE_QUORUM -> new EarlyAckMutant(store);
-      case STALE_READ_AFTER_TRANSFER ->
-          new StaleLeaseMutant(store, process.env().clock(), timers().lease().toNanos());
-      case NONE,
-          LEASE_TOO_LONG,
-          LEASE_NOT_AWAITED,
-          OWN_TIMEOUT_ONLY,
-          PROMISE_ASSUMED,
-          VOTE_NOT_PERSISTED,
-          APPLIED_AHEAD_OF_DATA,
-          SNAPSHOT_WITHOUT_TAIL,
-          TSO_RESET,
-          CHILD_BEFORE_DATA,
-          SPLIT_NOT_REPLAYED,
-          MERGE_WITHOUT_TAIL,
-          INGEST_WITHOUT_FILE,
-          EPOCH_NOT_CHECKED,
-          TOMBSTONE_FORGOTTEN,
-          NEVER_WAKES,
-          TRANSFER_WAITS_FOR_LEADER,
-          ETCD_WITHOUT_LEASE,
-          ETCD_BEFORE_QUORUM,
-          WATCH_FORGETS,
-          ETCD_LEASE_SHORT,
-          PENDING_HIDDEN,
-          NEVER_GIVEN_UP,
-          COMMIT_TOO_EARLY,
-          LOCK_SKIPPED,
-          READS_UNKNOWN,
-          GUARD_NOT_ASKED,
-          PAST_NOT_OVER,
-          ROLLBACK_LOST,
-          READ_WITHOUT_LOCK,
-          LOCKS_LEFT_BEHIND,
-          PAST_FORGOTTEN,
-          RECORDS_MISSED,
-          LOCKS_MISSED,
-          FLUSH_ANSWERS_EARLY,
-          CHECKPOINT_AHEAD_OF_DATA,
-          SAGA_NOT_FENCED,
-          EARLY_CANCEL_FORGOTTEN,
-          SAGA_WITHOUT_BARRIER,
-          FEED_VALUE_LOST,
-          FEED_RESOLVED_EARLY,
-          FEED_ROLLBACK_LOST,
-          LOCK_NOT_GUARDED,
-          RECEIPT_LOST,
-          READS_UNCHECKED,
-          BREAK_AFTER_EFFECT,
-          BREAK_ENDS_EARLY,
-          BREAKS_FORGOTTEN,
-          ABANDONED_BREAK_DROPPED,
-          LOG_IGNORES_BREAKS,
-          NO_INITIAL_SCAN ->
-          store;
-    };
   }
 
   /// Runs `work` with the store's KV interface on one of its threads; false if it is not serving.
@@ -527,37 +451,6 @@ public final class StoreNode implements RaftEndpoint {
     }
   }
 
-  /// The user keys in a range, read directly from the engine.
-  public List<Key> keysIn(KeyRange range) {
-    var keys = new ArrayList<Key>();
-    var reads = new DataReads(memory);
-    try (var cursor = reads.cursor(ColumnFamily.DEFAULT, range)) {
-      for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
-        byte[] key = cursor.key();
-        // Skip long transactional values, whose keys end in a timestamp.
-        if (!MemComparable.isEncoded(Arrays.copyOf(key, Math.max(0, key.length - Long.BYTES)))) {
-          keys.add(Key.of(key));
-        }
-      }
-    }
-    try (var cursor = reads.cursor(ColumnFamily.WRITE, range)) {
-      for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
-        Key key = StoredKeys.key(cursor.key());
-        if (keys.isEmpty() || !keys.getLast().equals(key)) {
-          keys.add(key);
-        }
-      }
-    }
-    return keys;
-  }
-
-  /// Whether the lock column family has any entry.
-  public boolean hasLocks() {
-    try (var cursor = new DataReads(memory).cursor(ColumnFamily.LOCK, KeyRange.ALL)) {
-      return cursor.seekToFirst();
-    }
-  }
-
   /// Requests a split at these keys of a Region that this store leads.
   public void split(Region region, List<Key> keys) {
     runOnNetworkLoop(store -> {
@@ -645,16 +538,7 @@ public final class StoreNode implements RaftEndpoint {
     var newest = memory.snapshot();
     memory = memory.crash();
     if (cluster.mutant() == Mutant.APPLIED_AHEAD_OF_DATA) {
-      try (var batch = memory.batch()) {
-        for (var state : LocalStateStorage.allPeers(newest)) {
-          long region = state.region().id();
-          if (LocalStateStorage.peer(memory, region).isPresent()) {
-            LocalStateStorage.putApplied(batch, region, LocalStateStorage.applied(newest, region));
-          }
-        }
-        memory.write(batch);
-      }
-      memory.flush();
+      StoreMutants.advanceAppliedIndexes(memory, newest);
     }
     newest.close();
   }
