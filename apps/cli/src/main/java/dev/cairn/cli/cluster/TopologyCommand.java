@@ -106,7 +106,9 @@ abstract class TopologyCommand implements Callable<Integer> {
     if (step instanceof Step.Blocked) {
       throw failure(step.text());
     }
-    if (goal != Goal.DEPLOY && step instanceof Step.Act act && act.action() == Step.Action.FOUND) {
+    if (goal != Goal.DEPLOY
+        && step instanceof Step.Act act
+        && act.action() == Step.Action.BOOTSTRAP_PD) {
       throw failure(
           "the hosts have no cluster in this directory; 'cairn cluster deploy' creates one");
     }

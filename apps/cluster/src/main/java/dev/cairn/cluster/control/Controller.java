@@ -61,7 +61,7 @@ public final class Controller implements AutoCloseable {
     var server = step.server();
     var id = cluster.find(server).map(Registration::id).orElse("");
     switch (step.action()) {
-      case FOUND ->
+      case BOOTSTRAP_PD ->
           platform.start(
               server,
               topology.servers().stream()

@@ -31,7 +31,7 @@ public final class Planner {
     return planner
         .conflict()
         .or(() -> first(seen.instances(), planner::repair))
-        .or(planner::found)
+        .or(planner::bootstrapPd)
         .or(planner::awaitPd)
         .or(() -> first(seen.instances(), planner::conclude))
         .or(() -> first(seen.missing(), planner::add))
@@ -106,12 +106,13 @@ public final class Planner {
     return instance.hasStaleFiles() ? act(Action.DISTRIBUTE, server) : Optional.empty();
   }
 
-  private Optional<Step> found() {
+  /// Starts the first PD members of a new cluster.
+  private Optional<Step> bootstrapPd() {
     return seen.missing().stream()
         .filter(server ->
             server.isPd() && isNew() && (!cluster.isKnown() || cluster.find(server).isPresent()))
         .findFirst()
-        .flatMap(server -> act(Action.FOUND, server));
+        .flatMap(server -> act(Action.BOOTSTRAP_PD, server));
   }
 
   private Optional<Step> awaitPd() {

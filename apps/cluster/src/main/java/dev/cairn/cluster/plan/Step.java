@@ -7,7 +7,7 @@ public sealed interface Step {
 
   /// What can be done to one server.
   enum Action {
-    FOUND("start %s as a member of a new cluster"),
+    BOOTSTRAP_PD("start %s as a member of a new cluster"),
     JOIN("start %s and join it to PD"),
     START("start %s"),
     DISTRIBUTE("send roles, certificates and PD addresses to %s"),

@@ -114,8 +114,13 @@ public final class SshPlatform implements Platform, AutoCloseable {
         .map(server -> Instance.unreachable(server, String.valueOf(outages.getIfPresent(host))));
   }
 
-  /// Another cluster may use a host that this one has left. Without a CA to tell them apart, a
-  /// removed store is recognized by its failure to start.
+  /// Whether a server on a host that the file does not list belongs to this cluster. Another
+  /// cluster may be using that host.
+  ///
+  /// The server must have this cluster's CA, and PD must have listed it during this command or have
+  /// a tombstone at its address. Without TLS there is no CA, and the other cluster's store may have
+  /// the tombstone's address. The store must then also be failing, because a removed store cannot
+  /// start.
   private boolean isOwn(Instance instance, ClusterState cluster) {
     var server = instance.server();
     if (cluster.find(server).isPresent()) {

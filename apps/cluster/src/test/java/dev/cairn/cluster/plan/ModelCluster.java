@@ -113,7 +113,7 @@ final class ModelCluster {
     var node = nodes.get(server);
     executed.add(action);
     switch (action) {
-      case FOUND -> {
+      case BOOTSTRAP_PD -> {
         assertThat(registered(Kind.STORE)).isEmpty();
         wanted.stream()
             .filter(Server::isPd)

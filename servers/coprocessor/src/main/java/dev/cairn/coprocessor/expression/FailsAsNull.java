@@ -7,11 +7,12 @@ import dev.cairn.coprocessor.type.SqlType;
 import java.util.regex.Pattern;
 import kvproto.tipb.Expr;
 
-/// Marks an argument whose value is NULL after any error. That matters only to a function that
-/// ignores the error.
+/// Marks an argument for which TiDB returns NULL whenever its evaluation fails. Other arguments can
+/// fail with a value that is not NULL. The difference matters only to a function that ignores the
+/// errors of its argument.
 public record FailsAsNull(Expression argument) implements Expression {
-  /// TiDB's code for these returns NULL with the error of an argument. Other functions pass on the
-  /// argument's own flag.
+  /// In TiDB, these functions return NULL if an argument fails. Other functions return NULL only if
+  /// the failed argument did.
   private static final Pattern NULL_WITH_ERROR =
       Pattern.compile(
           "Date|DateDiff|(From|To)Days|ToSeconds|Month(Name)?|DayOf(Month|Week)|Quarter|Year"
@@ -20,11 +21,12 @@ public record FailsAsNull(Expression argument) implements Expression {
               + "|(Left|Right|Reverse|Substring[23]Args|[LR]pad|Insert|Instr)(UTF8)?|Field.*|Quote|Bin|Elt"
               + "|CastRealAsTime|CastDecimalAs(Json|Duration)|Json(Object|Array|ArrayAppend)Sig");
 
-  /// These return a value with their own error.
+  /// In TiDB, these functions return a value that is not NULL if they fail themselves.
   private static final Pattern VALUE_WITH_ERROR =
       Pattern.compile("UUID.+|(From|To)Binary|AbsInt|UnaryMinusInt");
 
-  /// `compiled`, marked if that holds for its source `expr`.
+  /// Wraps `compiled`, the compiled form of `expr`, if every failure of `expr` gives NULL.
+  /// Otherwise returns it unchanged.
   public static Expression mark(Expression compiled, Expr expr) {
     return mayFailWithValue(expr) ? compiled : new FailsAsNull(compiled);
   }
