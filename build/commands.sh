@@ -4,7 +4,7 @@
 #   ./cairn format     formats the code
 #   ./cairn build      compiles without lint or tests
 #   ./cairn install    installs the client libraries in the local Maven repository
-#   ./cairn release    packages a release, which needs only Java and Bash
+#   ./cairn release [--platform NAME]...   packages a release, which needs only Java and Bash
 # ./cairn sources this file, and provides $home (the checkout), $out (the build's output), $jdk and die.
 # It must run on bash 3.2, which macOS ships.
 
@@ -162,21 +162,95 @@ install_libraries() {
   echo "cairn: installed the libraries as $version and as $old" >&2
 }
 
-release() {
-  is_built || build
-  local name target=$home/apps/cli/target
-  name=cairn-$(project_version)
-  # The Dockerfile expects one archive.
+# There are none for musl: zstd-jni, Netty and async-profiler have Linux libraries only for glibc.
+platforms='linux-x86_64 linux-aarch64 macos-x86_64 macos-aarch64'
+
+# Removes every native library from the jar of artifact $2 in directory $1, except the one whose path starts with $3.
+keep_native_library() (
+  cd "$1"
+  local jars=("$2"-[0-9]*.jar) entries library
+  [[ -f ${jars[0]} ]] || die "the build has no jar of $2"
+  entries=$("$jdk/bin/jar" -tf "${jars[0]}")
+  library=$(grep "^$3" <<<"$entries") || die "${jars[0]} does not contain $3, so the release would not run on its platform"
+  {
+    sed -E '/(\/|\.(so|dll|dylib|jnilib))$/d' <<<"$entries"
+    echo "$library"
+  } >entries
+  mkdir unpacked
+  cd unpacked
+  "$jdk/bin/jar" -xf "../${jars[0]}" @../entries
+  "$jdk/bin/jar" -cMf "../${jars[0]}" .
+  cd ..
+  rm -r unpacked entries
+)
+
+# Reduces the release in directory $1 to the native libraries of platform $2.
+keep_platform() {
+  local classifier rocksdb zstd profiler jar
+  case $2 in
+    linux-x86_64) classifier=linux-x86_64 rocksdb=linux64.so zstd=linux/amd64 profiler=linux-x64 ;;
+    linux-aarch64) classifier='linux-aarch_?64' rocksdb=linux-aarch64.so zstd=linux/aarch64 profiler=linux-arm64 ;;
+    macos-x86_64) classifier=osx-x86_64 rocksdb=osx-x86_64.jnilib zstd=darwin/x86_64 profiler=macos ;;
+    macos-aarch64) classifier='osx-aarch_?64' rocksdb=osx-arm64.jnilib zstd=darwin/aarch64 profiler=macos ;;
+  esac
+  keep_native_library "$1/lib" rocksdbjni "librocksdbjni-$rocksdb"
+  keep_native_library "$1/lib" zstd-jni "$zstd/libzstd-jni"
+  keep_native_library "$1/lib" async-profiler "$profiler/libasyncProfiler"
+  # Netty and Brotli have one jar per platform.
+  for jar in "$1"/lib/*-{linux,osx,windows}-*.jar; do
+    [[ ${jar##*/} =~ $classifier ]] || rm -f "$jar"
+  done
+  echo "$2" >"$1/PLATFORM"
+}
+
+# Writes the archive for platform $1, or the portable one if $1 is empty, and prints its path.
+pack_release() {
+  local name target=$home/apps/cli/target${1:+/$1}
+  # `cairn cluster` reads the platform from the name of the archive's directory.
+  name=cairn-$(project_version)${1:+-$1}
+  # The Dockerfile expects one archive in a directory.
   rm -rf "${target:?}/$name" "$target"/cairn-*.tar.gz
   mkdir -p "$target/$name"
   cp -R "$out/lib" "$home/cairn" "$home/LICENSE" "$home"/{README,ARCHITECTURE,CONTRIBUTING,CHANGELOG,THIRD-PARTY}.md \
     "$home/docs" "$home/deploy" "$target/$name"
+  [[ -z $1 ]] || keep_platform "$target/$name" "$1"
   pack_linked_files "$target/$name"
   cp "$home/cairn" "$target/$name/tikv-server"
   cp "$home/cairn" "$target/$name/pd-server"
   tar -C "$target" -czf "$target/$name.tar.gz" "$name"
   rm -rf "${target:?}/$name"
   echo "$target/$name.tar.gz"
+}
+
+release() {
+  local platform wanted= choices="choose from ${platforms// /, } or all"
+  while (($#)); do
+    case $1 in
+      --platform=*) platform=${1#*=} ;;
+      --platform)
+        (($# > 1)) || die "--platform needs a name; $choices"
+        platform=$2
+        shift
+        ;;
+      -h | --help)
+        echo "Usage: cairn release [--platform NAME]...
+  (default)        One archive for all platforms.
+  --platform NAME  A smaller archive for one platform; $choices."
+        return
+        ;;
+      *) die "release takes only --platform NAME, but got '$1'" ;;
+    esac
+    shift
+    [[ $platform =~ ^(${platforms// /|}|all)$ ]] || die "unknown platform '$platform'; $choices"
+    wanted+=" $platform "
+  done
+  is_built || build
+  [[ -n $wanted ]] || pack_release ''
+  for platform in $platforms; do
+    if [[ $wanted == *" $platform "* || $wanted == *" all "* ]]; then
+      pack_release "$platform"
+    fi
+  done
 }
 
 build_command() {
@@ -187,6 +261,6 @@ build_command() {
     format) maven -q spotless:apply "$@" ;;
     build) is_built || build ;;
     install) install_libraries "$@" ;;
-    release) release ;;
+    release) release "$@" ;;
   esac
 }

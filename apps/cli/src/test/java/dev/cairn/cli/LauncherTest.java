@@ -6,17 +6,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The launcher `./cairn`, with a Java and a Maven that print their arguments.
 @Tag("full")
 final class LauncherTest {
+  private static final String LIB = "apps/cli/target/cairn/lib";
   private static final String PRINT_ARGUMENTS = "printf '%s\\n' \"$0\" \"$@\"";
 
   /// Passes the computation of a store's memory options to the real Java.
@@ -288,7 +296,7 @@ final class LauncherTest {
         .endsWith("exit 1\n");
   }
 
-  private void unpackRelease() throws IOException, InterruptedException {
+  private void writeReleaseFiles() throws IOException {
     javaHome("25");
     for (var file :
         List.of(
@@ -302,6 +310,10 @@ final class LauncherTest {
             "deploy/unit")) {
       box.write(file, "");
     }
+  }
+
+  private void unpackRelease() throws IOException, InterruptedException {
+    writeReleaseFiles();
     box.succeeds("-c", "tar -xzf \"$(./cairn release)\"");
   }
 
@@ -343,5 +355,137 @@ final class LauncherTest {
 
     box.write("notes.md", "[f](missing.md)");
     assertThat(box.fails("cairn", "release")).contains("links to ./missing.md, which does not");
+  }
+
+  private static boolean isNative(String entry) {
+    return entry.matches(".*\\.(so|dll|dylib|jnilib)");
+  }
+
+  /// The files of a jar, except its module descriptor, of which the jar tool rejects an empty copy.
+  private static List<String> entries(Path jar) throws IOException {
+    try (var zip = new ZipFile(jar.toFile())) {
+
+      return zip.stream()
+          .map(ZipEntry::getName)
+          .filter(name -> !name.endsWith("/") && !name.endsWith("module-info.class"))
+          .toList();
+    }
+  }
+
+  /// Builds with a copy of each jar on the class path that has native libraries. A copy has the
+  /// entries that `isKept` accepts, without their contents.
+  private void buildWithNativeLibraries(Predicate<String> isKept)
+      throws IOException, InterruptedException {
+    writeReleaseFiles();
+    box.script("25/bin/jar", "exec '%s/bin/jar' \"$@\"".formatted(System.getProperty("java.home")));
+    box.succeeds("cairn", "build");
+    for (var element : System.getProperty("java.class.path").split(":", -1)) {
+      var jar = Path.of(element);
+      if (element.endsWith(".jar") && entries(jar).stream().anyMatch(LauncherTest::isNative)) {
+        var copy = box.path(LIB).resolve(jar.getFileName());
+        try (var zip = new ZipOutputStream(Files.newOutputStream(copy))) {
+          for (var entry : entries(jar).stream().filter(isKept).toList()) {
+            zip.putNextEntry(new ZipEntry(entry));
+          }
+        }
+      }
+    }
+  }
+
+  private List<String> entriesOfJarsIn(String directory) throws IOException {
+    var all = new ArrayList<String>();
+    try (var jars = Files.newDirectoryStream(box.path(directory))) {
+      for (var jar : jars) {
+        all.addAll(entries(jar));
+      }
+    }
+    return all;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "linux-x86_64, so, linux64|amd64|x64|x86_64",
+    "linux-aarch64, so, aarch_?64|arm64",
+    "macos-x86_64, dylib|jnilib, x86_64",
+    "macos-aarch64, dylib|jnilib, aarch_?64|arm64"
+  })
+  void aPlatformsReleaseHasAllClassesAndOnlyItsNativeLibraries(
+      String platform, String suffix, String processor) throws IOException, InterruptedException {
+    buildWithNativeLibraries(_ -> true);
+    box.succeeds("-c", "tar -xzf \"$(./cairn release --platform %s)\"".formatted(platform));
+
+    var kept = entriesOfJarsIn("cairn-1.2.3-" + platform + "/lib");
+    var own = ".*(%s).*\\.(%s)|macos/libasyncProfiler.so".formatted(processor, suffix);
+    assertThat(kept).filteredOn(LauncherTest::isNative).allMatch(entry -> entry.matches(own));
+    for (var library : List.of("rocksdbjni", "zstd-jni", "asyncProfiler", "netty_tcnative")) {
+      assertThat(kept).filteredOn(entry -> isNative(entry) && entry.contains(library)).hasSize(1);
+    }
+    // Brotli's jar for one platform also has a class, which loads its library.
+    var classes =
+        entriesOfJarsIn(LIB).stream()
+            .filter(entry -> entry.endsWith(".class") && !entry.contains("brotli4j"));
+    assertThat(kept).containsAll(classes.toList());
+  }
+
+  /// The Dockerfile adds every archive of a directory.
+  @Test
+  void eachArchiveIsAloneInItsDirectory() throws IOException, InterruptedException {
+    buildWithNativeLibraries(LauncherTest::isNative);
+    var portable = box.path("apps/cli/target/cairn-1.2.3.tar.gz");
+    assertThat(box.succeeds("cairn", "release")).isEqualTo(portable + "\n");
+
+    var archives =
+        box.succeeds("cairn", "release", "--platform=linux-x86_64", "--platform", "all").lines();
+
+    assertThat(archives)
+        .containsExactlyElementsOf(
+            Stream.of("linux-x86_64", "linux-aarch64", "macos-x86_64", "macos-aarch64")
+                .map(name ->
+                    box.path("apps/cli/target/" + name + "/cairn-1.2.3-" + name + ".tar.gz")
+                        .toString())
+                .toList());
+    assertThat(box.succeeds("-c", "echo apps/cli/target/cairn-*"))
+        .isEqualTo("apps/cli/target/cairn-1.2.3.tar.gz\n");
+  }
+
+  @Test
+  void anUnknownPlatformIsRefusedBeforeTheBuild() throws IOException, InterruptedException {
+    javaHome("25");
+    assertThat(box.fails("cairn", "release", "--platform", "all", "--platform", "windows"))
+        .isEqualTo(
+            "cairn: unknown platform 'windows'; choose from linux-x86_64, linux-aarch64, macos-x86_64, macos-aarch64 or all\n");
+    assertThat(box.fails("cairn", "release", "--platform=")).contains("unknown platform ''");
+    assertThat(box.fails("cairn", "release", "--platform")).contains("needs a name");
+    assertThat(box.fails("cairn", "release", "linux-x86_64")).contains("takes only --platform");
+  }
+
+  @Test
+  void aPlatformWithoutRocksDbsLibraryGetsNoArchive() throws IOException, InterruptedException {
+    buildWithNativeLibraries(entry -> !entry.equals("librocksdbjni-linux64.so"));
+    assertThat(box.fails("cairn", "release", "--platform", "linux-x86_64"))
+        .contains("does not contain librocksdbjni-linux64.so");
+    assertThat(box.path("apps/cli/target/linux-x86_64")).isDirectoryNotContaining("glob:**.tar.gz");
+  }
+
+  @Test
+  void aPlatformsReleaseStartsOnlyWithAJavaForThatPlatform()
+      throws IOException, InterruptedException {
+    buildWithNativeLibraries(LauncherTest::isNative);
+    box.succeeds("-c", "tar -xzf \"$(./cairn release --platform linux-aarch64)\"");
+    var launcher = "cairn-1.2.3-linux-aarch64/pd-server";
+    var release = "JAVA_VERSION=\"25\"\nLIBC=\"%s\"\nOS_ARCH=\"%s\"\nOS_NAME=\"%s\"\n";
+
+    box.write("25/release", release.formatted("gnu", "aarch64", "Linux"));
+    assertThat(box.succeeds(launcher)).endsWith("Main\npd\n").doesNotContain("uname");
+    box.write("25/release", release.formatted("gnu", "x86_64", "Linux"));
+    assertThat(box.fails(launcher))
+        .hasLineCount(1)
+        .contains("release is for linux-aarch64,", "is for linux-x86_64;");
+    box.write("25/release", release.formatted("musl", "aarch64", "Linux"));
+    assertThat(box.fails(launcher)).contains("is for linux-aarch64-musl;");
+
+    box.write("25/release", "JAVA_VERSION=\"25\"\n");
+    box.script("tools/uname", "[[ $1 == -s ]] && echo Darwin || echo arm64");
+    assertThat(box.fails(launcher)).contains("is for macos-aarch64;");
   }
 }

@@ -103,6 +103,7 @@ abstract class TopologyCommand implements Callable<Integer> {
   }
 
   private static void check(Goal goal, Step step, SshPlatform platform) {
+    platform.checkHostPlatforms();
     if (step instanceof Step.Blocked) {
       throw failure(step.text());
     }

@@ -21,26 +21,33 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Installs and runs servers on hosts. All its state is on them; see `control.sh`. Not thread-safe.
 public final class SshPlatform implements Platform, AutoCloseable {
   /// So that a dead host does not delay every observation.
   private static final Duration RECONNECT_INTERVAL = Duration.ofSeconds(30);
 
+  private static final String PLATFORM_PREFIX = "platform\t";
+
   private final Topology topology;
   private final Path archive;
   private final String release;
+  private final @Nullable String releasePlatform;
   private final String listen;
   private final String environment;
   private final SshHosts hosts;
   private final Set<String> knownHosts = new TreeSet<>();
+  private final Map<String, String> hostPlatforms = new HashMap<>();
   private final Set<Server> seenRegistered = new HashSet<>();
   private final Set<Server> prepared = new HashSet<>();
   private final Cache<String, String> outages =
@@ -57,6 +64,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
           ErrorCode.CONFIG_INVALID, "the release " + archive + " is not a file");
     }
     this.release = MoreFiles.asByteSource(archive).hash(Hashing.sha256()).toString();
+    this.releasePlatform = ReleaseArchive.platform(archive);
     this.environment =
         file.settings().environment().entrySet().stream()
             .map(variable ->
@@ -72,6 +80,21 @@ public final class SshPlatform implements Platform, AutoCloseable {
     return hasOtherRelease;
   }
 
+  /// Throws [CairnException] if an inspection has found a wanted server's host that cannot run the
+  /// file's release.
+  public void checkHostPlatforms() {
+    for (var server : topology.servers()) {
+      var host = server.address().host();
+      var platform = hostPlatforms.get(host);
+      if (releasePlatform != null && platform != null && !platform.equals(releasePlatform)) {
+        throw new CairnException(
+            ErrorCode.CONFIG_INVALID,
+            "the release %s is for %s, but the host %s is %s; use the portable release, or one for that platform"
+                .formatted(archive, releasePlatform, host, platform));
+      }
+    }
+  }
+
   @Override
   public List<Instance> inspect(ClusterState cluster) {
     cluster.servers().forEach(server -> knownHosts.add(server.address().host()));
@@ -85,9 +108,11 @@ public final class SshPlatform implements Platform, AutoCloseable {
         topology.servers().stream().filter(server -> server.address().host().equals(host)).toList();
     if (outages.getIfPresent(host) == null) {
       try {
-        return hosts
-            .run(host, "inspect")
-            .lines()
+        var lines = hosts.run(host, "inspect").lines().toList();
+        lines.stream()
+            .filter(line -> line.startsWith(PLATFORM_PREFIX))
+            .forEach(line -> hostPlatforms.put(host, line.substring(PLATFORM_PREFIX.length())));
+        return lines.stream()
             .filter(line -> line.startsWith("server\t"))
             .map(this::parse)
             .filter(instance -> !wanted.isEmpty() || isOwn(instance, cluster));

@@ -44,7 +44,9 @@ do_lock() {
 }
 
 do_inspect() {
-  local identity state detail revision
+  local identity state detail revision libc=
+  [[ $OSTYPE != *musl* ]] || libc=-musl
+  printf 'platform\tlinux-%s%s\n' "$(uname -m)" "$libc"
   for identity in "$root"/servers/*/identity; do
     cd "${identity%/*}"
     revision=$(<revision) detail=

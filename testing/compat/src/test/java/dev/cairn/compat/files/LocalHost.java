@@ -40,6 +40,10 @@ final class LocalHost implements AutoCloseable {
         "[127.0.0.1]:" + server.getPort() + " " + PublicKeyEntry.toString(keys.getPublic()) + "\n");
   }
 
+  int port() {
+    return server.getPort();
+  }
+
   /// The fixture's topology, with this server's port and the fixture's directory `host`.
   TopologyFile topology() throws IOException {
     var text =
