@@ -5,7 +5,6 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
-import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.store.Store;
 import dev.cairn.store.flow.BufferQuota;
@@ -15,12 +14,8 @@ import java.util.function.Consumer;
 ///
 /// @param observed limits locks and unprocessed writes
 record FeedContext(
-    Store store,
-    ConcurrencyManager memoryLocks,
-    PairClassifier classifier,
-    BufferQuota observed,
-    Clock clock,
-    Loop loop) {
+    Store store, PairClassifier classifier, BufferQuota observed, Clock clock, Loop loop) {
+
   /// Calls `callback` on the loop; at once if the leader has a lease.
   void readAsLeader(long region, Epoch epoch, Consumer<ReadOutcome> callback) {
     store.read(

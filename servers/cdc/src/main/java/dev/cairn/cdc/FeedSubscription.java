@@ -6,6 +6,7 @@ import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.command.SafePointCheck;
+import dev.cairn.mvcc.resolved.ResolvedTsRound;
 import java.util.ArrayList;
 import java.util.List;
 import kvproto.cdcpb.ChangeDataRequest;
@@ -210,16 +211,16 @@ final class FeedSubscription {
     }
   }
 
-  /// Advances the resolved ts to `limit`, or to the oldest lock or the last check for breaks. All
-  /// rows must have been flushed.
-  void resolve(long limit, LockTable locks) {
+  /// Advances the resolved ts, at most to the last check for breaks. All rows must have been
+  /// flushed.
+  void resolve(ResolvedTsRound.MemoryLocks memoryLocks, LockTable locks) {
     if (state != State.INITIALIZED) {
       return;
     }
     if (oldestLock == 0) {
       oldestLock = locks.oldestIn(range);
     }
-    long next = Math.min(Math.min(limit, checkedTs), oldestLock);
+    long next = Math.min(memoryLocks.resolve(range, oldestLock), checkedTs);
     if (next > resolvedTs) {
       stream.onResolved(resolvedTs == 0 || Timestamps.isAfter(newestCommitTs, resolvedTs));
       resolvedTs = next;

@@ -18,6 +18,7 @@ import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.concurrency.MaxTsLimit;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.record.PairClassifier;
+import dev.cairn.mvcc.resolved.ResolvedTsRound;
 import dev.cairn.store.Store;
 import dev.cairn.store.flow.BufferQuota;
 import java.time.Duration;
@@ -71,7 +72,6 @@ public final class FeedWorker implements AutoCloseable {
     this.context =
         new FeedContext(
             dependencies.store,
-            dependencies.locks,
             new PairClassifier(dependencies.format),
             new BufferQuota(() -> dependencies.limits.memoryBytes() / 2),
             env.clock(),
@@ -268,9 +268,10 @@ public final class FeedWorker implements AutoCloseable {
 
   private record PdAnswer(long now, List<HistoryBreak> breaks) {}
 
+  /// @param now a new timestamp; 0 to send only rows
   private void startRounds(long now) {
-    dependencies.locks.updateMaxTs(now);
-    regions.values().forEach(feed -> feed.startRound(now));
+    var round = ResolvedTsRound.begin(dependencies.locks, now, LockTable.FILTER);
+    regions.values().forEach(feed -> feed.startRound(round));
   }
 
   private final class Results implements RegionFeed.Listener {

@@ -8,8 +8,9 @@ import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Reads;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.PairClassifier;
+import dev.cairn.mvcc.resolved.LockFilter;
+import dev.cairn.mvcc.resolved.ResolvedTsRound;
 import dev.cairn.store.flow.BufferQuota;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// The put and delete locks of one Region, as of the last write that its feed has processed.
 /// Reading them from the engine for each resolved ts would pass over every recently deleted lock.
 final class LockTable implements AutoCloseable {
+  static final LockFilter FILTER = LockFilter.CHANGES;
   private static final long ENTRY_BYTES = 128;
 
   private final NavigableMap<Key, Held> locks = new TreeMap<>();
@@ -56,7 +58,7 @@ final class LockTable implements AutoCloseable {
       return null;
     }
     var lock = Lock.decode(Key.of(cursor.key()), cursor.value());
-    return RowReader.isChange(lock) ? lock : null;
+    return FILTER.matches(lock) ? lock : null;
   }
 
   @Nullable Held get(Key key) {
@@ -92,17 +94,10 @@ final class LockTable implements AutoCloseable {
   /// The lowest start ts in the range, or `Long.MAX_VALUE`.
   long oldestIn(KeyRange range) {
     long oldest = Long.MAX_VALUE;
-    for (var lock : within(locks, range)) {
+    for (var lock : ResolvedTsRound.within(locks, range)) {
       oldest = Timestamps.isBefore(lock.startTs, oldest) ? lock.startTs : oldest;
     }
     return oldest;
-  }
-
-  static <V> Collection<V> within(NavigableMap<Key, V> map, KeyRange range) {
-    return (range.end().isEmpty()
-            ? map.tailMap(range.start())
-            : map.subMap(range.start(), range.end()))
-        .values();
   }
 
   @Override

@@ -1,18 +1,16 @@
 package dev.cairn.cdc;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.RecordException;
+import dev.cairn.mvcc.resolved.ResolvedTsRound;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import kvproto.cdcpb.Error;
@@ -22,13 +20,10 @@ import org.slf4j.LoggerFactory;
 
 /// Serves all subscriptions to one Region, for one term and one epoch version. Each round:
 ///
-/// 1. reads as the leader, after max_ts was raised to a new timestamp;
+/// 1. reads as the leader, after a [ResolvedTsRound] has begun;
 /// 2. notes the in-memory locks, and then takes the writes that were applied;
 /// 3. reads as the leader again, since a follower's old values could be stale;
-/// 4. sends the rows, and resolves up to that timestamp or the oldest lock.
-///
-/// A commit below the timestamp is thus among the writes, or still has one of the two kinds of
-/// lock.
+/// 4. sends the rows, and resolves with the stored locks that these writes leave.
 ///
 /// Thread: the worker's loop.
 final class RegionFeed implements WriteDecoder.Listener {
@@ -87,8 +82,7 @@ final class RegionFeed implements WriteDecoder.Listener {
     isObserving = true;
   }
 
-  /// @param now a timestamp that max_ts has reached; 0 to send only rows
-  void startRound(long now) {
+  void startRound(ResolvedTsRound round) {
     subscriptions.removeIf(FeedSubscription::hasEnded);
     long nanos = context.clock().monotonicNanos();
     if (subscriptions.isEmpty() || (isInRound && nanos - roundStartNanos > ROUND_NANOS_MAX)) {
@@ -96,7 +90,7 @@ final class RegionFeed implements WriteDecoder.Listener {
     } else if (!isInRound) {
       isInRound = true;
       roundStartNanos = nanos;
-      asLeader(() -> takeWrites(now));
+      asLeader(() -> takeWrites(round));
     }
   }
 
@@ -127,17 +121,17 @@ final class RegionFeed implements WriteDecoder.Listener {
     }
   }
 
-  private void takeWrites(long now) {
-    var memoryLocks = context.memoryLocks().scanLocks(view.region().range());
+  private void takeWrites(ResolvedTsRound round) {
+    var memoryLocks = round.readMemoryLocks(view.region().range());
     taken.addAll(applied.drain());
     switch (applied.state()) {
-      case OPEN -> asLeader(() -> finishRound(now, memoryLocks));
+      case OPEN -> asLeader(() -> finishRound(memoryLocks));
       case OVERFLOWED -> close(FeedErrors.congested(id()));
       case CLOSED -> close(FeedErrors.notFound(id()));
     }
   }
 
-  private void finishRound(long now, NavigableMap<Key, Lock> memoryLocks) {
+  private void finishRound(ResolvedTsRound.MemoryLocks memoryLocks) {
     try {
       processTaken();
       if (++rounds % LOCK_CHECK_ROUNDS == 0 && locks.hasVanishedLock(view.reads())) {
@@ -150,11 +144,7 @@ final class RegionFeed implements WriteDecoder.Listener {
     }
     for (var subscription : subscriptions) {
       subscription.flush(view);
-      long limit = now;
-      for (var lock : LockTable.within(memoryLocks, subscription.range())) {
-        limit = Timestamps.isBefore(lock.startTs(), limit) ? lock.startTs() : limit;
-      }
-      subscription.resolve(limit, locks);
+      subscription.resolve(memoryLocks, locks);
     }
     isInRound = false;
     listener.onResolved();

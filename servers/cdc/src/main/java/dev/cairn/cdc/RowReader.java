@@ -18,10 +18,6 @@ import org.jspecify.annotations.Nullable;
 record RowReader(Reads reads) {
   static final Row INITIALIZED = Row.newBuilder().setType(LogType.INITIALIZED).build();
 
-  static boolean isChange(Lock lock) {
-    return lock.kind() == Lock.Kind.PUT || lock.kind() == Lock.Kind.DELETE;
-  }
-
   /// @param longValue null if it has to be read
   Row prewrite(Key key, Lock lock, byte @Nullable [] longValue) {
     var row =

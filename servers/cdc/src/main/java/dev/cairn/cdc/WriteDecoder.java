@@ -84,7 +84,7 @@ record WriteDecoder(
 
   private void onLock(Key key, Lock lock, Map<Key, byte[]> longValues) {
     var held = LockTable.Held.of(lock);
-    if (!RowReader.isChange(lock)) {
+    if (!LockTable.FILTER.matches(lock)) {
       rollBack(key);
     } else if (!held.equals(locks.get(key))) {
       locks.put(key, held);

@@ -1,8 +1,5 @@
 package dev.cairn.backup.log;
 
-import dev.cairn.base.bytes.Key;
-import dev.cairn.base.tso.Timestamps;
-import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.ReadOutcome;
@@ -10,8 +7,9 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.read.ConcurrencyManager;
-import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.PairClassifier;
+import dev.cairn.mvcc.resolved.LockFilter;
+import dev.cairn.mvcc.resolved.ResolvedTsRound;
 import dev.cairn.store.Store;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,11 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
-/// Computes the resolved ts of Regions.
-///
-/// This is a transactional read at a new timestamp: update max_ts, confirm leadership, then check
-/// the in-memory locks and the engine's. Every transaction without a lock by then has either been
-/// applied, and so buffered, or will commit after that timestamp.
+/// Computes the checkpoints of Regions, by a [ResolvedTsRound]. Every commit up to a checkpoint has
+/// been applied, and so buffered.
 ///
 /// Thread-safe.
 final class CheckpointResolver {
@@ -65,25 +60,25 @@ final class CheckpointResolver {
   }
 
   private CompletableFuture<List<RegionCheckpoint>> resolveAll(List<Target> targets, long now) {
-    locks.updateMaxTs(now);
+    var round = ResolvedTsRound.begin(locks, now, LockFilter.PREWRITES);
     var checkpoints = new ArrayList<RegionCheckpoint>();
     var done = CompletableFuture.<List<RegionCheckpoint>>completedFuture(checkpoints);
     for (int from = 0; from < targets.size(); from += REGIONS_AT_ONCE) {
       var some = targets.subList(from, Math.min(targets.size(), from + REGIONS_AT_ONCE));
-      done = done.thenCompose(_ -> resolveInto(checkpoints, some, now));
+      done = done.thenCompose(_ -> resolveInto(checkpoints, some, round));
     }
     return done;
   }
 
   private CompletableFuture<List<RegionCheckpoint>> resolveInto(
-      List<RegionCheckpoint> checkpoints, List<Target> some, long now) {
+      List<RegionCheckpoint> checkpoints, List<Target> some, ResolvedTsRound round) {
     var reads = some.stream().map(this::readAsLeader).toList();
     return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
         .thenApplyAsync(
             _ -> {
               for (int i = 0; i < some.size(); i++) {
                 if (reads.get(i).resultNow() instanceof ReadOutcome.Granted(var view)) {
-                  long ts = oldestLockOr(now, view);
+                  long ts = resolvedTs(round, view);
                   if (ts != 0
                       && view.confirm() == null
                       && some.get(i).isComplete().test(view.region())) {
@@ -104,30 +99,13 @@ final class CheckpointResolver {
     return outcome;
   }
 
-  /// Returns 0 if the locks cannot be read.
-  private long oldestLockOr(long now, RegionView view) {
+  /// Returns 0 if a data file is corrupt. A corrupt lock record fails the flush.
+  private long resolvedTs(ResolvedTsRound round, RegionView view) {
     var range = view.region().range();
-    long ts = now;
-    for (var lock : locks.scanLocks(range).values()) {
-      ts = limit(ts, lock);
-    }
-    try (var cursor = view.reads().cursor(ColumnFamily.LOCK, range)) {
-      for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
-        if (classifier.hasTxnShape(ColumnFamily.LOCK, cursor.key())) {
-          for (var holder : Lock.decode(Key.of(cursor.key()), cursor.value()).holders()) {
-            ts = limit(ts, holder);
-          }
-        }
-      }
+    try {
+      return round.readMemoryLocks(range).resolve(range, view.reads(), classifier);
     } catch (CorruptDataException _) {
       return 0;
     }
-    return ts;
-  }
-
-  /// A transaction commits after its start ts. A pessimistic lock does not count, since the commit
-  /// ts is chosen after prewrite has replaced it.
-  private static long limit(long ts, Lock lock) {
-    return lock.isPessimistic() || Timestamps.isAfter(lock.startTs(), ts) ? ts : lock.startTs();
   }
 }

@@ -30,12 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Advances the resolved ts of each Region that this store leads: the greatest ts at or below which
-/// nothing more will commit. The store's resolved ts is their minimum.
-///
-/// It is the lower of a new PD timestamp and the smallest start ts of any lock. The order is that
-/// of a read (see [dev.cairn.mvcc.read]): update max_ts to the new timestamp, check the in-memory
-/// locks, then scan the engine's. Locks written afterwards commit later.
+/// Advances the resolved ts of each Region that this store leads, by a [ResolvedTsRound]. The
+/// store's resolved ts is their minimum.
 ///
 /// Each round scans all locks of the store in one pass; usually only keys being written have one.
 /// Locks in Regions led elsewhere do not count, but are reported to
@@ -128,14 +124,14 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
     var leaderViews = dependencies.leaderViews().get();
     dependencies.pessimisticLocks().retainRegions(leaderViews);
     if (leaderViews.isEmpty()) {
-      report(min(pdTs, dependencies.replicaSafeTs().getAsLong()));
+      report(ResolvedTsRound.min(pdTs, dependencies.replicaSafeTs().getAsLong()));
       return INTERVAL;
     }
     try {
       dependencies.concurrencyManager().syncMaxTs(pdTs);
       var byRegion = computeResolvedTs(leaderViews, pdTs);
       dependencies.regionListener().accept(byRegion);
-      report(byRegion.values().stream().reduce(pdTs, ResolvedTsAdvancer::min));
+      report(byRegion.values().stream().reduce(pdTs, ResolvedTsRound::min));
       var interval = interval(leaderViews);
       corruptionLogged = false;
       return interval;
@@ -175,18 +171,24 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
   }
 
   private Map<RegionView, Long> computeResolvedTs(List<RegionView> leaderViews, long pdTs) {
-    var minTs = new HashMap<RegionView, Long>();
+    var round =
+        ResolvedTsRound.begin(dependencies.concurrencyManager(), pdTs, LockFilter.PREWRITES);
+    var memoryLocks = round.readMemoryLocks(KeyRange.ALL);
+    var byRegion = oldestStoredLocks(leaderViews, round);
+    byRegion.replaceAll((view, oldest) -> memoryLocks.resolve(view.region().range(), oldest));
+    return byRegion;
+  }
+
+  /// A flashback in progress counts as a lock, since it commits after its start ts.
+  private Map<RegionView, Long> oldestStoredLocks(
+      List<RegionView> leaderViews, ResolvedTsRound round) {
+    var oldest = new HashMap<RegionView, Long>();
     var byStart = new TreeMap<Key, RegionView>();
     leaderViews.forEach(view -> {
-      // A flashback in progress commits after its start ts.
       long flashback = view.region().flashback();
-      minTs.put(view, flashback == 0 ? pdTs : min(pdTs, flashback));
+      oldest.put(view, flashback == 0 ? Timestamps.MAX : flashback);
       byStart.put(view.region().range().start(), view);
     });
-    dependencies
-        .concurrencyManager()
-        .scanLocks(KeyRange.ALL)
-        .forEach((key, lock) -> trackLock(lock, findRegion(byStart, key), minTs));
     var scan = dependencies.concurrencyManager().lockedKeyFilter().beginScan();
     try (var cursor = leaderViews.getFirst().reads().cursor(ColumnFamily.LOCK, KeyRange.ALL)) {
       for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
@@ -194,12 +196,13 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
         scan.onLock(key);
         var owner = findRegion(byStart, key);
         if (owner != null && MemComparable.isEncoded(key.bytes())) {
-          trackLock(Lock.decode(key, cursor.value()), owner, minTs);
+          var lock = Lock.decode(key, cursor.value());
+          oldest.computeIfPresent(owner, (_, timestamp) -> round.limit(timestamp, lock));
         }
       }
     }
     scan.finish();
-    return minTs;
+    return oldest;
   }
 
   private static @Nullable RegionView findRegion(NavigableMap<Key, RegionView> byStart, Key key) {
@@ -207,21 +210,6 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
     return region != null && region.getValue().region().range().contains(key)
         ? region.getValue()
         : null;
-  }
-
-  /// Pessimistic locks do not hold back the resolved ts: the commit ts is chosen after prewrite
-  /// replaces them.
-  private static void trackLock(
-      Lock lock, @Nullable RegionView owner, Map<RegionView, Long> minTs) {
-    for (var holder : lock.holders()) {
-      if (owner != null && !holder.isPessimistic()) {
-        minTs.merge(owner, holder.startTs(), ResolvedTsAdvancer::min);
-      }
-    }
-  }
-
-  private static long min(long one, long other) {
-    return Timestamps.isAfter(one, other) ? other : one;
   }
 
   @Override

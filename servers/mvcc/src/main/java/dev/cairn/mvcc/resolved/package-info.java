@@ -1,4 +1,6 @@
-/// Resolved ts tracking: [dev.cairn.mvcc.resolved.ResolvedTsAdvancer].
+/// The resolved ts. [dev.cairn.mvcc.resolved.ResolvedTsRound] is the rule that stale reads, log
+/// backup and change feeds share. [dev.cairn.mvcc.resolved.ResolvedTsAdvancer] applies it to all
+/// Regions that a store leads.
 @NullMarked
 package dev.cairn.mvcc.resolved;
 
