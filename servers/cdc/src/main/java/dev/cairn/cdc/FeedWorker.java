@@ -13,6 +13,7 @@ import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.ReadOutcome;
+import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.concurrency.MaxTsLimit;
@@ -21,6 +22,7 @@ import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.mvcc.resolved.ResolvedTsRound;
 import dev.cairn.store.Store;
 import dev.cairn.store.flow.BufferQuota;
+import dev.cairn.store.message.RegionObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,7 @@ public final class FeedWorker implements AutoCloseable {
   private final ScanScheduler scans;
   private final Map<Long, RegionFeed> regions = new TreeMap<>();
   private final RegionFeed.Listener listener = new Results();
+  private final RegionObserver observer = (_, region) -> onChanged(region);
   private volatile FeedStats stats = FeedStats.NONE;
   private boolean isTicking;
   private boolean awaitsTimestamp;
@@ -78,6 +81,7 @@ public final class FeedWorker implements AutoCloseable {
             loop);
     this.streams = new FeedStreams(dependencies.limits, env.clock());
     this.scans = new ScanScheduler(context, env.loops().open("cdc-scan", dependencies.onFatal));
+    dependencies.store.addObserver(observer, loop);
   }
 
   /// Opens a stream, which must be passed to [#onClosed] in the end.
@@ -220,6 +224,14 @@ public final class FeedWorker implements AutoCloseable {
     scans.add(subscription, feed);
   }
 
+  /// The event may be older than the feed, so a read decides whether the feed ends.
+  private void onChanged(Region region) {
+    var feed = regions.get(region.id());
+    if (feed != null && !feed.isClosed()) {
+      feed.confirmLeadership();
+    }
+  }
+
   private void tick() {
     regions.values().removeIf(RegionFeed::isClosed);
     streams.tick();
@@ -295,6 +307,7 @@ public final class FeedWorker implements AutoCloseable {
 
   @Override
   public void close() {
+    dependencies.store.removeObserver(observer);
     loop.close();
     scans.close();
     regions.forEach((id, feed) -> feed.close(FeedErrors.notFound(id)));

@@ -94,6 +94,11 @@ final class RegionFeed implements WriteDecoder.Listener {
     }
   }
 
+  /// Closes the feed unless this store still leads the Region in the same term and epoch version.
+  void confirmLeadership() {
+    asLeader(() -> {});
+  }
+
   private void asLeader(Runnable next) {
     context.readAsLeader(
         id(),

@@ -3,6 +3,7 @@ package dev.cairn.store;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.Engine;
@@ -39,6 +40,7 @@ import dev.cairn.store.maintenance.EngineMaintenance;
 import dev.cairn.store.message.ApplyObserver;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
+import dev.cairn.store.message.RegionObserver;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.message.TransferMessage;
 import dev.cairn.store.pd.LocalRecoveryPlan;
@@ -353,6 +355,16 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     if (failure.get() != null || !multiRaft.send(region, new PeerMessage.Observe(observer))) {
       observer.onRejected();
     }
+  }
+
+  /// Tells `observer`, on `loop`, of each Region that is led here and then of every change.
+  public void addObserver(RegionObserver observer, Loop loop) {
+    regions.addObserver(observer, loop);
+  }
+
+  /// Events that are already queued still arrive.
+  public void removeObserver(RegionObserver observer) {
+    regions.removeObserver(observer);
   }
 
   /// The GC safe points, below which transactional requests are refused.

@@ -106,8 +106,7 @@ final class LogSession implements Subscriptions.Scanner {
     this.stamps = new StampClock(threads.loop(), deps.pd());
     this.quota = new BufferQuota(() -> deps.limits().get().memoryBytes());
     var context =
-        new Subscription.Context(
-            new ChangeDecoder(deps.format()), stamps, quota, LogSession::onDropped);
+        new Subscription.Context(new ChangeDecoder(deps.format()), stamps, quota, this::onDropped);
     this.subscriptions = new Subscriptions(deps.store(), context, this);
     this.resolver =
         new CheckpointResolver(deps.store(), deps.locks(), deps.format(), threads.flush());
@@ -122,6 +121,7 @@ final class LogSession implements Subscriptions.Scanner {
   }
 
   void start() {
+    deps.store().addObserver(subscriptions, threads.loop());
     var _ =
         stamps
             .tick()
@@ -168,10 +168,10 @@ final class LogSession implements Subscriptions.Scanner {
 
   /// What keeps the checkpoint from advancing although nothing has failed, or empty.
   String blocker() {
-    for (var view : deps.store().leaderRegions()) {
-      if (view.region().flashback() != 0) {
+    for (var region : subscriptions.ledRegions()) {
+      if (region.flashback() != 0) {
         return "region %d is in a flashback that was prepared at TSO %s and is not finished"
-            .formatted(view.region().id(), Long.toUnsignedString(view.region().flashback()));
+            .formatted(region.id(), Long.toUnsignedString(region.flashback()));
       }
     }
     var timeout = deps.limits().get().forceFlushTimeout();
@@ -237,7 +237,7 @@ final class LogSession implements Subscriptions.Scanner {
     if (state == State.STARTING || state == State.CLOSED) {
       return;
     }
-    unreadyRegions = subscriptions.refresh();
+    unreadyRegions = subscriptions.refreshIfNeeded();
     if (now() - retryNanos >= 0) {
       subscriptions.subscribe();
     }
@@ -391,7 +391,9 @@ final class LogSession implements Subscriptions.Scanner {
     flushIfDue();
   }
 
-  private static void onDropped(String reason) {
+  /// Thread: an apply worker.
+  private void onDropped(String reason) {
+    threads.loop().execute(subscriptions::onDropped);
     log.atWarn()
         .addKeyValue("reason", reason)
         .log("log backup cannot buffer a change; the region will be scanned again");
@@ -434,6 +436,7 @@ final class LogSession implements Subscriptions.Scanner {
   /// Drops the buffers and fails all force flushes with `reason`.
   void close(String reason) {
     state = State.CLOSED;
+    deps.store().removeObserver(subscriptions);
     subscriptions.close();
     waiters.failAll(reason);
     stats.bufferedBytes.set(0);

@@ -2,8 +2,10 @@ package dev.cairn.backup.log;
 
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.Store;
+import dev.cairn.store.message.RegionObserver;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,13 +27,14 @@ import org.jspecify.annotations.Nullable;
 /// every commit up to it, which makes it a checkpoint once the scan is flushed.
 ///
 /// Thread: the worker's loop.
-final class Subscriptions {
+final class Subscriptions implements RegionObserver {
   /// Each of these holds an engine snapshot.
   private static final int SCANS_MAX = 4;
 
   private final Store store;
   private final Subscription.Context context;
   private final Scanner scanner;
+  private final Map<Long, Region> led = new TreeMap<>();
   private final Map<Long, Subscription> scanning = new TreeMap<>();
   private final Map<Long, Subscription> ready = new TreeMap<>();
   private final Set<Long> unready = new TreeSet<>();
@@ -39,6 +42,7 @@ final class Subscriptions {
   private final List<Subscription.Change> changes = new ArrayList<>();
   private final List<FinishedScan> scans = new ArrayList<>();
   private final Set<Long> overflowed = new TreeSet<>();
+  private boolean hasChanged;
 
   /// @param checkpoint what the scan reaches without its subscription's changes, if known
   private record FinishedScan(InitialScan.Result result, @Nullable RegionCheckpoint checkpoint) {}
@@ -64,11 +68,36 @@ final class Subscriptions {
     this.scanner = scanner;
   }
 
+  /// Only records the change. The next refresh acts on it, so that a quick series of splits or
+  /// elections costs one initial scan.
+  @Override
+  public void onEvent(Event event, Region region) {
+    switch (event) {
+      case LEADER_GAINED -> led.put(region.id(), region);
+      case REGION_CHANGED -> led.replace(region.id(), region);
+      case LEADER_LOST, PEER_DESTROYED -> led.remove(region.id());
+    }
+    hasChanged = true;
+  }
+
+  /// Called when a subscription could not buffer a change.
+  void onDropped() {
+    hasChanged = true;
+  }
+
+  Collection<Region> ledRegions() {
+    return led.values();
+  }
+
+  /// Like [#refresh], but free while every Region is ready and nothing has changed.
+  int refreshIfNeeded() {
+    return hasChanged || !unready.isEmpty() ? refresh() : 0;
+  }
+
   /// Ends the subscriptions that are incomplete or whose Region is led elsewhere. Returns how many
   /// Regions that this store leads have none that is ready.
   int refresh() {
-    var led = new TreeMap<Long, Region>();
-    store.leaderRegions().forEach(view -> led.put(view.region().id(), view.region()));
+    hasChanged = false;
     ready.forEach((region, subscription) -> {
       if (!subscription.isActive()) {
         unready.add(region);

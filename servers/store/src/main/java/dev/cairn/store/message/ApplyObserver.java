@@ -8,9 +8,9 @@ import java.util.List;
 
 /// Receives a snapshot of a Region and then every write that this store's peer applies to it.
 ///
-/// The stream ends without notice when the Region splits or merges, or when the peer installs a
-/// snapshot or is destroyed. It is complete as long as the starting view still confirms and the
-/// Region still has that view's epoch version.
+/// The stream ends when the Region splits or merges, or when the peer installs a snapshot or is
+/// destroyed. A [RegionObserver] is told of that afterwards. The stream is complete as long as the
+/// starting view still confirms and the Region still has that view's epoch version.
 ///
 /// Thread: the peer's apply worker, which must not be blocked; during an ingest, the thread that it
 /// waits for.

@@ -140,6 +140,10 @@ public final class ReadDelegate implements RegionView {
     data.bucketsVersion = version;
   }
 
+  boolean hasSameRegionAndData(ReadDelegate other) {
+    return region.equals(other.region) && data.equals(other.data);
+  }
+
   /// Makes [#confirm] fail from now on.
   public void invalidate() {
     data.invalidate();

@@ -2,10 +2,14 @@ package dev.cairn.store.peer;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.Loop;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.store.message.RegionObserver;
+import dev.cairn.store.message.RegionObserver.Event;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +33,19 @@ public final class RegionMap {
   private final Set<Long> stalled = ConcurrentHashMap.newKeySet();
   private final List<Consumer<ReadDelegate>> publishListeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> releaseListeners = new CopyOnWriteArrayList<>();
+  private final Map<RegionObserver, Loop> observers = new LinkedHashMap<>();
+
+  /// Starts with [Event#LEADER_GAINED] for each Region that is led here.
+  public synchronized void addObserver(RegionObserver observer, Loop loop) {
+    observers.put(observer, loop);
+    for (var leader : leaders()) {
+      loop.execute(() -> observer.onEvent(Event.LEADER_GAINED, leader.region()));
+    }
+  }
+
+  public synchronized void removeObserver(RegionObserver observer) {
+    observers.remove(observer);
+  }
 
   /// Calls `listener` after each [#put], outside the lock.
   public void onPublish(Consumer<ReadDelegate> listener) {
@@ -51,16 +68,49 @@ public final class RegionMap {
   }
 
   private synchronized void link(ReadDelegate delegate) {
-    unlink(delegates.put(delegate.region().id(), delegate));
+    var old = delegates.put(delegate.region().id(), delegate);
+    unlink(old);
     if (delegate.role().initialized()) {
       byStart.put(delegate.region().range().start(), delegate.region());
       claims.remove(delegate.region().id());
     }
+    announceChange(old, delegate);
+  }
+
+  private void announceChange(@Nullable ReadDelegate old, ReadDelegate current) {
+    long termBefore = leaderTerm(old);
+    long term = leaderTerm(current);
+    if (termBefore != 0 && termBefore != term) {
+      announce(Event.LEADER_LOST, current.region());
+    }
+    if (current.role().initialized() && (old == null || !current.hasSameRegionAndData(old))) {
+      announce(Event.REGION_CHANGED, current.region());
+    }
+    if (term != 0 && term != termBefore) {
+      announce(Event.LEADER_GAINED, current.region());
+    }
+  }
+
+  /// The term in which the peer leads, or 0.
+  private static long leaderTerm(@Nullable ReadDelegate delegate) {
+    return delegate != null && delegate.role().isLeader() ? delegate.term() : 0;
+  }
+
+  /// Called under the lock, which orders the events.
+  private void announce(Event event, Region region) {
+    observers.forEach((observer, loop) -> loop.execute(() -> observer.onEvent(event, region)));
   }
 
   public synchronized void remove(long region) {
-    unlink(delegates.remove(region));
+    var old = delegates.remove(region);
+    unlink(old);
     stalled.remove(region);
+    if (old != null) {
+      if (old.role().isLeader()) {
+        announce(Event.LEADER_LOST, old.region());
+      }
+      announce(Event.PEER_DESTROYED, old.region());
+    }
   }
 
   /// Records, until [#remove], that the Region's peer is [PeerLifecycle.Stalled].
