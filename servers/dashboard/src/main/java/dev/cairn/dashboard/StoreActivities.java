@@ -2,7 +2,6 @@ package dev.cairn.dashboard;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.dashboard.history.StoreSeries;
-import dev.cairn.net.placement.ActivityField;
 import dev.cairn.net.placement.RequestTotals;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +23,11 @@ final class StoreActivities {
   }
 
   void onStoreHeartbeat(StoreStats stats) {
-    var activity = ActivityField.read(stats);
-    if (activity == null) {
+    if (!stats.hasCairnActivity()) {
       stores.remove(stats.getStoreId());
       return;
     }
+    var activity = stats.getCairnActivity();
     long now = clock.wallMillis();
     var before = stores.get(stats.getStoreId());
     var series = before == null ? new StoreSeries() : before.series;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.cairn.dashboard.history.StoreSeries.Measure;
-import dev.cairn.net.placement.ActivityField;
 import dev.cairn.net.placement.RequestTotals;
 import java.time.Duration;
 import java.util.Collections;
@@ -23,16 +22,9 @@ final class ActivityViewsTest {
 
   private void report(long store, long uptimeSeconds, StoreActivity.Builder activity) {
     var none = Collections.nCopies(RequestTotals.BUCKETS, 0L);
-    cluster
-        .views
-        .activities()
-        .onStoreHeartbeat(
-            StoreStats.newBuilder()
-                .setStoreId(store)
-                .mergeUnknownFields(
-                    new RequestTotals(uptimeSeconds * 1000, 0, 0, none, none).toFields())
-                .mergeUnknownFields(ActivityField.of(activity.build()))
-                .build());
+    var stats = StoreStats.newBuilder().setStoreId(store).setCairnActivity(activity);
+    new RequestTotals(uptimeSeconds * 1000, 0, 0, none, none).addTo(stats);
+    cluster.views.activities().onStoreHeartbeat(stats.build());
   }
 
   @Test

@@ -9,13 +9,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.base.format.FormatLevel;
-import dev.cairn.base.format.MemberFormat;
 import dev.cairn.base.testing.OffsetClock;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.placement.FormatFields;
-import dev.cairn.net.placement.StoreSettingFields;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
@@ -102,8 +98,7 @@ final class GcRpcTest {
     var store = Store.newBuilder().setId(1).setAddress(pd.clientAddress()).setVersion("8.5.0");
     calls.bootstrap(
         BootstrapRequest.newBuilder().setHeader(header).setStore(store).setRegion(REGION).build());
-    store.setUnknownFields(
-        FormatFields.of(new MemberFormat(FormatLevel.LEVEL_2, FormatLevel.LEVEL_2)));
+    store.setCairnSupportedLevel(2).setCairnMarkedLevel(2);
     calls.putStore(PutStoreRequest.newBuilder().setHeader(header).setStore(store).build());
     http(
         "POST",
@@ -116,7 +111,8 @@ final class GcRpcTest {
     var stats =
         StoreStats.newBuilder()
             .setStoreId(1)
-            .setUnknownFields(StoreSettingFields.of(RawFormat.V1TTL.code(), 1 << 20));
+            .setCairnRawFormat(RawFormat.V1TTL.code())
+            .setCairnMessageLimit(1 << 20);
     calls.storeHeartbeat(
         StoreHeartbeatRequest.newBuilder().setHeader(header).setStats(stats).build());
     var stream = PDGrpc.newStub(channel).regionHeartbeat(new Discarded<>());

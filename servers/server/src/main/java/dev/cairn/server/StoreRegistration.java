@@ -5,7 +5,6 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.StoreLookup;
-import dev.cairn.net.placement.StoreSettingFields;
 import dev.cairn.server.config.StoreServerConfig;
 import java.io.IOException;
 import java.util.TreeMap;
@@ -29,9 +28,8 @@ final class StoreRegistration {
                 advertisedAddress(server.advertiseStatusAddr(), status, "--advertise-status-addr"))
             .setVersion(StoreServer.REPORTED_VERSION)
             .setDeployPath(config.storage().dataDir().toString())
-            .setUnknownFields(
-                StoreSettingFields.of(
-                    config.storage().rawFormat().code(), context.memory().messageMax()));
+            .setCairnRawFormat(config.storage().rawFormat().code())
+            .setCairnMessageLimit(context.memory().messageMax());
     if (!HostPort.parse(store.getAddress(), "--advertise-addr").isValidTarget()) {
       log.atWarn()
           .addKeyValue("address", store.getAddress())

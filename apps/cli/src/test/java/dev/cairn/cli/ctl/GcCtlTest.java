@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.base.format.FormatLevel;
-import dev.cairn.base.format.MemberFormat;
 import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.placement.FormatFields;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
 import io.grpc.ManagedChannel;
@@ -98,8 +95,7 @@ final class GcCtlTest {
             .addPeers(Peer.newBuilder().setId(3).setStoreId(1));
     pd.bootstrap(
         BootstrapRequest.newBuilder().setHeader(header).setStore(store).setRegion(region).build());
-    store.setUnknownFields(
-        FormatFields.of(new MemberFormat(FormatLevel.LEVEL_2, FormatLevel.LEVEL_2)));
+    store.setCairnSupportedLevel(2).setCairnMarkedLevel(2);
     pd.putStore(PutStoreRequest.newBuilder().setHeader(header).setStore(store).build());
     try (var http = JsonHttpClient.local(Duration.ofMinutes(1))) {
       var uri = URI.create("http://" + address + "/pd/api/v2/keyspaces");

@@ -59,8 +59,8 @@ final class FakeStore implements RegionHeartbeats.Listener, AutoCloseable {
             .setCapacity(CAPACITY)
             .setAvailable(CAPACITY / 2)
             .setUsedSize(CAPACITY / 2)
-            .setRegionCount(3 * topology.regions() / topology.stores())
-            .mergeUnknownFields(requestTotals().toFields());
+            .setRegionCount(3 * topology.regions() / topology.stores());
+    requestTotals().addTo(stats);
     ledRegions().limit(BUSIEST_REGIONS).mapToObj(topology::peerStat).forEach(stats::addPeerStats);
     var _ = cluster.pd().storeHeartbeat(stats.build());
   }

@@ -103,7 +103,7 @@ public final class LogBackupService extends LogBackupGrpc.LogBackupImplBase {
     attached
         .checkpoints()
         .forEach(checkpoint -> byRegion.put(checkpoint.region().id(), checkpoint));
-    var result = GetLastFlushTSOfRegionResponse.newBuilder().setUnknownFields(token.digestFields());
+    var result = GetLastFlushTSOfRegionResponse.newBuilder().setCairnTokenDigest(token.digest());
     for (var wanted : new LinkedHashSet<>(request.getRegionsList())) {
       var entry = result.addCheckpointsBuilder().setRegion(wanted);
       var known = byRegion.get(wanted.getId());

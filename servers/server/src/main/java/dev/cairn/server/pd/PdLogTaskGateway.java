@@ -37,7 +37,7 @@ public final class PdLogTaskGateway implements LogTaskGateway {
   @Override
   public CompletableFuture<Optional<LogTask>> heartbeat(LogReport report) {
     return pd.logTask()
-        .heartbeat(encode(report).toBuilder().setUnknownFields(token.tokenFields()).build())
+        .heartbeat(token.addTo(encode(report)))
         .thenApply(task -> task.map(PdLogTaskGateway::decode));
   }
 

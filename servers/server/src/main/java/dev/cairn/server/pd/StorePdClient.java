@@ -1,7 +1,5 @@
 package dev.cairn.server.pd;
 
-import com.google.protobuf.Message;
-import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
@@ -11,7 +9,6 @@ import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.net.placement.ActivityField;
 import dev.cairn.net.placement.BucketReports;
 import dev.cairn.net.placement.FeedTotals;
 import dev.cairn.net.placement.FormatFields;
@@ -19,7 +16,6 @@ import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRefusedException;
 import dev.cairn.net.placement.RegionHeartbeats;
 import dev.cairn.net.placement.RequestTotals;
-import dev.cairn.net.placement.StoreSettingFields;
 import dev.cairn.store.command.ChangePeers;
 import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.pd.PeerReport;
@@ -83,8 +79,8 @@ public final class StorePdClient implements PdGateway {
   private volatile long entryBytesMax = Long.MAX_VALUE;
   private @Nullable BucketReports bucketReports;
 
-  /// Acts for the store described by `self`, whose id is filled in later and whose unknown fields
-  /// are its [StoreSettingFields]. `heartbeatStatus` is notified of each accepted heartbeat.
+  /// Acts for the store described by `self`, whose id is filled in later. `heartbeatStatus` is
+  /// notified of each accepted heartbeat.
   public StorePdClient(
       PdClient pd,
       Store self,
@@ -118,6 +114,7 @@ public final class StorePdClient implements PdGateway {
 
   private void heartbeat(StoreReport report, kvproto.pdpb.@Nullable StoreReport peers) {
     var load = machineLoad();
+    var levels = format.report();
     var stats =
         StoreStats.newBuilder()
             .addCpuUsages(pair("machine", load.cpuPercent()))
@@ -137,22 +134,28 @@ public final class StorePdClient implements PdGateway {
             .setSlowScore(report.slowScore())
             .addAllDamagedRegionsId(report.damagedRegions())
             .addAllPeerStats(report.flow().busiest().stream().map(StorePdClient::toProto).toList())
-            .setUnknownFields(FormatFields.of(format.report()))
-            .mergeUnknownFields(self.getUnknownFields())
-            .mergeUnknownFields(requestTotals(report.flow()))
-            .mergeUnknownFields(feeds.get().toFields())
-            .mergeUnknownFields(ActivityField.of(activity.get()))
-            .build();
+            .setCairnSupportedLevel(levels.supported().number())
+            .setCairnMarkedLevel(levels.marked().number())
+            .setCairnMessageLimit(self.getCairnMessageLimit())
+            .setCairnActivity(activity.get());
+    if (self.hasCairnRawFormat()) {
+      stats.setCairnRawFormat(self.getCairnRawFormat());
+    }
+    addRequestTotals(stats, report.flow());
+    feeds.get().addTo(stats);
     var _ =
-        pd.storeHeartbeat(stats, peers)
+        pd.storeHeartbeat(stats.build(), peers)
             .whenComplete((response, failure) -> {
               var listener = commandListener;
               if (onHeartbeatResult(failure) && listener != null) {
                 listener.onStoreRemoved();
               }
               if (response != null) {
-                format.onHeartbeat(FormatFields.cluster(response), FormatFields.target(response));
-                updateEntryLimit(response);
+                long required = response.getCairnRequiredLevel();
+                format.onHeartbeat(
+                    FormatFields.cluster(required, response.getCairnActiveLevel()),
+                    FormatFields.target(response.getCairnTargetLevel(), required));
+                updateEntryLimit(response.hasCairnMessageLimit(), response.getCairnMessageLimit());
               }
               if (response != null && response.hasRecoveryPlan() && listener != null) {
                 listener.onRecoveryPlan(UnsafeRecoveryCodec.fromProto(response.getRecoveryPlan()));
@@ -160,9 +163,8 @@ public final class StorePdClient implements PdGateway {
             });
   }
 
-  private void updateEntryLimit(Message response) {
-    var lowest = StoreSettingFields.messageLimit(response);
-    entryBytesMax = lowest.isPresent() ? lowest.getAsLong() - BATCH_OVERHEAD_BYTES : Long.MAX_VALUE;
+  private void updateEntryLimit(boolean hasLimit, long messageLimit) {
+    entryBytesMax = hasLimit ? messageLimit - BATCH_OVERHEAD_BYTES : Long.MAX_VALUE;
   }
 
   @Override
@@ -175,21 +177,21 @@ public final class StorePdClient implements PdGateway {
     return entryBytesMax;
   }
 
-  private UnknownFieldSet requestTotals(StoreFlow flow) {
+  private void addRequestTotals(StoreStats.Builder stats, StoreFlow flow) {
     RequestCounts counts;
     try {
       counts = requests.get();
     } catch (IllegalStateException busy) {
       // The histogram gave up waiting for a stalled thread. The next totals include these.
-      return UnknownFieldSet.getDefaultInstance();
+      return;
     }
-    return new RequestTotals(
+    new RequestTotals(
             TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - startedNanos),
             flow.totalReadBytes(),
             flow.totalWrittenBytes(),
             counts.reads(),
             counts.writes())
-        .toFields();
+        .addTo(stats);
   }
 
   private static PeerStat toProto(StoreFlow.RegionFlow flow) {
@@ -439,10 +441,17 @@ public final class StorePdClient implements PdGateway {
 
   @Override
   public void putStore(long store) {
+    var levels = format.report();
     var described =
-        self.toBuilder().setId(store).mergeUnknownFields(FormatFields.of(format.report()));
+        self.toBuilder()
+            .setId(store)
+            .setCairnSupportedLevel(levels.supported().number())
+            .setCairnMarkedLevel(levels.marked().number());
     var response = registration.putStore(described.build());
-    format.onRegistered(FormatFields.cluster(response), FormatFields.target(response));
-    updateEntryLimit(response);
+    long required = response.getCairnRequiredLevel();
+    format.onRegistered(
+        FormatFields.cluster(required, response.getCairnActiveLevel()),
+        FormatFields.target(response.getCairnTargetLevel(), required));
+    updateEntryLimit(response.hasCairnMessageLimit(), response.getCairnMessageLimit());
   }
 }

@@ -1,7 +1,5 @@
 package dev.cairn.server.txn;
 
-import com.google.protobuf.Message;
-import com.google.protobuf.UnknownFieldSet;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.mvcc.TxnScheduler;
@@ -21,25 +19,14 @@ import kvproto.kvrpcpb.LockInfo;
 /// Clients expect these calls to end an expired transaction, and retry at once if it is still
 /// there. So the responses are also made to slow them down.
 ///
-/// A query may be forwarded to another store, so it is marked in the request itself, by varint
-/// fields that kvproto does not declare. A store that does not know them writes nothing either.
-///
-/// ```
-/// CheckTxnStatusRequest       50001 the caller's current_ts
-///                             50002 its rollback_if_not_exist   50003 its force_sync_commit
-/// CheckSecondaryLocksRequest  50001 the Region id; the context has 0, which such a store refuses
-/// ```
+/// A query may be forwarded to another store, so it is marked in the request itself, by the
+/// `cairn_query_*` fields. A store that does not know them writes nothing either.
 public final class StatusQueries {
   /// Delays a response after which clients retry at once, because they expect the lock to be gone.
   public static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   /// The remaining TTL that is reported for a lock which the caller cannot remove.
   private static final long REPORTED_TTL_MILLIS = 60_000;
-
-  private static final int CURRENT_TS = 50_001;
-  private static final int ROLLBACK_IF_NOT_EXIST = 50_002;
-  private static final int FORCE_SYNC_COMMIT = 50_003;
-  private static final int REGION_ID = 50_001;
 
   private StatusQueries() {}
 
@@ -51,41 +38,30 @@ public final class StatusQueries {
         .setPrimaryKey(check.getPrimaryKey())
         .setLockTs(check.getLockTs())
         .setCallerStartTs(Timestamps.isConcrete(callerTs) ? 0 : callerTs)
-        .setUnknownFields(
-            UnknownFieldSet.newBuilder()
-                .addField(CURRENT_TS, field(check.getCurrentTs()))
-                .addField(ROLLBACK_IF_NOT_EXIST, field(check.getRollbackIfNotExist() ? 1 : 0))
-                .addField(FORCE_SYNC_COMMIT, field(check.getForceSyncCommit() ? 1 : 0))
-                .build())
+        .setCairnQueryCurrentTs(check.getCurrentTs())
+        .setCairnQueryRollbackIfNotExist(check.getRollbackIfNotExist())
+        .setCairnQueryForceSyncCommit(check.getForceSyncCommit())
         .build();
   }
 
   /// The query reports all locks or the recorded outcome, and otherwise a retryable error.
   public static CheckSecondaryLocksRequest of(CheckSecondaryLocksRequest check) {
-    var region = field(check.getContext().getRegionId());
-    return check.toBuilder()
+    return CheckSecondaryLocksRequest.newBuilder()
         .setContext(check.getContext().toBuilder().clearRegionId())
-        .setUnknownFields(UnknownFieldSet.newBuilder().addField(REGION_ID, region).build())
+        .addAllKeys(check.getKeysList())
+        .setStartVersion(check.getStartVersion())
+        .setCairnQueryRegionId(check.getContext().getRegionId())
         .build();
   }
 
-  private static UnknownFieldSet.Field field(long value) {
-    return UnknownFieldSet.Field.newBuilder().addVarint(value).build();
-  }
-
-  private static long value(Message request, int field) {
-    var values = request.getUnknownFields().getField(field).getVarintList();
-    return values.isEmpty() ? 0 : values.getLast();
-  }
-
   static boolean isQuery(CheckSecondaryLocksRequest request) {
-    return request.getUnknownFields().hasField(REGION_ID);
+    return request.hasCairnQueryRegionId();
   }
 
   /// The context of a request that may be a query.
   static Context context(CheckSecondaryLocksRequest request) {
     return isQuery(request)
-        ? request.getContext().toBuilder().setRegionId(value(request, REGION_ID)).build()
+        ? request.getContext().toBuilder().setRegionId(request.getCairnQueryRegionId()).build()
         : request.getContext();
   }
 
@@ -107,7 +83,7 @@ public final class StatusQueries {
         CheckTxnStatusRequest request, ResponseCallback<CheckTxnStatusResponse> callback) {
       delegate.handle(
           request,
-          request.getUnknownFields().hasField(CURRENT_TS)
+          request.hasCairnQueryCurrentTs()
               ? response -> callback.send(asRunning(request, response))
               : callback);
     }
@@ -116,10 +92,10 @@ public final class StatusQueries {
     private static CheckTxnStatusResponse asRunning(
         CheckTxnStatusRequest query, CheckTxnStatusResponse response) {
       long elapsed =
-          Timestamps.physicalMillis(value(query, CURRENT_TS))
+          Timestamps.physicalMillis(query.getCairnQueryCurrentTs())
               - Timestamps.physicalMillis(query.getLockTs());
       long ttl = Math.max(0, elapsed) + REPORTED_TTL_MILLIS;
-      if (response.getError().hasTxnNotFound() && value(query, ROLLBACK_IF_NOT_EXIST) != 0) {
+      if (response.getError().hasTxnNotFound() && query.getCairnQueryRollbackIfNotExist()) {
         // client-rust accepts a TTL only together with a lock.
         var lock =
             LockInfo.newBuilder()
@@ -135,7 +111,7 @@ public final class StatusQueries {
       // An async commit must be seen to expire, so that the caller checks the secondary locks. A
       // TTL of 0 would mean that there is no lock.
       boolean isAsync =
-          response.getLockInfo().getUseAsyncCommit() && value(query, FORCE_SYNC_COMMIT) == 0;
+          response.getLockInfo().getUseAsyncCommit() && !query.getCairnQueryForceSyncCommit();
       long ttlMin = isAsync ? 1 : ttl;
       return Long.compareUnsigned(response.getLockTtl(), ttlMin) < 0
           ? response.toBuilder().setLockTtl(ttlMin).build()

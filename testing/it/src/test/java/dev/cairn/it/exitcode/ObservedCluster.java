@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.cairn.backup.cluster.LogTaskAdmin;
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.base.format.MemberFormat;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.it.cluster.CairnClients;
@@ -15,7 +14,6 @@ import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Http;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.placement.FormatFields;
 import dev.cairn.net.placement.FunctionCatalogClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.port.FreePorts;
@@ -254,8 +252,8 @@ final class ObservedCluster implements AutoCloseable {
   /// Registers a store that does not exist.
   void registerStore(long id) {
     var store = Store.newBuilder().setId(id).setAddress("127.0.0.1:" + FreePorts.next());
-    store.setUnknownFields(
-        FormatFields.of(new MemberFormat(FormatLevel.SUPPORTED, FormatLevel.SUPPORTED)));
+    int level = FormatLevel.SUPPORTED.number();
+    store.setCairnSupportedLevel(level).setCairnMarkedLevel(level);
     var _ = PdClient.await(connection.pd().putStore(store.build()));
     var stats = StoreStats.newBuilder().setStoreId(id).setCapacity(1L << 40).setAvailable(1L << 40);
     var _ = PdClient.await(connection.pd().storeHeartbeat(stats.build()));

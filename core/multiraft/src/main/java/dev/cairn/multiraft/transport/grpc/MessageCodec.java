@@ -8,6 +8,8 @@ import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
+import dev.cairn.multiraft.transport.StoreStatus;
+import dev.cairn.multiraft.transport.StoreStatus.PdConnection;
 import dev.cairn.raft.Message;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
@@ -26,6 +28,7 @@ import kvproto.metapb.Peer;
 import kvproto.metapb.PeerRole;
 import kvproto.metapb.Region;
 import kvproto.metapb.RegionEpoch;
+import kvproto.raft_serverpb.CairnPdConnection;
 import kvproto.raft_serverpb.ExtraMessage;
 import kvproto.raft_serverpb.ExtraMessageType;
 import kvproto.raft_serverpb.RaftMessage;
@@ -36,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// bytes. Read-related data goes in `extra_ctx`; see [ReadCodec].
 final class MessageCodec {
   private static final byte[] TRANSFER_CAMPAIGN = {1};
+  private static final int DEBT_PERCENT_MAX = 100;
 
   private MessageCodec() {}
 
@@ -61,13 +65,12 @@ final class MessageCodec {
           proto.setExtraCtx(ReadCodec.encode(raft.intent()).toByteString());
         }
         if (raft.leaseMillis() > 0) {
-          proto.setUnknownFields(LeaseField.encode(raft.leaseMillis()));
+          proto.setCairnLeaseMs(raft.leaseMillis());
         }
         yield proto.setMessage(encode(raft.message())).build();
       }
       case GroupMessage.Removed _ -> proto.setIsTombstone(true).build();
-      case GroupMessage.StoreAlive alive ->
-          proto.setUnknownFields(StoreStatusCodec.encode(alive.status())).build();
+      case GroupMessage.StoreAlive alive -> withStatus(proto, alive.status()).build();
       case GroupMessage.ResolvedTs(_, _, var groups) ->
           proto.setExtraCtx(ReadCodec.encode(groups).toByteString()).build();
       case GroupMessage.ReadIndexRejected rejected ->
@@ -116,8 +119,7 @@ final class MessageCodec {
     }
     if (group == 0 && !proto.hasMessage()) {
       return proto.getExtraCtx().isEmpty()
-          ? new GroupMessage.StoreAlive(
-              from, to, StoreStatusCodec.decode(proto.getUnknownFields()).with(disk))
+          ? new GroupMessage.StoreAlive(from, to, status(proto).with(disk))
           : ReadCodec.decodeResolvedTs(from, to, proto.getExtraCtx());
     }
     if (proto.hasExtraMsg()) {
@@ -158,7 +160,8 @@ final class MessageCodec {
               group, from, to, messageEpoch, message, null, intent, received, 0);
     }
     if (message instanceof Message.Heartbeat || message instanceof Message.HeartbeatReply) {
-      int lease = LeaseField.decode(proto.getUnknownFields());
+      long millis = proto.getCairnLeaseMs();
+      int lease = millis < 0 || millis > Integer.MAX_VALUE ? 0 : (int) millis;
       return new GroupMessage.OfRaft(
           group, from, to, messageEpoch, message, null, null, received, lease);
     }
@@ -169,6 +172,37 @@ final class MessageCodec {
     return keys == null
         ? null
         : new GroupMessage.OfRaft(group, from, to, messageEpoch, message, keys, received);
+  }
+
+  private static RaftMessage.Builder withStatus(RaftMessage.Builder proto, StoreStatus status) {
+    var pd =
+        switch (status.pd()) {
+          case UNKNOWN -> CairnPdConnection.PD_UNKNOWN;
+          case STABLE -> CairnPdConnection.PD_STABLE;
+          case LOST -> CairnPdConnection.PD_LOST;
+        };
+    return proto
+        .setCairnDiskLatencyMs(status.diskLatencyMillis())
+        .setCairnDiskHung(status.diskHung())
+        .setCairnZone(status.zone())
+        .setCairnPdConnection(pd)
+        .setCairnDebtPercent(status.debtPercent());
+  }
+
+  private static StoreStatus status(RaftMessage proto) {
+    if (!proto.hasCairnDiskLatencyMs()) {
+      return StoreStatus.UNKNOWN;
+    }
+    var pd =
+        switch (proto.getCairnPdConnection()) {
+          case PD_UNKNOWN, UNRECOGNIZED -> PdConnection.UNKNOWN;
+          case PD_STABLE -> PdConnection.STABLE;
+          case PD_LOST -> PdConnection.LOST;
+        };
+    return new StoreStatus(
+            proto.getCairnDiskLatencyMs(), proto.getCairnDiskHung(), proto.getCairnZone())
+        .with(pd)
+        .withDebt(Math.clamp(proto.getCairnDebtPercent(), 0, DEBT_PERCENT_MAX));
   }
 
   private static @Nullable KeyRange keys(RaftMessage proto) {

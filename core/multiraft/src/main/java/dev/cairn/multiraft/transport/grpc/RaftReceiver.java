@@ -66,7 +66,7 @@ public final class RaftReceiver implements AutoCloseable {
     return new MessageObserver<>(responses) {
       @Override
       public void onNext(BatchRaftMessage batch) {
-        failWith(recipient.checkCluster(batch));
+        failWith(recipient.checkCluster(batch.getCairnClusterId()));
         batch.getMsgsList().forEach(this::deliver);
       }
     };
@@ -188,7 +188,7 @@ public final class RaftReceiver implements AutoCloseable {
     }
 
     private @Nullable Status checkRecipient(SnapshotChunk first) {
-      var error = recipient.checkCluster(first);
+      var error = recipient.checkCluster(first.getCairnClusterId());
       return error == null ? recipient.checkStore(first.getMessage()) : error;
     }
 

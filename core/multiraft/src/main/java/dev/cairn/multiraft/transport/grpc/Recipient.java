@@ -1,6 +1,5 @@
 package dev.cairn.multiraft.transport.grpc;
 
-import com.google.protobuf.Message;
 import io.grpc.Status;
 import java.util.function.LongSupplier;
 import kvproto.raft_serverpb.RaftMessage;
@@ -12,9 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param cluster supplies the cluster id, or 0 while it is unknown
 /// @param store the id of the store or member
 public record Recipient(LongSupplier cluster, long store) {
-  /// The error for a stream from another cluster, or null.
-  @Nullable Status checkCluster(Message received) {
-    long sender = ClusterIdField.read(received);
+  /// The error for a stream from another cluster, or null. A `sender` of 0 is unknown.
+  @Nullable Status checkCluster(long sender) {
     long own = sender == 0 ? 0 : cluster.getAsLong();
     return own == 0 || own == sender
         ? null

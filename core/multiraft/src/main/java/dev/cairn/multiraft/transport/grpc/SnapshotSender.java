@@ -154,7 +154,7 @@ final class SnapshotSender {
         .setData(UnsafeByteOperations.unsafeWrap(snapshot.header()));
     return SnapshotChunk.newBuilder()
         .setMessage(proto)
-        .setUnknownFields(ClusterIdField.of(cluster.getAsLong()))
+        .setCairnClusterId(cluster.getAsLong())
         .build();
   }
 

@@ -164,7 +164,7 @@ final class StoreLink {
     var batch = BatchRaftMessage.newBuilder();
     if (!open.equals(identifiedStream)) {
       identifiedStream = open;
-      batch.setUnknownFields(ClusterIdField.of(cluster.getAsLong()));
+      batch.setCairnClusterId(cluster.getAsLong());
     }
     messages.forEach(message -> batch.addMsgs(MessageCodec.encode(message)));
     try {

@@ -23,6 +23,7 @@ import dev.cairn.raft.quorum.PeerSet;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -205,10 +206,23 @@ final class MessageCodecTest {
   }
 
   @Test
+  void theStatusAndTheLeaseHaveTheBytesOfEarlierReleases() {
+    var status = new StoreStatus(-1, false, "z").with(StoreStatus.PdConnection.LOST).withDebt(40);
+    assertThat(hex(new GroupMessage.StoreAlive(peer(), peer(), status)))
+        .endsWith("d8b518ffffffffffffffffff01e0b51800eab518017aa8b61802b0b61828");
+    assertThat(hex(addressed(new Message.Heartbeat(1, 2, 7, 8, 8, 1)).withLease(900)))
+        .endsWith("f0b5188407");
+  }
+
+  private static String hex(GroupMessage message) {
+    return HexFormat.of().formatHex(MessageCodec.encode(message).toByteArray());
+  }
+
+  @Test
   void aHeartbeatAnnouncesALeaseOrNone() throws InvalidProtocolBufferException {
     var plain = addressed(new Message.Heartbeat(1, 2, 7, 8, 8, 1));
     assertThat(roundTrip(plain.withLease(1_000))).isEqualTo(plain.withLease(1_000));
-    assertThat(MessageCodec.encode(plain).getUnknownFields().asMap()).isEmpty();
+    assertThat(MessageCodec.encode(plain).getCairnLeaseMs()).isZero();
     assertThat(roundTrip(plain)).isEqualTo(plain);
   }
 

@@ -3,7 +3,6 @@ package dev.cairn.pd.api.grpc;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.net.channel.ChannelPool;
-import dev.cairn.net.placement.StoreToken;
 import dev.cairn.pd.service.logbackup.StoreVerifier;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -36,7 +35,7 @@ record GrpcDigestReader(ChannelPool channels) implements StoreVerifier.DigestRea
       implements StreamObserver<GetLastFlushTSOfRegionResponse> {
     @Override
     public void onNext(GetLastFlushTSOfRegionResponse response) {
-      result.complete(StoreToken.digestIn(response));
+      result.complete(response.getCairnTokenDigest());
     }
 
     @Override

@@ -33,7 +33,7 @@ record GrpcPeerProbe(ChannelPool channels) implements PeerProbe {
 
   @Override
   public CompletableFuture<Optional<PeerAnswer>> greet(String address, Greeting caller) {
-    var request = GetMembersRequest.newBuilder().setUnknownFields(GreetingFields.of(caller));
+    var request = GreetingFields.toRequest(caller);
     var timeout = caller.active() ? TIMEOUT : STARTUP_TIMEOUT;
     return call(address, request.build(), timeout).thenApply(GrpcPeerProbe::answer);
   }
@@ -45,7 +45,8 @@ record GrpcPeerProbe(ChannelPool channels) implements PeerProbe {
 
   @Override
   public CompletableFuture<List<String>> peerAddresses(String clientAddress) {
-    return call(clientAddress, ANONYMOUS, TIMEOUT).thenApply(GreetingFields::addresses);
+    return call(clientAddress, ANONYMOUS, TIMEOUT)
+        .thenApply(GetMembersResponse::getCairnAddressesList);
   }
 
   /// The cluster id at a client address; 0 if there is no response.
@@ -60,7 +61,9 @@ record GrpcPeerProbe(ChannelPool channels) implements PeerProbe {
         .thenApply(response ->
             answer(response)
                 .filter(answer -> answer.self().id() == member)
-                .map(_ -> FormatFields.member(response)));
+                .map(_ ->
+                    FormatFields.member(
+                        response.getCairnSupportedLevel(), response.getCairnMarkedLevel())));
   }
 
   /// Only a client port responds with a header.
@@ -75,7 +78,7 @@ record GrpcPeerProbe(ChannelPool channels) implements PeerProbe {
             greeting == null ? Greeting.ofFirstRelease(members.getFirst().id()) : greeting,
             members.getFirst(),
             members.subList(1, members.size()),
-            GreetingFields.duplicateAddress(response)));
+            response.getCairnDuplicateAddress()));
   }
 
   /// Completes with an empty response on any failure.

@@ -1,7 +1,6 @@
 package dev.cairn.pd.api.grpc;
 
 import dev.cairn.base.format.MemberFormat;
-import dev.cairn.net.placement.FormatFields;
 import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.metadata.member.PeerLocator;
@@ -53,7 +52,8 @@ final class PeerMemberService extends PDGrpc.PDImplBase {
 
   private GetMembersResponse response(String duplicateAddress) {
     var own = self.get();
-    var response = GetMembersResponse.newBuilder().addMembers(PdpbCodec.toProto(own, ""));
+    var response =
+        GreetingFields.toResponse(locator.greeting()).addMembers(PdpbCodec.toProto(own, ""));
     for (var other : membership.allMembers()) {
       var address = locator.address(other.id());
       if (other.id() != own.id()) {
@@ -61,10 +61,11 @@ final class PeerMemberService extends PDGrpc.PDImplBase {
         response.addMembers(PdpbCodec.toProto(other.withPeerUrls(urls), ""));
       }
     }
+    var levels = format.get();
     return response
-        .setUnknownFields(FormatFields.of(format.get()))
-        .mergeUnknownFields(GreetingFields.of(locator.greeting()))
-        .mergeUnknownFields(GreetingFields.ofDuplicateAddress(duplicateAddress))
+        .setCairnSupportedLevel(levels.supported().number())
+        .setCairnMarkedLevel(levels.marked().number())
+        .setCairnDuplicateAddress(duplicateAddress)
         .build();
   }
 }

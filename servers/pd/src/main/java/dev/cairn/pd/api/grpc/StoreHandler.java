@@ -1,10 +1,7 @@
 package dev.cairn.pd.api.grpc;
 
-import com.google.protobuf.Message;
-import com.google.protobuf.UnknownFieldSet;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.placement.FormatFields;
-import dev.cairn.net.placement.StoreSettingFields;
 import dev.cairn.pd.cluster.BootstrapOutcome;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.PutStoreResult;
@@ -36,6 +33,7 @@ import kvproto.pdpb.ReportMinResolvedTsResponse;
 import kvproto.pdpb.ResponseHeader;
 import kvproto.pdpb.StoreHeartbeatRequest;
 import kvproto.pdpb.StoreHeartbeatResponse;
+import kvproto.pdpb.StoreStats;
 
 /// Handles the bootstrap, id allocation and store RPCs.
 final class StoreHandler {
@@ -152,25 +150,28 @@ final class StoreHandler {
             dispatcher.errorHeader(ErrorType.INCOMPATIBLE_VERSION, String.valueOf(e.getMessage()));
       }
     }
-    return PutStoreResponse.newBuilder()
-        .setHeader(header)
-        .setUnknownFields(clusterFields(request.getStore().getId()))
-        .build();
-  }
-
-  private UnknownFieldSet clusterFields(long store) {
-    return FormatFields.of(formats.levels()).toBuilder()
-        .mergeFrom(FormatFields.ofTarget(formats.target()))
-        .mergeFrom(StoreSettingFields.of(driver.lowestMessageLimit(store)))
-        .build();
+    var levels = formats.levels();
+    var out =
+        PutStoreResponse.newBuilder()
+            .setHeader(header)
+            .setCairnRequiredLevel(levels.required().number())
+            .setCairnActiveLevel(levels.active().number())
+            .setCairnTargetLevel(formats.target().number());
+    driver.lowestMessageLimit(request.getStore().getId()).ifPresent(out::setCairnMessageLimit);
+    return out.build();
   }
 
   /// Throws [IllegalArgumentException] for an unknown raw format.
-  private static StoreSettings settings(Message message) {
-    var code = StoreSettingFields.rawFormat(message);
+  private static StoreSettings settings(Store store) {
     return new StoreSettings(
-        code.isPresent() ? RawFormat.ofCode((byte) code.getAsLong()) : null,
-        StoreSettingFields.messageLimit(message).orElse(0));
+        store.hasCairnRawFormat() ? RawFormat.ofCode((byte) store.getCairnRawFormat()) : null,
+        store.getCairnMessageLimit());
+  }
+
+  private static StoreSettings settings(StoreStats stats) {
+    return new StoreSettings(
+        stats.hasCairnRawFormat() ? RawFormat.ofCode((byte) stats.getCairnRawFormat()) : null,
+        stats.getCairnMessageLimit());
   }
 
   private ResponseHeader register(Store request) {
@@ -178,7 +179,7 @@ final class StoreHandler {
     var outcome =
         formats.admitStore(
             store.id(),
-            FormatFields.member(request),
+            FormatFields.member(request.getCairnSupportedLevel(), request.getCairnMarkedLevel()),
             () -> driver.putStore(store, settings(request)));
     return switch (outcome) {
       case PutStoreResult.Accepted _ -> dispatcher.okHeader();
@@ -207,19 +208,25 @@ final class StoreHandler {
     if (header.hasError()) {
       return out.setHeader(header).build();
     }
-    long id = request.getStats().getStoreId();
+    var stats = request.getStats();
+    long id = stats.getStoreId();
     if (request.hasStoreReport()) {
       driver.handleStoreReport(id, RecoveryPlanCodec.fromProto(id, request.getStoreReport()));
     }
-    driver.reportSettings(id, settings(request.getStats()));
-    switch (driver.storeHeartbeat(id, PdpbCodec.fromProto(request.getStats()))) {
+    driver.reportSettings(id, settings(stats));
+    switch (driver.storeHeartbeat(id, PdpbCodec.fromProto(stats))) {
       case ACCEPTED -> {
-        formats.onStoreReport(id, FormatFields.member(request.getStats()));
-        listeners.forEach(listener -> listener.onStoreHeartbeat(request.getStats()));
+        formats.onStoreReport(
+            id, FormatFields.member(stats.getCairnSupportedLevel(), stats.getCairnMarkedLevel()));
+        listeners.forEach(listener -> listener.onStoreHeartbeat(stats));
         var store = driver.store(id);
+        var levels = formats.levels();
+        driver.lowestMessageLimit(id).ifPresent(out::setCairnMessageLimit);
         out.setHeader(header)
             .setClusterVersion(version)
-            .setUnknownFields(clusterFields(id))
+            .setCairnRequiredLevel(levels.required().number())
+            .setCairnActiveLevel(levels.active().number())
+            .setCairnTargetLevel(formats.target().number())
             .setState(
                 store == null ? NodeState.Removed : MetapbCodec.nodeState(store.meta().state()));
         var recoveryPlan = driver.recoveryPlan(id);
