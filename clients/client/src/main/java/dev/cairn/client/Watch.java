@@ -6,11 +6,13 @@ import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
+import dev.cairn.client.feed.FeedGapException;
 import dev.cairn.client.feed.FeedReader;
 import dev.cairn.client.feed.FeedTransport;
 import dev.cairn.client.internal.SystemTempFiles;
 import dev.cairn.client.internal.TempFiles;
 import dev.cairn.client.internal.TxnContext;
+import java.nio.BufferOverflowException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -76,10 +78,9 @@ public final class Watch implements Iterator<ChangeSet>, AutoCloseable {
       throw new IllegalArgumentException("the range " + range + " is empty");
     }
     if (options.source != null && !options.source.equals(context.codec().source())) {
-      throw new RejectedException(
-          "cannot watch: the checkpoint is of %s, but this cluster and keyspace is %s; start again with a snapshot"
-              .formatted(Printable.of(options.source.getBytes(UTF_8)), context.codec().source()),
-          null);
+      throw FeedGapException.rejection(
+          "cannot watch: the checkpoint is of %s, but this cluster and keyspace is %s"
+              .formatted(Printable.of(options.source.getBytes(UTF_8)), context.codec().source()));
     }
     boolean isOwn = options.checkpoint == 0 || options.hasSnapshot || options.source != null;
     var start =
@@ -199,7 +200,7 @@ public final class Watch implements Iterator<ChangeSet>, AutoCloseable {
       throw new RejectedException(
           "the transactions right after checkpoint %d do not fit in the watch's buffer of %d bytes; resume with a larger buffer, or with withLargeCommitsInParts"
               .formatted(reader.checkpoint(), options.bufferBytes),
-          null);
+          new BufferOverflowException());
     }
     return new ChangeSet(
         rows.stream().map(row -> new Change(row, context.codec())).toList(),

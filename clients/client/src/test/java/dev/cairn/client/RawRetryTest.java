@@ -170,6 +170,17 @@ final class RawRetryTest {
   }
 
   @Test
+  void aMethodThatTheStoreLacksIsRejectedWithItsStatus() {
+    var raw = cluster.connect().raw();
+    // A large request gets its own RPC, and the fake store serves only BatchCommands.
+    assertThatThrownBy(() -> raw.put("a", "v".repeat(300_000)))
+        .isInstanceOfSatisfying(
+            RejectedException.class,
+            e ->
+                assertThat(Status.fromThrowable(e).getCode()).isEqualTo(Status.Code.UNIMPLEMENTED));
+  }
+
+  @Test
   void batchThatIsTooLargeIsHalved() {
     var error = Error.newBuilder().setRaftEntryTooLarge(RaftEntryTooLarge.getDefaultInstance());
     var tooLarge =

@@ -1,5 +1,6 @@
 package dev.cairn.cdc;
 
+import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.RegionError;
 import kvproto.cdcpb.ClusterIDMismatch;
@@ -58,6 +59,13 @@ final class FeedErrors {
         .setClusterIdMismatch(
             ClusterIDMismatch.newBuilder().setCurrent(current).setRequest(requested))
         .build();
+  }
+
+  /// The feed may lack changes, so the subscriber must start again with a snapshot.
+  static Error gap(String cause) {
+    var error = refused(cause + ReleasedMessages.FEED_GAP).toBuilder();
+    error.getCompatibilityBuilder().setCairnGap(cause);
+    return error.build();
   }
 
   /// `compatibility` is the only error that has a text and that clients do not retry.

@@ -189,7 +189,7 @@ final class FeedSubscription {
     for (var one : breaks) {
       if (one.isAfter(checkedTs) && stream.heeds(one.cause()) && range.overlaps(one.range())) {
         if (one.isMissedFrom(position())) {
-          endAtBreak(one.describe());
+          end(FeedErrors.gap(one.describe()));
         }
         waits |= one.isAfter(now);
       }
@@ -197,16 +197,11 @@ final class FeedSubscription {
     checkedTs = waits ? checkedTs : now;
   }
 
-  /// Replicators of every release match the ending.
-  private void endAtBreak(String cause) {
-    end(FeedErrors.refused(cause + "; start again with a snapshot"));
-  }
-
   void onBypass(Bypass bypass) {
     if (stream.refusesGaps()
         && range.overlaps(bypass.range())
         && !Timestamps.isAfter(bypass.commitTs(), position())) {
-      endAtBreak(bypass.describe());
+      end(FeedErrors.gap(bypass.describe()));
     }
   }
 

@@ -43,9 +43,6 @@ record StoreJson(
   static final String SUSPECT = "suspect";
   static final String UNHEALTHY = "unhealthy";
 
-  /// The only reason of a store about which nothing is known yet.
-  static final String NOT_HEARD_FROM = "it has not reported to this PD leader yet";
-
   static StoreJson of(StoreState store, NodeReadiness readiness) {
     var info = store.info();
     var meta = info.meta();
@@ -78,6 +75,14 @@ record StoreJson(
         store.activity().getDisk());
   }
 
+  /// Whether its only problem is that it has not reported to this PD leader yet.
+  boolean awaitsFirstReport() {
+    return heartbeatAgeMillis == null
+        && reasons.size() == 1
+        && health.equals(SUSPECT)
+        && !hasState(StoreInfo.Condition.TOMBSTONE);
+  }
+
   boolean hasState(StoreInfo.Condition condition) {
     return state.equals(condition.label());
   }
@@ -96,7 +101,7 @@ record StoreJson(
     var reasons = new ArrayList<>(store.checkReasons());
     var stats = info.stats();
     if (!info.heartbeatSeen()) {
-      reasons.add(NOT_HEARD_FROM);
+      reasons.add("it has not reported to this PD leader yet");
     }
     if (stats.hasSlowDisk()) {
       reasons.add("its disk is slow (slow score " + stats.slowScore() + ")");

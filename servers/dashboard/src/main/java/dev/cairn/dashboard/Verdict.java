@@ -152,7 +152,7 @@ final class Verdict {
 
   private void judgeStore(StoreJson store) {
     var name = "Store " + store.id();
-    if (store.reasons().equals(List.of(StoreJson.NOT_HEARD_FROM))) {
+    if (store.awaitsFirstReport()) {
       awaitsStores = true;
       add(INFO, "topology", name + " has not reported to this PD leader yet");
     } else if (!store.health().equals(StoreJson.HEALTHY)) {

@@ -12,6 +12,7 @@ import dev.cairn.client.Range;
 import dev.cairn.client.Watch;
 import dev.cairn.client.WatchOptions;
 import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.feed.FeedGapException;
 import dev.cairn.client.feed.FeedTransport;
 import dev.cairn.client.feed.GrpcFeedTransport;
 import dev.cairn.client.internal.ClusterConnection;
@@ -90,7 +91,8 @@ final class HistoryBreakTest {
     try (var watch = client.watch(Range.prefix(prefix), checkpoint)) {
       assertThatThrownBy(watch::next)
           .isInstanceOf(RejectedException.class)
-          .hasMessageContainingAll(cause, "start again with a snapshot");
+          .hasMessageContainingAll(cause, "start again with a snapshot")
+          .hasCauseInstanceOf(FeedGapException.class);
     }
   }
 

@@ -15,6 +15,7 @@ import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.feed.FeedTransport;
 import dev.cairn.client.feed.GrpcFeedTransport;
 import dev.cairn.client.internal.ClusterConnection;
+import java.nio.BufferOverflowException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,7 +188,9 @@ final class WatchTest {
       assertThatThrownBy(small::next)
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining("larger buffer");
-      assertThatThrownBy(small::next).hasMessageContaining("larger buffer");
+      assertThatThrownBy(small::next)
+          .hasMessageContaining("larger buffer")
+          .hasCauseInstanceOf(BufferOverflowException.class);
     }
   }
 

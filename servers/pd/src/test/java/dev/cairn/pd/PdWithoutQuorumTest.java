@@ -30,6 +30,7 @@ final class PdWithoutQuorumTest {
       var members = get(web, pd, "/pd/api/v1/members");
       assertThat(members.statusCode()).isEqualTo(503);
       assertThat(members.body()).startsWith("no leader");
+      assertThat(members.headers().firstValue("cairn-not-forwarded")).isPresent();
     }
   }
 

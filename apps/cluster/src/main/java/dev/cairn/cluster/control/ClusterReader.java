@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toSet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.plan.ClusterState;
 import dev.cairn.cluster.plan.Registration;
 import dev.cairn.cluster.plan.Server;
@@ -66,11 +67,16 @@ record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
     try {
       return pd.get("/stores?state=0&state=1&state=2").path("stores").valueStream().toList();
     } catch (CairnException e) {
-      if (ErrorLine.of(e).contains("not bootstrapped")) {
+      if (e.code() == ErrorCode.REQUEST_FAILED && !isBootstrapped()) {
         return List.of();
       }
       throw e;
     }
+  }
+
+  /// Before the bootstrap, PD reports Go's zero time.
+  private boolean isBootstrapped() {
+    return !pd.get("/cluster/status").path("raft_bootstrap_time").asText().startsWith("0001");
   }
 
   private Registration member(JsonNode member, JsonNode leader, boolean isLearner) {

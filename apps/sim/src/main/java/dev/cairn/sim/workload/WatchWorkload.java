@@ -10,6 +10,7 @@ import dev.cairn.client.error.UnavailableException;
 import dev.cairn.sim.check.CommitHistory;
 import dev.cairn.sim.node.SimBreaks;
 import dev.cairn.sim.trace.TraceEvent.Kind;
+import java.nio.BufferOverflowException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -82,11 +83,11 @@ final class WatchWorkload {
       } catch (UnavailableException e) {
         obstacle = String.valueOf(e.getMessage());
       } catch (RejectedException e) {
-        var message = String.valueOf(e.getMessage());
-        if (message.contains("larger buffer")) {
+        if (e.getCause() instanceof BufferOverflowException) {
           bufferBytes *= 2;
         } else {
-          breakChecker.onFailure(message, checkpoint, checkpoint == resumedFrom);
+          breakChecker.onFailure(
+              String.valueOf(e.getMessage()), checkpoint, checkpoint == resumedFrom);
           covered.put(snapshotTs, checkpoint);
           checkpoint = 0;
           state.clear();

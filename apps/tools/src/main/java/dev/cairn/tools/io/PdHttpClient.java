@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
 import java.io.IOException;
@@ -17,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// A client of PD's HTTP API.
 public final class PdHttpClient {
   private static final ObjectMapper JSON = new ObjectMapper();
-
-  /// Starts the response of a member that has not passed the request on.
-  private static final String NO_LEADER = "no leader:";
 
   private final List<String> endpoints;
   private final JsonHttpClient http;
@@ -50,6 +48,7 @@ public final class PdHttpClient {
               path.startsWith("/pd/") || path.startsWith("/dashboard/")
                   ? path
                   : "/pd/api/v1" + path);
+      boolean isForwarded = true;
       try {
         var response = http.send(method, uri, json);
         if (response.statusCode() == 403) {
@@ -59,6 +58,9 @@ public final class PdHttpClient {
         }
         // A member that has no leader, or gets no response from it, answers in plain text.
         if (response.statusCode() == 503 && !response.body().startsWith("\"")) {
+          isForwarded =
+              response.headers().firstValue(JsonHttpClient.NOT_FORWARDED_HEADER).isEmpty()
+                  && !response.body().startsWith(ReleasedMessages.NO_PD_LEADER);
           throw new IOException(ErrorLine.joinLines(response.body()));
         }
         var parsed = JSON.readTree(response.body());
@@ -73,7 +75,7 @@ public final class PdHttpClient {
       } catch (IOException failed) {
         failures.append(failures.isEmpty() ? "" : "; ").append(address).append(": ");
         failures.append(failed.getMessage());
-        if (!method.equals("GET") && mayHaveArrived(failed)) {
+        if (!method.equals("GET") && isForwarded && mayHaveArrived(failed)) {
           caveat = "; " + address + " did not respond, so the change may have been applied";
         }
       }
@@ -89,7 +91,7 @@ public final class PdHttpClient {
         return false;
       }
     }
-    return !String.valueOf(failure.getMessage()).startsWith(NO_LEADER);
+    return true;
   }
 
   /// Parses a response body.

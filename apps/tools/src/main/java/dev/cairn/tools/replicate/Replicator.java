@@ -12,6 +12,7 @@ import dev.cairn.client.error.ConflictException;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
+import dev.cairn.client.feed.FeedGapException;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.placement.BreakClient;
 import dev.cairn.tools.io.ErrorLine;
@@ -29,9 +30,6 @@ public final class Replicator {
   private static final Duration WAIT = Duration.ofSeconds(1);
   private static final Duration POLL = Duration.ofMillis(50);
   private static final long REPORT_NANOS = 5_000_000_000L;
-
-  /// Ends the message of a watch that has met a change outside transactions.
-  private static final String GAP_ENDING = "; start again with a snapshot";
 
   private final Primary primary;
   private final Standby standby;
@@ -274,7 +272,7 @@ public final class Replicator {
         userValue = state.userValue();
       }
     } catch (RejectedException e) {
-      if (recordFailure(state, ErrorLine.of(e))) {
+      if (recordFailure(state, e)) {
         throw e;
       }
     }
@@ -293,10 +291,10 @@ public final class Replicator {
 
   /// Leaves the cause for `--status`. Returns false if the failure no longer matters, because the
   /// standby has moved on or was cut over.
-  private boolean recordFailure(ReplicationState state, String cause) {
-    if (cause.endsWith(GAP_ENDING)) {
+  private boolean recordFailure(ReplicationState state, RejectedException failure) {
+    if (failure.getCause() instanceof FeedGapException cause) {
       // From servers of release 0.3, a resumed watch would not learn of this gap again.
-      var gap = cause.substring(0, cause.length() - GAP_ENDING.length());
+      var gap = ErrorLine.of(cause);
       failAfter((stored, _) -> stored.hasPositionOf(state) ? stored.withGap(gap) : null);
       return false;
     }
@@ -304,6 +302,7 @@ public final class Replicator {
       return false;
     }
     check(state);
+    var cause = ErrorLine.of(failure);
     try {
       standby.update((stored, now) -> {
         var beat = stored.heartbeat();

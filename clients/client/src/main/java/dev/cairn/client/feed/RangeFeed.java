@@ -204,8 +204,7 @@ final class RangeFeed {
   /// Throws [RejectedException] if another attempt cannot help.
   private static kvproto.errorpb.Error toRegionError(Error error) {
     if (error.hasCompatibility()) {
-      throw new RejectedException(
-          "cannot watch: " + error.getCompatibility().getRequiredVersion(), null);
+      throw FeedGapException.rejection(error.getCompatibility());
     }
     var converted =
         kvproto.errorpb.Error.newBuilder()

@@ -105,10 +105,9 @@ final class Span {
       return;
     }
     if (row.getCommitTs() <= resolvedTs) {
-      throw new RejectedException(
-          "store %d sent a commit at %d after the resolved ts %d; start again with a snapshot"
-              .formatted(target.store(), row.getCommitTs(), resolvedTs),
-          null);
+      throw FeedGapException.rejection(
+          "store %d sent a commit at %d after the resolved ts %d"
+              .formatted(target.store(), row.getCommitTs(), resolvedTs));
     }
     sorter.addCommit(row);
   }

@@ -1,5 +1,7 @@
 package dev.cairn.client.routing;
 
+import dev.cairn.base.error.ReleasedMessages;
+
 /// Adds what to do to the stores' errors about TTL and API versions, which have TiKV's wording.
 public final class Remedies {
   private static final String USE_V2 =
@@ -13,7 +15,8 @@ public final class Remedies {
       return error + "; for TTL and transactions together, use " + USE_V2;
     }
     boolean isMismatch = error.contains("does not match with TiKV storage");
-    if ((isMismatch && error.contains("storage: V2")) || error.contains("from clients of API V1")) {
+    if ((isMismatch && error.contains("storage: V2"))
+        || error.contains(ReleasedMessages.API_V1_KEYS)) {
       return error
           + "; the stores use API V2, so name a keyspace: keyspace(\"DEFAULT\") or --keyspace DEFAULT";
     }

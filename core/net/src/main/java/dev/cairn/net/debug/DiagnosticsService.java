@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import dev.cairn.base.env.Loops;
+import dev.cairn.base.error.ReleasedMessages;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -121,7 +122,7 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
             && line.getTime() <= end
             && (levels.isEmpty() || levels.contains(line.getLevel()))
             && (request.getTarget() != SearchLogRequest.Target.Slow
-                || line.getMessage().contains("] slow request "))
+                || line.getMessage().contains("] " + ReleasedMessages.SLOW_REQUEST + " "))
             && patterns.stream().allMatch(pattern -> pattern.matcher(line.getMessage()).find());
   }
 

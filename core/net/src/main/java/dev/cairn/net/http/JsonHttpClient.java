@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// A blocking HTTP/1.1 client for requests with optional JSON bodies. It starts a thread on first
 /// use and keeps its connections until it is closed. Thread-safe.
 public final class JsonHttpClient implements AutoCloseable {
+  /// Marks the response of a PD member that has not passed the request on to a leader.
+  public static final String NOT_FORWARDED_HEADER = "cairn-not-forwarded";
+
   private static final String CLOSED = "the client is closed";
 
   private final Duration timeout;

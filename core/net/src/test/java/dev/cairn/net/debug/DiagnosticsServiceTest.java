@@ -39,6 +39,16 @@ final class DiagnosticsServiceTest {
   }
 
   @Test
+  void theSlowTargetFindsOnlySlowRequests() {
+    var slow =
+        DiagnosticsService.filter(
+            SearchLogRequest.newBuilder().setTarget(SearchLogRequest.Target.Slow).build());
+    assertThat(slow)
+        .accepts(LINE.toBuilder().setMessage("[main] slow request type=raw_put").build())
+        .rejects(LINE);
+  }
+
+  @Test
   void costlyPatternsAreRefused() {
     assertThatThrownBy(() -> finds(r -> r.addPatterns("((a{99}){1,99}){99,}")))
         .hasMessageContaining("product");

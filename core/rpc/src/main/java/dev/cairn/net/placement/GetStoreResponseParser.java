@@ -1,6 +1,8 @@
 package dev.cairn.net.placement;
 
 import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ReleasedMessages;
+import io.grpc.Status;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import kvproto.metapb.StoreState;
@@ -8,8 +10,7 @@ import kvproto.pdpb.GetStoreResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Converts a GetStore response or failure to a [StoreLookup]. An unknown store is recognizable
-/// only by the error text, "invalid store ID 7, not found", followed by ": removed (tombstone)" if
-/// the store was purged.
+/// only by PD's error text, "invalid store ID 7, not found". A trailer says that it was purged.
 final class GetStoreResponseParser {
   private GetStoreResponseParser() {}
 
@@ -25,9 +26,11 @@ final class GetStoreResponseParser {
     String text =
         thrown == null ? "" : String.valueOf(thrown.getMessage()).toLowerCase(Locale.ROOT);
     if (text.contains("invalid store id") && text.contains("not found")) {
-      return text.contains("tombstone")
-          ? new StoreLookup.Tombstone(id)
-          : new StoreLookup.NotFound(id);
+      var trailers = thrown == null ? null : Status.trailersFromThrowable(thrown);
+      boolean isPurged =
+          (trailers != null && trailers.containsKey(StoreLookup.Tombstone.TRAILER))
+              || text.contains(ReleasedMessages.STORE_PURGED);
+      return isPurged ? new StoreLookup.Tombstone(id) : new StoreLookup.NotFound(id);
     }
     if (thrown instanceof CairnException failure) {
       throw failure;

@@ -9,6 +9,7 @@ import dev.cairn.net.channel.Backoff;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.Deadline;
 import dev.cairn.net.channel.StatusText;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -102,13 +103,13 @@ final class PdCaller {
   }
 
   /// Converts a non-retryable status to an exception.
-  static CairnException failure(String name, Status status) {
+  static CairnException failure(String name, Status status, Metadata trailers) {
     String text = StatusText.of(status);
     boolean isClusterMismatch = text.contains("mismatch cluster id");
     return new CairnException(
         isClusterMismatch ? ErrorCode.CLUSTER_MISMATCH : ErrorCode.REQUEST_FAILED,
         "PD refused " + name + ": " + text,
-        status.asRuntimeException());
+        status.asRuntimeException(trailers));
   }
 
   private final class PendingCall<Q, R> {
@@ -178,10 +179,12 @@ final class PdCaller {
           call.method(),
           call.request().apply(header),
           deadline.remainingAtMost(retries.attemptTimeout()),
-          (status, response) -> loop.execute(() -> onResponse(address, status, response)));
+          (status, trailers, response) ->
+              loop.execute(() -> onResponse(address, status, trailers, response)));
     }
 
-    private void onResponse(String address, Status status, @Nullable R response) {
+    private void onResponse(
+        String address, Status status, Metadata trailers, @Nullable R response) {
       if (status.isOk() && response != null) {
         complete(response);
       } else if (isRateLimited(status)) {
@@ -190,7 +193,7 @@ final class PdCaller {
         discovery.invalidateLeader(address);
         scheduleRetry(address + ": " + StatusText.of(status));
       } else {
-        fail(failure(call.name(), status));
+        fail(failure(call.name(), status, trailers));
       }
     }
 

@@ -86,7 +86,7 @@ final class PdLeaderDiscovery {
         PDGrpc.getGetMembersMethod(),
         GetMembersRequest.getDefaultInstance(),
         config.attemptTimeout(),
-        (status, response) ->
+        (status, trailers, response) ->
             loop.execute(() -> {
               // If it is no longer the leader, the next call will detect that.
               if (response != null && response.getHeader().getClusterId() == clusterId) {
@@ -126,7 +126,7 @@ final class PdLeaderDiscovery {
           PDGrpc.getGetMembersMethod(),
           GetMembersRequest.getDefaultInstance(),
           config.attemptTimeout(),
-          (status, response) ->
+          (status, trailers, response) ->
               loop.execute(() -> {
                 if (toResult(member, status, response) instanceof Result.Leader found
                     && !found.address().equals(silent)) {
@@ -193,7 +193,8 @@ final class PdLeaderDiscovery {
             PDGrpc.getGetMembersMethod(),
             GetMembersRequest.getDefaultInstance(),
             config.attemptTimeout(),
-            (status, response) -> loop.execute(() -> onResponse(member, status, response)));
+            (status, trailers, response) ->
+                loop.execute(() -> onResponse(member, status, response)));
       }
     }
 

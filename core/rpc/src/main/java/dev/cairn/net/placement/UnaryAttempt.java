@@ -8,16 +8,19 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt of a unary call. Calls `callback` exactly once, with the status and, if OK, the
-/// response.
+/// One attempt of a unary call. Calls `callback` exactly once, with the status, the trailers and,
+/// if OK, the response.
 final class UnaryAttempt<R> extends ClientCall.Listener<R> {
-  private final BiConsumer<Status, @Nullable R> callback;
+  private final Callback<R> callback;
   private @Nullable R response;
 
-  private UnaryAttempt(BiConsumer<Status, @Nullable R> callback) {
+  interface Callback<R> {
+    void accept(Status status, Metadata trailers, @Nullable R response);
+  }
+
+  private UnaryAttempt(Callback<R> callback) {
     this.callback = callback;
   }
 
@@ -26,7 +29,7 @@ final class UnaryAttempt<R> extends ClientCall.Listener<R> {
       MethodDescriptor<Q, R> method,
       Q request,
       Duration timeout,
-      BiConsumer<Status, @Nullable R> callback) {
+      Callback<R> callback) {
     var options =
         CallOptions.DEFAULT.withDeadlineAfter(Math.max(1, timeout.toNanos()), TimeUnit.NANOSECONDS);
     ClientCall<Q, R> call = channel.newCall(method, options);
@@ -45,6 +48,8 @@ final class UnaryAttempt<R> extends ClientCall.Listener<R> {
   public void onClose(Status status, Metadata trailers) {
     boolean empty = status.isOk() && response == null;
     callback.accept(
-        empty ? Status.INTERNAL.withDescription("PD sent no response") : status, response);
+        empty ? Status.INTERNAL.withDescription("PD sent no response") : status,
+        trailers,
+        response);
   }
 }

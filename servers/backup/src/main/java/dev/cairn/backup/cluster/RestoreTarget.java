@@ -254,7 +254,7 @@ final class RestoreTarget {
     try {
       return executor.await(new RawOperation<>(what, request));
     } catch (RejectedException e) {
-      if (String.valueOf(e.getMessage()).contains(Status.Code.UNIMPLEMENTED.name())) {
+      if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
         throw new RejectedException(
             e.getMessage() + "; it does not support restore, so upgrade it", e);
       }

@@ -1,9 +1,9 @@
 package dev.cairn.backup.cluster;
 
 import com.google.common.util.concurrent.ListenableFuture;
-import dev.cairn.backup.log.LogBackupWorker;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.client.internal.ClusterConnection;
 import io.grpc.Status;
 import java.time.Duration;
@@ -57,10 +57,13 @@ record StoreFlushCall(Store store, ListenableFuture<FlushNowResponse> response) 
     if (response.state() != Future.State.SUCCESS) {
       return hasStatus(Status.Code.UNIMPLEMENTED);
     }
-    return response.resultNow().getResultsList().stream()
-        .map(FlushResult::getErrorMessage)
-        .allMatch(
-            error -> error.equals(LogBackupWorker.PAUSED) || error.equals(LogBackupWorker.STOPPED));
+    return response.resultNow().getResultsList().stream().allMatch(StoreFlushCall::isIdle);
+  }
+
+  private static boolean isIdle(FlushResult result) {
+    return result.getCairnIdle()
+        || result.getErrorMessage().equals(ReleasedMessages.LOG_TASK_PAUSED)
+        || result.getErrorMessage().equals(ReleasedMessages.LOG_TASK_STOPPED);
   }
 
   private boolean hasStatus(Status.Code code) {

@@ -62,9 +62,10 @@ final class FlushWaiters {
     answer(flushing, failure(error));
   }
 
-  void failAll(String error) {
-    answer(flushing, failure(error));
-    answer(queued, failure(error));
+  void failAll(String error, boolean idle) {
+    var results = List.of(new FlushResult(task, false, error, idle));
+    answer(flushing, results);
+    answer(queued, results);
   }
 
   List<FlushResult> failure(String error) {

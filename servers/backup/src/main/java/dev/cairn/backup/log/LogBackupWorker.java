@@ -7,6 +7,7 @@ import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
+import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.mvcc.read.ConcurrencyManager;
@@ -29,12 +30,6 @@ import org.slf4j.LoggerFactory;
 /// Runs a store's part of the log backup: follows the task in PD, reports checkpoints and serves
 /// force flushes. Thread-safe.
 public final class LogBackupWorker implements AutoCloseable {
-  /// The error of a force flush while the task is paused. Commands match it in every release.
-  public static final String PAUSED = "the log backup task is paused";
-
-  /// The same for a task that is stopped during the flush.
-  public static final String STOPPED = "the log backup task was stopped";
-
   private static final Logger log = LoggerFactory.getLogger(LogBackupWorker.class);
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
   private static final int SCAN_THREADS = 2;
@@ -136,19 +131,19 @@ public final class LogBackupWorker implements AutoCloseable {
   private CompletableFuture<?> follow(@Nullable LogTask task) {
     mayHaveTask = task != null;
     if (task == null || task.startTs() != taskStartTs) {
-      endSession(STOPPED);
+      endSession(ReleasedMessages.LOG_TASK_STOPPED, true);
       taskStartTs = task == null ? 0 : task.startTs();
       unreported = List.of();
       fatalError = "";
     }
     var running = session;
     if (task == null || task.paused()) {
-      endSession(PAUSED);
+      endSession(ReleasedMessages.LOG_TASK_PAUSED, true);
     } else if (running != null && running.task().storage().equals(task.storage())) {
       running.update(task);
     } else if (fatalError.isEmpty()) {
       // The task can be paused and resumed with another URL between two heartbeats.
-      endSession("the log backup task has a new storage URL");
+      endSession("the log backup task has a new storage URL", false);
       return CompletableFuture.completedFuture(task.storage())
           .thenApplyAsync(deps.storages(), threads.flush())
           .handleAsync(
@@ -180,12 +175,13 @@ public final class LogBackupWorker implements AutoCloseable {
     started.start();
   }
 
-  private void endSession(String reason) {
+  /// `idle` is for [FlushResult#idle].
+  private void endSession(String reason, boolean idle) {
     var running = session;
     if (running != null) {
       session = null;
       checkpoints = List.of();
-      running.close(reason);
+      running.close(reason, idle);
       deletions.onSessionEnded();
       log.atInfo()
           .addKeyValue("task", running.task().name())
@@ -199,7 +195,7 @@ public final class LogBackupWorker implements AutoCloseable {
         .addKeyValue("reason", error)
         .log(
             "log backup cannot continue and is paused; fix the cause, then run 'cairn log resume'");
-    endSession(error);
+    endSession(error, false);
     fatalError = error;
     var _ = heartbeats.request();
   }
@@ -279,8 +275,9 @@ public final class LogBackupWorker implements AutoCloseable {
               } else if (task.isEmpty()) {
                 request.complete(List.of());
               } else if (started == null) {
-                request.complete(
-                    failure(task.get().name(), fatalError.isEmpty() ? PAUSED : fatalError));
+                boolean idle = fatalError.isEmpty();
+                var error = idle ? ReleasedMessages.LOG_TASK_PAUSED : fatalError;
+                request.complete(List.of(new FlushResult(task.get().name(), false, error, idle)));
               } else {
                 enqueue(started, request, waits);
               }
@@ -366,7 +363,7 @@ public final class LogBackupWorker implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    loop.execute(() -> endSession("the store is stopping"));
+    loop.execute(() -> endSession("the store is stopping", false));
     loop.close();
     List.copyOf(requests)
         .forEach(request -> request.complete(failure("", "the store is stopping")));

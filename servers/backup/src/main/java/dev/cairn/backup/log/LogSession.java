@@ -382,7 +382,8 @@ final class LogSession implements Subscriptions.Scanner {
   public void onAbandoned(long region) {
     waiters.failAll(
         "region %d left this store before its changes were recorded; flush its new leader"
-            .formatted(region));
+            .formatted(region),
+        false);
   }
 
   @Override
@@ -432,10 +433,10 @@ final class LogSession implements Subscriptions.Scanner {
   }
 
   /// Drops the buffers and fails all force flushes with `reason`.
-  void close(String reason) {
+  void close(String reason, boolean idle) {
     state = State.CLOSED;
     subscriptions.close();
-    waiters.failAll(reason);
+    waiters.failAll(reason, idle);
     stats.bufferedBytes.set(0);
     stats.waiters.set(0);
     var _ = CompletableFuture.runAsync(storage::close, threads.flush());

@@ -44,7 +44,7 @@ public final class ErrorMapper {
       // On NotLeader without a hint, clients back off, ask PD and try the other peers. That is
       // right here, because this store may be the one that is partitioned.
       case RegionError.NoQuorum(var region, _) ->
-          message.setNotLeader(NotLeader.newBuilder().setRegionId(region));
+          message.setNotLeader(NotLeader.newBuilder().setRegionId(region).setCairnNoQuorum(true));
       case RegionError.NotInitialized(var region) ->
           message.setRegionNotInitialized(RegionNotInitialized.newBuilder().setRegionId(region));
       case RegionError.StaleCommand() -> message.setStaleCommand(StaleCommand.getDefaultInstance());

@@ -88,10 +88,10 @@ final class FailureReader {
     if (error.hasRaftEntryTooLarge() && error.getRaftEntryTooLarge().getEntrySize() == 0) {
       return REFUSED;
     }
-    // These two have no field of their own.
-    if (error.hasNotLeader() && error.getMessage().contains("has lost its quorum")) {
+    if (error.getNotLeader().getCairnNoQuorum()) {
       return new Failure(Kind.ERROR, "no_quorum", ByteString.EMPTY);
     }
+    // TiKV reports a dropped proposal only by these words.
     var reason =
         reason(
             error,

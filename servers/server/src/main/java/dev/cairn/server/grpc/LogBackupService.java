@@ -86,7 +86,8 @@ public final class LogBackupService extends LogBackupGrpc.LogBackupImplBase {
           .addResultsBuilder()
           .setTaskName(result.task())
           .setSuccess(result.success())
-          .setErrorMessage(result.error());
+          .setErrorMessage(result.error())
+          .setCairnIdle(result.idle());
     }
     return response.build();
   }

@@ -1,5 +1,6 @@
 package dev.cairn.server.trace;
 
+import dev.cairn.base.error.ReleasedMessages;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -74,6 +75,7 @@ public final class SlowLog implements CompletedRequest.Listener {
     }
     var source = request.context().getRequestSource();
     line = source.isEmpty() ? line : line.addKeyValue("source", source);
-    (suppressed == 0 ? line : line.addKeyValue("suppressed", suppressed)).log("slow request");
+    (suppressed == 0 ? line : line.addKeyValue("suppressed", suppressed))
+        .log(ReleasedMessages.SLOW_REQUEST);
   }
 }

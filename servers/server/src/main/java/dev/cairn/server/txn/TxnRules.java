@@ -3,6 +3,7 @@ package dev.cairn.server.txn;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.Printable;
+import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.record.StoredKeys;
@@ -131,7 +132,7 @@ public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax)
         + " to a store of API V2 takes keys of "
         + (context.getApiVersion() == APIVersion.V2
             ? "'x' followed by a three-byte keyspace id"
-            : "'m' or 't' from clients of API V1")
+            : "'m' or 't' " + ReleasedMessages.API_V1_KEYS)
         + ", not '"
         + Printable.of(key)
         + "'";

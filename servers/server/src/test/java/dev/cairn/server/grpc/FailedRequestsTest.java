@@ -48,9 +48,13 @@ final class FailedRequestsTest {
     assertThat(reader.read(scan.build()))
         .isEqualTo(new FailureReader.Failure(Kind.ROUTING, "not_leader", bytes("")));
     scan.setRegionError(ErrorMapper.regionError(new RegionError.NoQuorum(1, "")));
-    assertThat(reader.read(scan.build()).kind()).isEqualTo(Kind.ERROR);
+    var noQuorum = new FailureReader.Failure(Kind.ERROR, "no_quorum", bytes(""));
+    assertThat(reader.read(scan.build())).isEqualTo(noQuorum);
+    scan.getRegionErrorBuilder().setMessage("other words");
+    assertThat(reader.read(scan.build())).isEqualTo(noQuorum);
     scan.setRegionError(ErrorMapper.regionError(new RegionError.ProposalDropped("")));
-    assertThat(reader.read(scan.build()).kind()).isEqualTo(Kind.ROUTING);
+    assertThat(reader.read(scan.build()))
+        .isEqualTo(new FailureReader.Failure(Kind.ROUTING, "proposal_dropped", bytes("")));
     scan.setRegionError(
         Error.newBuilder().setFlashbackInProgress(FlashbackInProgress.getDefaultInstance()));
     assertThat(reader.read(scan.build()))

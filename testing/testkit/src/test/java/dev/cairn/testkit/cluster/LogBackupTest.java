@@ -252,6 +252,14 @@ final class LogBackupTest {
   }
 
   @Test
+  void aFlushOfAPausedTaskSaysThatTheStoreIsIdle() {
+    backup.task = Optional.of(LogBackupFixture.task(true));
+    until(() -> !backup.worker.isRunning());
+
+    assertThat(flush()).singleElement().matches(result -> !result.success() && result.idle());
+  }
+
+  @Test
   void aChangeBeyondTheQuotaIsCopiedByANewScan() {
     backup.limits = new LogBackupLimits(1000, Duration.ofMinutes(1), true);
     assertThat(flush()).isEqualTo(SUCCESS);

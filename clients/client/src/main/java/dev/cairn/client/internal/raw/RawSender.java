@@ -176,7 +176,7 @@ public final class RawSender {
       // First, because a store repeats some of these errors as Region errors for other clients.
       var error = response == null ? "" : rpc.error().apply(response);
       if (!error.isEmpty()) {
-        throw rejected(error);
+        throw rejected(error, null);
       }
       var outcome =
           switch (delivery.outcome()) {
@@ -185,7 +185,7 @@ public final class RawSender {
                     target, rpc.regionErrorOf(Objects.requireNonNull(response)), call.deadline);
             case NOT_SENT -> router.onNotSent(target, call.deadline);
             case NO_RESPONSE -> router.onNoResponse(target, call.deadline);
-            case REJECTED -> throw rejected(delivery.reason());
+            case REJECTED -> throw rejected(delivery.reason(), delivery.cause());
           };
       switch (outcome) {
         case SERVED ->
@@ -201,7 +201,7 @@ public final class RawSender {
 
     private void onTooLarge() {
       if (!source.shrink()) {
-        throw rejected(call.deadline.lastError());
+        throw rejected(call.deadline.lastError(), null);
       }
       onNotApplied();
       attempt();
@@ -216,9 +216,9 @@ public final class RawSender {
       retry();
     }
 
-    private RejectedException rejected(String reason) {
+    private RejectedException rejected(String reason, @Nullable Throwable cause) {
       onNotApplied();
-      return new RejectedException(call.name + ": " + Remedies.appendTo(reason), null);
+      return new RejectedException(call.name + ": " + Remedies.appendTo(reason), cause);
     }
 
     private void onNotApplied() {

@@ -2,6 +2,7 @@ package dev.cairn.client.internal.transport;
 
 import dev.cairn.client.internal.transport.SendOutcome.Outcome;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 import kvproto.tikvpb.BatchCommandsRequest.Request;
 import kvproto.tikvpb.BatchCommandsResponse.Response;
@@ -68,7 +69,7 @@ final class PendingRequest<Q, R> {
     result.complete(SendOutcome.failed(isSent ? Outcome.NO_RESPONSE : Outcome.NOT_SENT, reason));
   }
 
-  void reject(String reason) {
-    result.complete(SendOutcome.failed(Outcome.REJECTED, reason));
+  void reject(String reason, Status status) {
+    result.complete(new SendOutcome<>(Outcome.REJECTED, null, reason, status.asException()));
   }
 }

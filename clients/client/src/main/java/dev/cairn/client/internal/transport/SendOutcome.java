@@ -6,9 +6,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param response null unless the outcome is `RESPONDED`
 /// @param reason empty if the store responded
+/// @param cause the gRPC status of a rejection, as an exception
 /// @param <R> the response type
 
-public record SendOutcome<R>(Outcome outcome, @Nullable R response, String reason) {
+public record SendOutcome<R>(
+    Outcome outcome, @Nullable R response, String reason, @Nullable Throwable cause) {
   /// The possible results.
   public enum Outcome {
     /// The store responded.
@@ -22,10 +24,10 @@ public record SendOutcome<R>(Outcome outcome, @Nullable R response, String reaso
   }
 
   static <R> SendOutcome<R> of(R response) {
-    return new SendOutcome<>(Outcome.RESPONDED, response, "");
+    return new SendOutcome<>(Outcome.RESPONDED, response, "", null);
   }
 
   static <R> SendOutcome<R> failed(Outcome outcome, String reason) {
-    return new SendOutcome<>(outcome, null, reason);
+    return new SendOutcome<>(outcome, null, reason, null);
   }
 }

@@ -212,7 +212,7 @@ final class StoreConnection implements BatchStream.Listener {
     for (var request : requests) {
       pending.remove(request.id);
       store.breaker().release(request.permit);
-      request.reject(store.describe() + " rejected the request");
+      request.reject(store.describe() + " rejected the request", status);
     }
   }
 

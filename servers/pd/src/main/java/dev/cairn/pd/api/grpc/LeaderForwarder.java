@@ -7,6 +7,8 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.cairn.base.error.ReleasedMessages;
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.pd.api.tls.PdTls;
 import dev.cairn.pd.metadata.member.Membership;
 import java.net.URI;
@@ -29,10 +31,14 @@ final class LeaderForwarder implements HttpService {
   public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
     var leader = membership.leader();
     if (leader == null || request.headers().contains(FORWARDED_BY_HEADER)) {
-      return HttpResponse.of(
-          HttpStatus.SERVICE_UNAVAILABLE,
-          MediaType.PLAIN_TEXT_UTF_8,
-          "no leader: this PD member knows no leader with a client URL; retry later");
+      return HttpResponse.builder()
+          .status(HttpStatus.SERVICE_UNAVAILABLE)
+          .header(JsonHttpClient.NOT_FORWARDED_HEADER, "true")
+          .content(
+              MediaType.PLAIN_TEXT_UTF_8,
+              ReleasedMessages.NO_PD_LEADER
+                  + " this PD member knows no leader with a client URL; retry later")
+          .build();
     }
     var url = URI.create(leader.clientUrls().getFirst());
     // Armeria checks the certificate of a leader at an IP address against the request's authority.

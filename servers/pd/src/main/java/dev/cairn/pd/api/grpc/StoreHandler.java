@@ -1,7 +1,9 @@
 package dev.cairn.pd.api.grpc;
 
+import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.placement.FormatFields;
+import dev.cairn.net.placement.StoreLookup;
 import dev.cairn.pd.cluster.BootstrapOutcome;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.PutStoreResult;
@@ -12,6 +14,7 @@ import dev.cairn.pd.metadata.format.FormatCoordinator;
 import dev.cairn.pd.metadata.format.FormatRefusedException;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.List;
 import kvproto.metapb.NodeState;
@@ -109,15 +112,19 @@ final class StoreHandler {
     long id = request.getStoreId();
     var store = driver.store(id);
     if (store == null) {
-      // Clients match the text up to "not found"; the suffix lets other stores stop retrying.
+      // Clients match the text up to "not found"; the trailer lets other stores stop retrying.
       boolean purged = driver.isPurged(id);
+      var trailers = new Metadata();
+      if (purged) {
+        trailers.put(StoreLookup.Tombstone.TRAILER, "true");
+      }
       throw Status.UNKNOWN
           .withDescription(
               "invalid store ID "
                   + Long.toUnsignedString(id)
                   + ", not found"
-                  + (purged ? ": removed (tombstone)" : ""))
-          .asRuntimeException();
+                  + (purged ? ReleasedMessages.STORE_PURGED : ""))
+          .asRuntimeException(trailers);
     }
     return GetStoreResponse.newBuilder()
         .setHeader(header)

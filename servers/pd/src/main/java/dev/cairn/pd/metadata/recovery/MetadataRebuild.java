@@ -6,6 +6,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.Invariant;
+import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.base.format.ClusterFormat;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.base.tso.Timestamps;
@@ -289,7 +290,8 @@ final class MetadataRebuild {
           "warning: GC has passed the saved checkpoint of the log backup task, which is now paused;"
               + " stop it, start a new one and take a full backup");
     } else if (LogBackupTasks.lacksCredentials(meta)) {
-      findings.add("warning: the log backup task is paused: " + LogBackupTasks.CREDENTIALS_MISSING);
+      findings.add(
+          "warning: the log backup task is paused: " + ReleasedMessages.CREDENTIALS_MISSING);
     }
     new TreeMap<>(found.keyspaces())
         .forEach((id, point) -> {

@@ -67,22 +67,24 @@ public final class RuleJson {
     if (json.path("is_witness").asBoolean()) {
       throw new IllegalArgumentException("rule " + id + ": witnesses are not supported");
     }
+    KeyRange range;
+    PlacementRule.Role role;
+    List<LabelConstraint> constraints;
+    PlacementRule.Location location;
     try {
-      return new PlacementRule(
-          id,
-          new PlacementRule.Priority(json.path("index").asInt(), json.path("override").asBoolean()),
-          new KeyRange(key(json, "start_key"), key(json, "end_key")),
-          role(json.path("role").asText()),
-          json.path("count").asInt(),
-          constraints(json.path("label_constraints")),
+      range = new KeyRange(key(json, "start_key"), key(json, "end_key"));
+      role = role(json.path("role").asText());
+      constraints = constraints(json.path("label_constraints"));
+      location =
           new PlacementRule.Location(
-              texts(json.path("location_labels")), json.path("isolation_level").asText()));
+              texts(json.path("location_labels")), json.path("isolation_level").asText());
     } catch (IllegalArgumentException e) {
-      var reason = String.valueOf(e.getMessage());
-      throw reason.startsWith("rule ")
-          ? e
-          : new IllegalArgumentException("rule " + id + ": " + reason, e);
+      throw new IllegalArgumentException("rule " + id + ": " + e.getMessage(), e);
     }
+    var priority =
+        new PlacementRule.Priority(json.path("index").asInt(), json.path("override").asBoolean());
+    return new PlacementRule(
+        id, priority, range, role, json.path("count").asInt(), constraints, location);
   }
 
   /// Parses the hexadecimal key in a field. A missing field is the empty key.

@@ -1,5 +1,7 @@
 package dev.cairn.pd.service.logbackup;
 
+import static dev.cairn.base.error.ReleasedMessages.CREDENTIALS_MISSING;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
@@ -31,10 +33,6 @@ import org.slf4j.LoggerFactory;
 public final class LogBackupTasks {
   /// The id of the task's global GC barrier.
   public static final String BARRIER = "cairn-log-backup";
-
-  /// The error of a task that was recovered from saved metadata.
-  public static final String CREDENTIALS_MISSING =
-      "saved metadata has no storage credentials; give them with `cairn log resume --storage URL`";
 
   private static final Logger log = LoggerFactory.getLogger(LogBackupTasks.class);
 

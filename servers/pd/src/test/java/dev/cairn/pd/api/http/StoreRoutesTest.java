@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.net.placement.StoreLookup;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
 import io.grpc.ManagedChannel;
@@ -187,6 +188,8 @@ final class StoreRoutesTest {
             e -> {
               assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNKNOWN);
               assertThat(e.getStatus().getDescription()).isEqualTo(text);
+              assertThat(e.getTrailers().containsKey(StoreLookup.Tombstone.TRAILER))
+                  .isEqualTo(text.endsWith("(tombstone)"));
             });
   }
 
