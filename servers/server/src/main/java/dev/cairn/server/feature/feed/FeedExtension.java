@@ -79,9 +79,8 @@ public final class FeedExtension implements StoreExtension {
   @Override
   public void addToHeartbeat(StoreStats.Builder heartbeat) {
     var stats = stats();
-    heartbeat.mergeUnknownFields(
-        new FeedTotals(stats.streams(), stats.subscriptions(), stats.scans(), stats.lagMillis())
-            .toFields());
+    new FeedTotals(stats.streams(), stats.subscriptions(), stats.scans(), stats.lagMillis())
+        .addTo(heartbeat);
   }
 
   private FeedStats stats() {
