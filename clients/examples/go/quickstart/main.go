@@ -31,10 +31,10 @@ func run(ctx context.Context, pd string) error {
 	if err != nil {
 		return err
 	}
-	if err := txn.Set([]byte("greeting"), []byte("hello")); err != nil {
+	if err := txn.Set([]byte("message"), []byte("hello")); err != nil {
 		return err
 	}
-	entry, err := txn.Get(ctx, []byte("greeting"))
+	entry, err := txn.Get(ctx, []byte("message"))
 	if err != nil {
 		return err
 	}

@@ -123,13 +123,13 @@ public final class CairnClientBuilder {
     return this;
   }
 
-  /// An empty path would otherwise turn TLS off. Uses TLS with a client certificate, and verifies
-  /// the servers with the JVM's trusted CAs.
+  /// Uses TLS with a client certificate, and verifies the servers with the JVM's trusted CAs.
   public CairnClientBuilder tlsWithDefaultCas(Path certificate, Path privateKey) {
     this.tls = new TlsConfig("", absolute(certificate), absolute(privateKey), List.of());
     return this;
   }
 
+  /// Makes the path absolute, because an empty path would turn TLS off.
   private static String absolute(Path file) {
     return Objects.requireNonNull(file, "a TLS file is null").toAbsolutePath().toString();
   }

@@ -34,7 +34,7 @@ final class GoClientIT {
     try (var program = ExternalProgram.start(programs.resolve("quickstart").toString(), pd);
         var client = CairnClients.patient(pd).connect()) {
       assertThat(program.awaitSuccess(RealCluster.DEADLINE).lines()).contains("hello");
-      assertThat(client.txn().snapshot().get("greeting")).contains("hello");
+      assertThat(client.txn().snapshot().get("message")).contains("hello");
     }
     var source = Files.readString(GoExamples.SOURCES.resolve("quickstart/main.go"));
     assertThat(Path.of("../../README.md"))
