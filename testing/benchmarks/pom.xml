@@ -9,7 +9,6 @@
     <errorprone.options>-Xep:SystemOut:OFF</errorprone.options>
     <maven.install.skip>true</maven.install.skip>
     <jmh.version>1.37</jmh.version>
-    <ratis.version>3.3.0</ratis.version>
     <rheakv.version>1.3.15</rheakv.version>
     <bolt.version>1.6.7</bolt.version>
   </properties>
@@ -31,7 +30,7 @@
       <groupId>org.tikv</groupId><artifactId>tikv-client-java</artifactId><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <!-- Only what the compiler needs of RheaKV and Ratis. Their benchmarks fetch the rest (benchmarks.properties). -->
+    <!-- Only what the compiler needs of RheaKV. Its benchmark fetches the rest (benchmarks.properties). -->
     <dependency>
       <groupId>com.alipay.sofa</groupId><artifactId>jraft-rheakv-core</artifactId><version>${rheakv.version}</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -44,12 +43,6 @@
       <groupId>com.alipay.sofa</groupId><artifactId>bolt</artifactId><version>${bolt.version}</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server-api</artifactId><version>${ratis.version}</version><scope>provided</scope></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version><scope>provided</scope></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version><scope>provided</scope></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version><scope>provided</scope></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-common</artifactId><version>${ratis.version}</version><scope>provided</scope></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-proto</artifactId><version>${ratis.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>

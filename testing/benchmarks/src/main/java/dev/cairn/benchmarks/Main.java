@@ -13,7 +13,6 @@ import dev.cairn.benchmarks.operations.SlowReadsBenchmark;
 import dev.cairn.benchmarks.ready.ReadyBenchmark;
 import dev.cairn.benchmarks.regions.ManyRegionsBenchmark;
 import dev.cairn.benchmarks.regions.MergeBenchmark;
-import dev.cairn.benchmarks.regions.RatisBenchmark;
 import dev.cairn.benchmarks.regions.SplitBenchmark;
 import dev.cairn.benchmarks.sql.SqlBenchmark;
 import dev.cairn.benchmarks.throughput.LargeBenchmark;
@@ -42,7 +41,6 @@ import picocli.CommandLine.Option;
       SqlBenchmark.class,
       ClientBenchmark.class,
       ManyRegionsBenchmark.class,
-      RatisBenchmark.class,
       SplitBenchmark.class,
       MergeBenchmark.class,
       BackupBenchmark.class,
