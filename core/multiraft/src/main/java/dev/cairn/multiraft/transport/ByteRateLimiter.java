@@ -1,5 +1,6 @@
 package dev.cairn.multiraft.transport;
 
+import dev.cairn.base.rate.TokenBucket;
 import java.util.function.LongSupplier;
 
 /// Limits a byte rate by telling each caller how long to wait. Idle time earns no burst credit.
@@ -8,8 +9,7 @@ public final class ByteRateLimiter {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final LongSupplier bytesPerSecond;
-  private long freeAtNanos;
-  private boolean used;
+  private final TokenBucket time = TokenBucket.ofTime();
 
   /// Creates a limiter with a fixed rate; 0 means unlimited.
   public ByteRateLimiter(long bytesPerSecond) {
@@ -28,12 +28,8 @@ public final class ByteRateLimiter {
     if (rate == 0) {
       return 0;
     }
-    if (!used || freeAtNanos - nowNanos < 0) {
-      used = true;
-      freeAtNanos = nowNanos;
-    }
-    long wait = freeAtNanos - nowNanos;
-    freeAtNanos += (long) (bytes * NANOS_PER_SECOND / rate);
+    long wait = time.debtNanos(nowNanos);
+    time.take(bytes * NANOS_PER_SECOND / rate, nowNanos);
     return wait;
   }
 }

@@ -2,6 +2,7 @@ package dev.cairn.backup.full;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.rate.TokenBucket;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -25,7 +26,7 @@ final class Throttle {
   private final Loop loop;
   private final LongConsumer onProgress;
   private final Set<CompletableFuture<Boolean>> waits = new HashSet<>();
-  private long paidUntilNanos;
+  private final TokenBucket time;
   private volatile boolean cancelled;
 
   /// @param bytesPerSecond 0 for no limit
@@ -39,7 +40,7 @@ final class Throttle {
     this.clock = clock;
     this.loop = loop;
     this.onProgress = onProgress;
-    this.paidUntilNanos = clock.monotonicNanos();
+    this.time = TokenBucket.ofTime(BURST_NANOS, clock.monotonicNanos());
   }
 
   /// Counts the bytes of one scan. Its methods block while the job is ahead of the rate, and throw
@@ -76,11 +77,9 @@ final class Throttle {
       return CompletableFuture.completedFuture(!cancelled);
     }
     long now = clock.monotonicNanos();
-    long waitNanos =
-        Math.max(paidUntilNanos - now, -BURST_NANOS)
-            + (long) (bytes * NANOS_PER_SECOND / bytesPerSecond);
-    paidUntilNanos = now + waitNanos;
-    if (waitNanos <= 0) {
+    time.take(bytes * NANOS_PER_SECOND / bytesPerSecond, now);
+    long waitNanos = time.debtNanos(now);
+    if (waitNanos == 0) {
       return CompletableFuture.completedFuture(true);
     }
     var wait = new CompletableFuture<Boolean>();

@@ -1,6 +1,6 @@
 package dev.cairn.pd.cluster;
 
-import java.util.concurrent.TimeUnit;
+import dev.cairn.base.rate.TokenBucket;
 
 /// A token bucket that limits how fast peers are added to or removed from one store.
 ///
@@ -17,14 +17,12 @@ final class StoreLimit {
   /// Rates at or above this are unlimited.
   private static final double UNLIMITED = 1e8;
 
+  private final TokenBucket tokens;
   private double perMinute;
-  private double tokens;
-  private long refilledNanos;
 
-  StoreLimit(double perMinute, long nowNanos) {
+  StoreLimit(double perMinute) {
     this.perMinute = perMinute;
-    this.tokens = capacity();
-    this.refilledNanos = nowNanos;
+    this.tokens = new TokenBucket(perSecond(), capacity());
   }
 
   static long cost(long regionBytes) {
@@ -35,29 +33,25 @@ final class StoreLimit {
   }
 
   void setRate(double newPerMinute, long nowNanos) {
-    refill(nowNanos);
     perMinute = newPerMinute;
-    tokens = Math.min(tokens, capacity());
+    tokens.setRate(perSecond(), capacity(), nowNanos);
   }
 
   boolean allows(long cost, long nowNanos) {
-    refill(nowNanos);
-    return perMinute >= UNLIMITED || tokens >= cost;
+    return perMinute >= UNLIMITED || tokens.balance(nowNanos) >= cost;
   }
 
   /// May overdraw the bucket for operators that must not wait; later ones then wait longer.
   void take(long cost, long nowNanos) {
-    refill(nowNanos);
-    tokens = Math.max(tokens - cost, -capacity());
+    tokens.take((double) cost, nowNanos);
+    tokens.limitDebt(capacity());
   }
 
   private double capacity() {
     return LARGE_COST * Math.max(1, perMinute / 60);
   }
 
-  private void refill(long nowNanos) {
-    double seconds = (double) (nowNanos - refilledNanos) / TimeUnit.SECONDS.toNanos(1);
-    tokens = Math.min(capacity(), tokens + seconds * LARGE_COST * perMinute / 60);
-    refilledNanos = nowNanos;
+  private double perSecond() {
+    return LARGE_COST * perMinute / 60;
   }
 }

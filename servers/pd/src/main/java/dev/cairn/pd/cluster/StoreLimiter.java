@@ -127,7 +127,7 @@ public final class StoreLimiter {
   private EnumMap<StoreLimitType, StoreLimit> newFullBuckets(long store) {
     var buckets = new EnumMap<StoreLimitType, StoreLimit>(StoreLimitType.class);
     for (StoreLimitType type : StoreLimitType.values()) {
-      buckets.put(type, new StoreLimit(tuning(store).limit(type), clock.monotonicNanos()));
+      buckets.put(type, new StoreLimit(tuning(store).limit(type)));
     }
     return buckets;
   }

@@ -25,7 +25,7 @@ final class StoreLimitTest {
 
   @Test
   void aHighRateAllowsABurst() {
-    var limit = new StoreLimit(600, 0);
+    var limit = new StoreLimit(600);
     for (int i = 0; i < 10; i++) {
       assertThat(limit.allows(StoreLimit.LARGE_COST, 0)).isTrue();
       limit.take(StoreLimit.LARGE_COST, 0);
@@ -35,7 +35,7 @@ final class StoreLimitTest {
 
   @Test
   void aLoweredLimitAppliesImmediately() {
-    var limit = new StoreLimit(600, 0);
+    var limit = new StoreLimit(600);
     limit.setRate(15, 0);
     limit.take(StoreLimit.LARGE_COST, 0);
     assertThat(limit.allows(StoreLimit.SMALL_COST, 0)).isFalse();
@@ -43,13 +43,13 @@ final class StoreLimitTest {
 
   @Test
   void aRateOfAHundredMillionIsUnlimited() {
-    var limit = new StoreLimit(1e8, 0);
+    var limit = new StoreLimit(1e8);
     limit.take(Long.MAX_VALUE, 0);
     assertThat(limit.allows(StoreLimit.LARGE_COST, 0)).isTrue();
   }
 
   private static int movedInAMinute(double perMinute, long bytes) {
-    var limit = new StoreLimit(perMinute, 0);
+    var limit = new StoreLimit(perMinute);
     long cost = StoreLimit.cost(bytes);
     int moved = 0;
     for (long second = 0; second <= 60; second++) {

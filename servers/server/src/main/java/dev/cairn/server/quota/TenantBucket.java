@@ -1,6 +1,7 @@
 package dev.cairn.server.quota;
 
 import com.google.protobuf.Message;
+import dev.cairn.base.rate.TokenBucket;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -54,10 +55,10 @@ final class TenantBucket {
 
   TenantBucket(Tenant tenant, double rate, long nowNanos) {
     this.tenant = tenant;
-    this.tokens = new TokenBucket(rate, BURST_SECONDS, nowNanos);
+    this.tokens = new TokenBucket(rate, rate * BURST_SECONDS);
     for (var reserve : Reserve.values()) {
-      reserves.put(
-          reserve, new TokenBucket(rate * reserve.partOfRate, reserve.burstSeconds, nowNanos));
+      double part = rate * reserve.partOfRate;
+      reserves.put(reserve, new TokenBucket(part, part * reserve.burstSeconds));
     }
     this.reportedNanos = nowNanos;
     this.rejectedNanos = nowNanos - WAIT_NANOS_MAX;
@@ -76,9 +77,11 @@ final class TenantBucket {
   }
 
   synchronized void setRate(double unitsPerSecond, long nowNanos) {
-    tokens.setRate(unitsPerSecond, nowNanos);
-    reserves.forEach(
-        (reserve, bucket) -> bucket.setRate(unitsPerSecond * reserve.partOfRate, nowNanos));
+    tokens.setRate(unitsPerSecond, unitsPerSecond * BURST_SECONDS, nowNanos);
+    reserves.forEach((reserve, bucket) -> {
+      double part = unitsPerSecond * reserve.partOfRate;
+      bucket.setRate(part, part * reserve.burstSeconds, nowNanos);
+    });
   }
 
   /// How a request that arrives now can pass.

@@ -2,6 +2,7 @@ package dev.cairn.store.flow;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.rate.TokenBucket;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.LongAdder;
@@ -31,7 +32,7 @@ public final class WritePacer implements AutoCloseable {
   private final ArrayDeque<Delayed> queue = new ArrayDeque<>();
   private @Nullable Loop loop;
   private long queuedBytes;
-  private long nextWriteNanos;
+  private TokenBucket time;
   private long measuredAtNanos;
   private double bytesPerSecond = UNLIMITED;
   private boolean closed;
@@ -43,8 +44,8 @@ public final class WritePacer implements AutoCloseable {
   public WritePacer(Clock clock, Supplier<Loop> loopFactory) {
     this.clock = clock;
     this.loopFactory = loopFactory;
-    this.nextWriteNanos = clock.monotonicNanos();
-    this.measuredAtNanos = nextWriteNanos;
+    this.measuredAtNanos = clock.monotonicNanos();
+    this.time = TokenBucket.ofTime(BURST_NANOS, measuredAtNanos);
   }
 
   /// Returns whether the caller may write now. Otherwise it must call [#delay].
@@ -63,7 +64,7 @@ public final class WritePacer implements AutoCloseable {
   /// Runs `write` later, on another thread. Returns false if it would wait too long.
   public synchronized boolean delay(int bytes, Runnable write) {
     double waitSeconds =
-        (nextWriteNanos - clock.monotonicNanos()) / NANOS_PER_SECOND + queuedBytes / bytesPerSecond;
+        queuedBytes / bytesPerSecond - time.balance(clock.monotonicNanos()) / NANOS_PER_SECOND;
     if (closed || waitSeconds > WAIT_SECONDS_MAX) {
       return false;
     }
@@ -80,7 +81,7 @@ public final class WritePacer implements AutoCloseable {
   synchronized void setRate(double newBytesPerSecond) {
     bytesPerSecond = newBytesPerSecond;
     if (newBytesPerSecond == UNLIMITED) {
-      nextWriteNanos = clock.monotonicNanos();
+      time = TokenBucket.ofTime(BURST_NANOS, clock.monotonicNanos());
     }
     updateActive();
   }
@@ -95,11 +96,10 @@ public final class WritePacer implements AutoCloseable {
 
   private boolean tryCharge(int bytes) {
     long now = clock.monotonicNanos();
-    if (nextWriteNanos - now > 0) {
+    if (time.isInDebt(now)) {
       return false;
     }
-    long unusedNanos = Math.min(now - nextWriteNanos, BURST_NANOS);
-    nextWriteNanos = now - unusedNanos + (long) (bytes / bytesPerSecond * NANOS_PER_SECOND);
+    time.take(Math.floor(bytes / bytesPerSecond * NANOS_PER_SECOND), now);
     return true;
   }
 

@@ -1,5 +1,6 @@
 package dev.cairn.multiraft.transport.grpc;
 
+import dev.cairn.base.rate.TokenBucket;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.raft.Message;
 import java.util.ArrayDeque;
@@ -28,6 +29,8 @@ final class SendQueue {
   private static final long MESSAGE_OVERHEAD_BYTES = 96;
   private static final long RESOLVED_GROUP_BYTES = 32;
   private static final long SLICES_PER_SECOND = 100;
+
+  private static final double BURST_SECONDS = 0.05;
 
   private sealed interface Payload {}
 
@@ -70,7 +73,7 @@ final class SendQueue {
 
   private final Map<Priority, Lane> lanes = new EnumMap<>(Priority.class);
   private final Map<PeerKey, Flow> appends = new HashMap<>();
-  private final TokenBucket bandwidth = new TokenBucket();
+  private final TokenBucket bandwidth = new TokenBucket(0, 0);
   private final AtomicInteger size = new AtomicInteger();
   private long virtualTime;
 
@@ -120,11 +123,11 @@ final class SendQueue {
   ///
   /// @param bytesPerSecond the limit, 0 for none
   synchronized List<GroupMessage> poll(long bytesPerSecond, long nowNanos) {
-    bandwidth.refill(bytesPerSecond, nowNanos);
+    setBandwidth(bytesPerSecond, nowNanos);
     var batch = new ArrayList<GroupMessage>();
     long bytes = 0;
-    for (var lane = nextLane(); lane != null; lane = nextLane()) {
-      if (!giveSlice(lane, bytesPerSecond)) {
+    for (var lane = nextLane(nowNanos); lane != null; lane = nextLane(nowNanos)) {
+      if (!giveSlice(lane, bytesPerSecond, nowNanos)) {
         continue;
       }
       var item = take(lane);
@@ -142,7 +145,16 @@ final class SendQueue {
     return batch;
   }
 
-  private @Nullable Lane nextLane() {
+  private void setBandwidth(long bytesPerSecond, long nowNanos) {
+    double burstBytes = bytesPerSecond * BURST_SECONDS;
+    bandwidth.setCapacity(burstBytes);
+    bandwidth.setRate((double) bytesPerSecond, burstBytes, nowNanos);
+    if (bytesPerSecond == 0) {
+      bandwidth.limitDebt(0);
+    }
+  }
+
+  private @Nullable Lane nextLane(long nowNanos) {
     var control = lane(Priority.CONTROL);
     if (!control.waiting.isEmpty()) {
       return control;
@@ -153,12 +165,12 @@ final class SendQueue {
         next = lane;
       }
     }
-    return bandwidth.isOverdrawn() ? null : next;
+    return bandwidth.isInDebt(nowNanos) ? null : next;
   }
 
   /// Gives the lane's first item some bandwidth, and returns whether it has enough to be sent. A
   /// large item collects it in slices, so that other lanes are not held up for its whole duration.
-  private boolean giveSlice(Lane lane, long bytesPerSecond) {
+  private boolean giveSlice(Lane lane, long bytesPerSecond, long nowNanos) {
     if (lane.priority == Priority.CONTROL) {
       return true;
     }
@@ -167,7 +179,9 @@ final class SendQueue {
     long slice =
         bytesPerSecond == 0 ? missing : Math.min(missing, 1 + bytesPerSecond / SLICES_PER_SECOND);
     flow.creditBytes += slice;
-    bandwidth.take(slice);
+    if (bytesPerSecond > 0) {
+      bandwidth.take((double) slice, nowNanos);
+    }
     virtualTime = lane.virtualTime;
     lane.virtualTime += lane.priority.cost(slice);
     return slice == missing;

@@ -1,22 +1,20 @@
 package dev.cairn.pd.api.admission;
 
 import dev.cairn.base.env.Clock;
+import dev.cairn.base.rate.TokenBucket;
 
 /// Enforces one gRPC method's rate and concurrency limit. Thread-safe.
 public final class MethodLimiter {
-  private static final double NANOS_PER_SECOND = 1e9;
 
   private final MethodLimit limit;
   private final Clock clock;
-  private double tokens;
-  private long lastRefillNanos;
+  private final TokenBucket tokens;
   private long inFlight;
 
   MethodLimiter(MethodLimit limit, Clock clock) {
     this.limit = limit;
     this.clock = clock;
-    this.tokens = limit.burst();
-    this.lastRefillNanos = clock.monotonicNanos();
+    this.tokens = new TokenBucket(limit.qps(), limit.burst());
   }
 
   MethodLimit limit() {
@@ -30,13 +28,10 @@ public final class MethodLimiter {
     }
     if (limit.qps() > 0) {
       long now = clock.monotonicNanos();
-      double refill = (now - lastRefillNanos) / NANOS_PER_SECOND * limit.qps();
-      tokens = Math.min(limit.burst(), tokens + refill);
-      lastRefillNanos = now;
-      if (tokens < 1) {
+      if (tokens.balance(now) < 1) {
         return false;
       }
-      tokens--;
+      tokens.take(1, now);
     }
     inFlight++;
     return true;

@@ -1,5 +1,6 @@
 package dev.cairn.pd.service.resourcegroup;
 
+import dev.cairn.base.rate.TokenBucket;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -33,9 +34,10 @@ final class GroupTokenBucket {
 
   private final FairShares shares = new FairShares(CLIENT_EXPIRY, SHARE_MIN);
   private final Map<Long, Loan> loans = new HashMap<>();
-  private double lent;
   private double fillRate;
-  private long updatedNanos;
+
+  /// Its debt is the tokens on loan.
+  private TokenBucket lender = new TokenBucket(0, 0);
 
   private record Loan(double rate, double seconds, long startNanos) {
     double secondsLeft(long nowNanos) {
@@ -46,7 +48,8 @@ final class GroupTokenBucket {
   /// @param wanted the tokens that the client expects to need in its next period
   GrantedRUTokenBucket grant(
       TokenLimitSettings limit, long client, double wanted, double periodSeconds, long nowNanos) {
-    refill((double) limit.getFillRate(), nowNanos);
+    setFillRate((double) limit.getFillRate());
+    double lent = -lender.balance(nowNanos);
     loans.values().removeIf(loan -> loan.secondsLeft(nowNanos) < -CLIENT_EXPIRY.toSeconds());
     var previous = loans.getOrDefault(client, new Loan(0, 0, nowNanos));
     double wantedRate = wanted / periodSeconds;
@@ -61,7 +64,7 @@ final class GroupTokenBucket {
             GRANT_MIN * share * periodSeconds - rest);
     double tokens = Math.max(0, Math.min(share * periodSeconds - rest, available));
     double seconds = Math.max(periodSeconds, rest / share);
-    lent += tokens;
+    lender.take(tokens, nowNanos);
     loans.put(client, new Loan((rest + tokens) / seconds, seconds, nowNanos));
 
     var granted = GrantedRUTokenBucket.newBuilder().setTrickleTimeMs(Math.round(seconds * 1000));
@@ -76,12 +79,10 @@ final class GroupTokenBucket {
   }
 
   /// Loans at an earlier, higher rate would take too long to repay, so a new rate cancels them.
-  private void refill(double rate, long nowNanos) {
-    lent =
-        rate == fillRate
-            ? Math.max(0, lent - rate * (nowNanos - updatedNanos) / NANOS_PER_SECOND)
-            : 0;
-    fillRate = rate;
-    updatedNanos = nowNanos;
+  private void setFillRate(double rate) {
+    if (rate != fillRate) {
+      fillRate = rate;
+      lender = new TokenBucket(rate, 0);
+    }
   }
 }
