@@ -27,6 +27,7 @@ import dev.cairn.cli.server.PdCommand;
 import dev.cairn.cli.server.StoreCommand;
 import dev.cairn.cli.sim.SimCommand;
 import dev.cairn.cli.terminal.Arguments;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.CompletionCommand;
 import dev.cairn.cli.terminal.Console;
@@ -224,18 +225,15 @@ public final class Main implements Runnable {
     throw new ParameterException(spec.commandLine(), "missing command");
   }
 
-  /// Creates commands, passing the console to those whose constructor takes one.
+  /// Creates commands and gives them the console.
   private record CommandFactory(Console console) implements CommandLine.IFactory {
     @Override
     public <K> K create(Class<K> type) throws Exception {
-      for (var constructor : type.getDeclaredConstructors()) {
-        var parameters = constructor.getParameterTypes();
-        if (parameters.length == 1 && parameters[0] == Console.class) {
-          constructor.setAccessible(true);
-          return type.cast(constructor.newInstance(console));
-        }
+      var created = CommandLine.defaultFactory().create(type);
+      if (created instanceof CliCommand command) {
+        command.setConsole(console);
       }
-      return CommandLine.defaultFactory().create(type);
+      return created;
     }
   }
 }

@@ -6,8 +6,6 @@ import picocli.CommandLine.Command;
 /// `cairn backup`.
 @Command(
     name = "backup",
-    mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
     description = "Takes, lists and verifies full backups.",
     subcommands = {FullBackupCommand.class, ListBackupsCommand.class, VerifyBackupCommand.class})
 public final class BackupCommand extends CommandGroup {

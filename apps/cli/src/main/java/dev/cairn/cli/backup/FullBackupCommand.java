@@ -6,27 +6,23 @@ import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// `cairn backup full`.
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "full",
-    mixinStandardHelpOptions = true,
     description = {
       "Backs up all transactional data at one timestamp, all raw data, and the keyspaces, resource groups, quotas, placement rules and Region labels.",
       "",
@@ -39,12 +35,9 @@ import picocli.CommandLine.Spec;
       "  cairn backup full --storage /mnt/backups/monday",
       "  cairn backup full --storage s3://backups/monday --rate-limit 50MiB"
     })
-final class FullBackupCommand implements Callable<Integer> {
+final class FullBackupCommand extends CliCommand {
   private static final long RATE_MIN = 1 << 10;
 
-  private final Console console;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
   @Mixin private final StorageFlags storage = new StorageFlags();
 
@@ -80,17 +73,13 @@ final class FullBackupCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
-  FullBackupCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     var options = options();
     FullBackup.Result result;
     long startNanos = System.nanoTime();
     try (var connection = cluster.connect(1);
-        var progress = new ProgressBar(console);
+        var progress = new ProgressBar(console());
         var job =
             new RecordedJob(
                 connection.pd(), "full backup", options.storage().redactedUrl(), progress)) {
@@ -104,12 +93,12 @@ final class FullBackupCommand implements Callable<Integer> {
           BackupReport.json(location, manifest)
               .put("resumed", result.resumed())
               .put("elapsed_ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
-      console.say(PdHttpClient.pretty(report));
+      say(PdHttpClient.pretty(report));
     } else {
-      console.say(
+      say(
           (result.resumed() ? "resumed and completed the backup in " : "completed the backup in ")
               + location);
-      BackupReport.lines(manifest).forEach(console::say);
+      BackupReport.lines(manifest).forEach(this::say);
     }
     return Exit.OK;
   }
@@ -138,7 +127,8 @@ final class FullBackupCommand implements Callable<Integer> {
     try {
       bytesPerSecond = ByteSize.parse(rateLimit).bytes();
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), "--rate-limit must be " + e.getMessage(), e);
+      throw new ParameterException(
+          spec().commandLine(), "--rate-limit must be " + e.getMessage(), e);
     }
     require(
         bytesPerSecond == 0 || bytesPerSecond >= RATE_MIN,
@@ -149,11 +139,5 @@ final class FullBackupCommand implements Callable<Integer> {
     require(retrySeconds >= 1, "--retry-timeout must be at least 1");
     return new FullBackup.Options(
         storage.config(url), bytesPerSecond, concurrency, Duration.ofSeconds(retrySeconds));
-  }
-
-  private void require(boolean condition, String message) {
-    if (!condition) {
-      throw new ParameterException(spec.commandLine(), message);
-    }
   }
 }

@@ -7,13 +7,12 @@ import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,14 +21,11 @@ import picocli.CommandLine.Option;
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "list",
-    mixinStandardHelpOptions = true,
     description = {
       "Lists the full backups in a location and up to two directories below it. Needs no cluster.",
       "Exits with 1 if one is unreadable or lacks a file."
     })
-final class ListBackupsCommand implements Callable<Integer> {
-  private final Console console;
-
+final class ListBackupsCommand extends CliCommand {
   @Mixin private final StorageFlags storage = new StorageFlags();
 
   @Option(
@@ -42,10 +38,6 @@ final class ListBackupsCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
-  ListBackupsCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     var root = storage.config(url);
@@ -56,15 +48,15 @@ final class ListBackupsCommand implements Callable<Integer> {
       var report = JsonNodeFactory.instance.objectNode();
       var backups = report.putArray("backups");
       entries.forEach(entry -> backups.add(json(below(root, entry.path()), entry)));
-      console.say(PdHttpClient.pretty(report));
+      say(PdHttpClient.pretty(report));
     } else if (entries.isEmpty()) {
-      console.say("no full backups in " + root.redactedUrl());
+      say("no full backups in " + root.redactedUrl());
     } else {
       print(entries);
     }
     var errors =
         entries.stream().map(BackupCatalog.Entry::error).filter(error -> !error.isEmpty()).toList();
-    errors.forEach(error -> console.note("cairn: " + error));
+    errors.forEach(error -> note("cairn: " + error));
     return errors.isEmpty() ? Exit.OK : Exit.FAILED;
   }
 
@@ -112,7 +104,7 @@ final class ListBackupsCommand implements Callable<Integer> {
             entry.earliestPoint() == 0 ? "-" : earliestPoint(entry));
       }
     }
-    table.lines().forEach(console::say);
+    table.lines().forEach(this::say);
   }
 
   /// Rounded up, so that `restore point` accepts it.

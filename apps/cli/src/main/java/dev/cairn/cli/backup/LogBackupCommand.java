@@ -6,8 +6,6 @@ import picocli.CommandLine.Command;
 /// `cairn log`.
 @Command(
     name = "log",
-    mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
     description = "Manages log backup, which copies changes to external storage continuously.",
     subcommands = {
       LogStartCommand.class,

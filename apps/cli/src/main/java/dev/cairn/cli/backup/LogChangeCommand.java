@@ -8,10 +8,9 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.client.internal.ClusterConnection;
 import java.util.List;
-import java.util.concurrent.Callable;
 import kvproto.cairnpb.ChangeLogTaskRequest.Change;
 import kvproto.cairnpb.LogTaskInfo;
 import org.jspecify.annotations.Nullable;
@@ -20,15 +19,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The commands that change the state of the log backup task.
-abstract class LogChangeCommand implements Callable<Integer> {
-  private final Console console;
+abstract class LogChangeCommand extends CliCommand {
   private final Change change;
   private final String outcome;
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
   @Mixin private final LogOutput output = new LogOutput();
 
-  private LogChangeCommand(Console console, Change change, String outcome) {
-    this.console = console;
+  private LogChangeCommand(Change change, String outcome) {
     this.change = change;
     this.outcome = outcome;
   }
@@ -46,9 +43,9 @@ abstract class LogChangeCommand implements Callable<Integer> {
       if (change == Change.STOP) {
         result.put("state", "stopped");
       }
-      LogOutput.warn(console, result, stores.warnings());
+      LogOutput.warn(console(), result, stores.warnings());
       return output.show(
-          console,
+          console(),
           result,
           List.of(
               "log backup task '" + task.getName() + "' " + outcome,
@@ -76,19 +73,15 @@ abstract class LogChangeCommand implements Callable<Integer> {
   /// `cairn log pause`.
   @Command(
       name = "pause",
-      mixinStandardHelpOptions = true,
       description = "Pauses the task. GC is held at its checkpoint, so old versions accumulate.")
   static final class Pause extends LogChangeCommand {
-    Pause(Console console) {
-      super(console, Change.PAUSE, "is paused; GC is held until it is resumed or stopped");
+    Pause() {
+      super(Change.PAUSE, "is paused; GC is held until it is resumed or stopped");
     }
   }
 
   /// `cairn log resume`.
-  @Command(
-      name = "resume",
-      mixinStandardHelpOptions = true,
-      description = "Continues a paused or failed task from its checkpoint.")
+  @Command(name = "resume", description = "Continues a paused or failed task from its checkpoint.")
   static final class Resume extends LogChangeCommand {
     @Option(
         names = "--storage",
@@ -96,8 +89,8 @@ abstract class LogChangeCommand implements Callable<Integer> {
         description = "The task's location with new parameters, such as other credentials.")
     private @Nullable String url;
 
-    Resume(Console console) {
-      super(console, Change.RESUME, "is running");
+    Resume() {
+      super(Change.RESUME, "is running");
     }
 
     @Override
@@ -114,16 +107,12 @@ abstract class LogChangeCommand implements Callable<Integer> {
   /// `cairn log stop`.
   @Command(
       name = "stop",
-      mixinStandardHelpOptions = true,
       description =
           "Ends the task for good and releases GC. Its files stay. Run `cairn log flush` first to"
               + " include the latest changes.")
   static final class Stop extends LogChangeCommand {
-    Stop(Console console) {
-      super(
-          console,
-          Change.STOP,
-          "is stopped; its files stay and can be restored up to the checkpoint");
+    Stop() {
+      super(Change.STOP, "is stopped; its files stay and can be restored up to the checkpoint");
     }
   }
 }

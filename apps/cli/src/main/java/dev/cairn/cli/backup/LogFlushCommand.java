@@ -6,34 +6,26 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.DurationConverter;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Spec;
 
 /// `cairn log flush`.
 @Command(
     name = "flush",
-    mixinStandardHelpOptions = true,
     modelTransformer = LogFlushCommand.OverallTimeout.class,
     description = "Makes all stores flush, and waits until every earlier write can be restored.")
-final class LogFlushCommand implements Callable<Integer> {
+final class LogFlushCommand extends CliCommand {
   private static final String TIMEOUT = "--timeout";
 
-  private final Console console;
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
   @Mixin private final LogOutput output = new LogOutput();
-
-  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Spec
-  private CommandSpec spec = CommandSpec.create();
 
   /// Replaces the request timeout of [ClusterFlags] with a limit for the whole command.
   static final class OverallTimeout implements IModelTransformer {
@@ -51,13 +43,9 @@ final class LogFlushCommand implements Callable<Integer> {
     }
   }
 
-  LogFlushCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
-    Duration timeout = spec.findOption(TIMEOUT).getValue();
+    Duration timeout = spec().findOption(TIMEOUT).getValue();
     try (var connection = cluster.connect(1)) {
       var flush = ClusterLogFlush.run(connection, SystemEnv.create().clock(), timeout);
       var result = LogOutput.object().put("complete", flush.complete());
@@ -66,11 +54,11 @@ final class LogFlushCommand implements Callable<Integer> {
       flush.problems().forEach(result.putArray("problems")::add);
       if (flush.complete()) {
         return output.show(
-            console,
+            console(),
             result,
             List.of("the log is complete up to " + LogOutput.time(flush.checkpoint())));
       }
-      output.show(console, result, List.of());
+      output.show(console(), result, List.of());
       throw new CairnException(ErrorCode.REQUEST_FAILED, describeTimeout(flush, timeout));
     }
   }

@@ -4,11 +4,10 @@ import dev.cairn.backup.cluster.LogTaskStarter;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.DurationConverter;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -16,14 +15,12 @@ import picocli.CommandLine.Option;
 /// `cairn log start`.
 @Command(
     name = "start",
-    mixinStandardHelpOptions = true,
     description = {
       "Starts the cluster's log backup task, which copies all changes from now on.",
       "It fails, and leaves no task, unless the stores can write to the location.",
       "Take a full backup afterwards: a point-in-time restore needs both."
     })
-final class LogStartCommand implements Callable<Integer> {
-  private final Console console;
+final class LogStartCommand extends CliCommand {
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
   @Mixin private final StorageFlags storageFlags = new StorageFlags();
   @Mixin private final LogOutput output = new LogOutput();
@@ -45,10 +42,6 @@ final class LogStartCommand implements Callable<Integer> {
       description = "How often each store writes its changes, from 1s to 1h. Default: 30s.")
   private Duration flushInterval = Duration.ofSeconds(30);
 
-  LogStartCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     var env = SystemEnv.create();
@@ -59,9 +52,9 @@ final class LogStartCommand implements Callable<Integer> {
           new LogTaskStarter(connection, env.clock(), config, storage).start(name, flushInterval);
       var task = started.task();
       var result = LogOutput.toJson(task);
-      LogOutput.warn(console, result, started.warnings());
+      LogOutput.warn(console(), result, started.warnings());
       return output.show(
-          console,
+          console(),
           result,
           List.of(
               "log backup task '%s' writes to %s from %s on"

@@ -10,14 +10,13 @@ import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.net.placement.LogTaskState;
 import dev.cairn.tools.io.TextTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.Callable;
 import kvproto.cairnpb.LogStoreStatus;
 import kvproto.metapb.Store;
 import org.jspecify.annotations.Nullable;
@@ -28,14 +27,11 @@ import picocli.CommandLine.Option;
 /// `cairn log status`.
 @Command(
     name = "status",
-    mixinStandardHelpOptions = true,
     description = {
       "Shows the task and each store's progress, or with --storage what a log contains.",
       "Exits with 1 if the task is paused, stalled, failing or failed, or if the log has lost a file."
     })
-final class LogStatusCommand implements Callable<Integer> {
-
-  private final Console console;
+final class LogStatusCommand extends CliCommand {
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
   @Mixin private final StorageFlags storageFlags = new StorageFlags();
   @Mixin private final LogOutput output = new LogOutput();
@@ -45,10 +41,6 @@ final class LogStatusCommand implements Callable<Integer> {
       paramLabel = "URL",
       description = "Read the log at this location instead of asking the cluster.")
   private @Nullable String url;
-
-  LogStatusCommand(Console console) {
-    this.console = console;
-  }
 
   @Override
   public Integer call() {
@@ -62,7 +54,7 @@ final class LogStatusCommand implements Callable<Integer> {
           .map(this::showTask)
           .orElseGet(() ->
               output.show(
-                  console,
+                  console(),
                   LogOutput.object().put("state", "none"),
                   List.of("the cluster has no log backup task")));
     }
@@ -103,7 +95,7 @@ final class LogStatusCommand implements Callable<Integer> {
     lines.addAll(table.lines());
     var verdict = task.getError().isEmpty() ? "is " + state : "has failed";
     return output.show(
-        console,
+        console(),
         result,
         lines,
         health.problems().isEmpty()
@@ -195,7 +187,7 @@ final class LogStatusCommand implements Callable<Integer> {
     found.missingFiles().forEach(result.putArray("missing_files")::add);
     found.missingFiles().forEach(name -> lines.add(field("missing", name)));
     result.put("intact", found.isIntact());
-    LogOutput.warn(console, result, found.warnings());
+    LogOutput.warn(console(), result, found.warnings());
     var window = found.window();
     var problem = "";
     if (!found.missingFiles().isEmpty()) {
@@ -210,7 +202,7 @@ final class LogStatusCommand implements Callable<Integer> {
                       .formatted(LogOutput.time(window.to()), window.lostManifest()));
     }
     return output.show(
-        console, result, lines, problem.isEmpty() ? "" : problem + "; take a new full backup");
+        console(), result, lines, problem.isEmpty() ? "" : problem + "; take a new full backup");
   }
 
   private static String field(String name, String value) {

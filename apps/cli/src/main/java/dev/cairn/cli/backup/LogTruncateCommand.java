@@ -4,10 +4,9 @@ import dev.cairn.backup.cluster.LogIndexReader;
 import dev.cairn.backup.restore.LogTruncation;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,13 +14,11 @@ import picocli.CommandLine.Option;
 /// `cairn log truncate`.
 @Command(
     name = "truncate",
-    mixinStandardHelpOptions = true,
     description = {
       "Deletes the log up to a time. Needs no cluster.",
       "Afterwards a point-in-time restore needs a full backup from that time or later."
     })
-final class LogTruncateCommand implements Callable<Integer> {
-  private final Console console;
+final class LogTruncateCommand extends CliCommand {
   @Mixin private final StorageFlags storageFlags = new StorageFlags();
   @Mixin private final LogOutput output = new LogOutput();
 
@@ -42,10 +39,6 @@ final class LogTruncateCommand implements Callable<Integer> {
   @Option(names = "--dry-run", description = "Show what would be deleted, and delete nothing.")
   private boolean dryRun;
 
-  LogTruncateCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     var time = TimeArgument.parse(until, ZoneId.systemDefault());
@@ -61,7 +54,7 @@ final class LogTruncateCommand implements Callable<Integer> {
               .put("leftover_files", deleted.leftovers());
       LogOutput.putTime(result, "truncated", deleted.truncatedTs());
       return output.show(
-          console,
+          console(),
           result,
           List.of(
               "%s %d flushes with %d data files (%d bytes) and %d leftover files, up to %s"

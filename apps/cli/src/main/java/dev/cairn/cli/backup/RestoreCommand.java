@@ -8,12 +8,11 @@ import dev.cairn.backup.restore.RestoreWindow;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.ClusterFlags;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import java.nio.file.Path;
 import java.time.ZoneId;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,8 +21,6 @@ import picocli.CommandLine.Option;
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "restore",
-    mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
     description = {
       "Restores a full backup, or the state at a point in time.",
       "",
@@ -51,10 +48,8 @@ public final class RestoreCommand extends CommandGroup {
   private RestoreCommand() {}
 
   /// `cairn restore full`.
-  @Command(name = "full", mixinStandardHelpOptions = true, description = "Restores a full backup.")
-  static final class Full implements Callable<Integer> {
-    private final Console console;
-
+  @Command(name = "full", description = "Restores a full backup.")
+  static final class Full extends CliCommand {
     @Option(
         names = "--storage",
         paramLabel = "URL",
@@ -64,16 +59,12 @@ public final class RestoreCommand extends CommandGroup {
 
     @Mixin private final RestoreFlags flags = new RestoreFlags();
 
-    Full(Console console) {
-      this.console = console;
-    }
-
     @Override
     public Integer call() {
       var env = SystemEnv.create();
       try (var storage = flags.open(url, env)) {
         var source = RestoreSource.full(storage);
-        return flags.restore(console, env, url, ZoneId.systemDefault(), _ -> source);
+        return flags.restore(console(), env, url, ZoneId.systemDefault(), _ -> source);
       }
     }
   }
@@ -81,11 +72,8 @@ public final class RestoreCommand extends CommandGroup {
   /// `cairn restore point`.
   @Command(
       name = "point",
-      mixinStandardHelpOptions = true,
       description = "Restores the state at a point in time from a full backup and a log backup.")
-  static final class Point implements Callable<Integer> {
-    private final Console console;
-
+  static final class Point extends CliCommand {
     @Option(
         names = "--full",
         paramLabel = "URL",
@@ -113,10 +101,6 @@ public final class RestoreCommand extends CommandGroup {
 
     @Mixin private final RestoreFlags flags = new RestoreFlags();
 
-    Point(Console console) {
-      this.console = console;
-    }
-
     @Override
     public Integer call() {
       var env = SystemEnv.create();
@@ -124,16 +108,16 @@ public final class RestoreCommand extends CommandGroup {
       var zone = given == null ? ZoneId.systemDefault() : given.zone();
       try (var full = flags.open(fullUrl, env);
           var log = flags.open(logUrl, env);
-          var scratch = new ScratchEngine(env, console, tempDir)) {
+          var scratch = new ScratchEngine(env, console(), tempDir)) {
         return flags.restore(
-            console,
+            console(),
             env,
             fullUrl,
             zone,
             job -> {
               var index = LogIndexReader.read(log);
               var time = given == null ? new TimeArgument(latest(job, full, index), zone) : given;
-              console.note("Reading the log up to " + time.describe());
+              note("Reading the log up to " + time.describe());
               return RestoreSource.point(
                   full, log, index, time.tso(), scratch.engine(), LogIndexReader::fetchAll);
             });
@@ -152,22 +136,16 @@ public final class RestoreCommand extends CommandGroup {
   /// `cairn restore abort`.
   @Command(
       name = "abort",
-      mixinStandardHelpOptions = true,
       description =
           "Gives up an unfinished restore, so that another can start. The keys that it has written"
               + " stay.")
-  static final class Abort implements Callable<Integer> {
-    private final Console console;
+  static final class Abort extends CliCommand {
     @Mixin private final ClusterFlags cluster = new ClusterFlags();
-
-    Abort(Console console) {
-      this.console = console;
-    }
 
     @Override
     public Integer call() {
       try (var connection = cluster.connect(1)) {
-        console.say(
+        say(
             RestoreJob.abort(connection, cluster.timeout())
                 ? "The restore is aborted; the keys that it has written are still in the cluster, and a restore command that still runs fails after its current parts"
                 : "There is no unfinished restore");

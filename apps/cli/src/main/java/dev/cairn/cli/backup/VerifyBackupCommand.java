@@ -5,11 +5,10 @@ import dev.cairn.backup.full.BackupTotals;
 import dev.cairn.backup.full.BackupVerifier;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.PdHttpClient;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,12 +17,9 @@ import picocli.CommandLine.Option;
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "verify",
-    mixinStandardHelpOptions = true,
     description =
         "Reads every file of a full backup, and checks it against the manifest. Needs no cluster.")
-final class VerifyBackupCommand implements Callable<Integer> {
-  private final Console console;
-
+final class VerifyBackupCommand extends CliCommand {
   @Mixin private final StorageFlags storage = new StorageFlags();
 
   @Option(
@@ -36,10 +32,6 @@ final class VerifyBackupCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
-  VerifyBackupCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     var config = storage.config(url);
@@ -47,7 +39,7 @@ final class VerifyBackupCommand implements Callable<Integer> {
     List<String> problems;
     boolean hasDefinitions;
     try (var opened = Storages.open(config, SystemEnv.create());
-        var progress = new ProgressBar(console)) {
+        var progress = new ProgressBar(console())) {
       var verifier = new BackupVerifier(opened);
       manifest = verifier.manifest();
       progress.begin("verify", BackupTotals.of(manifest.segments()).dataBytes());
@@ -55,20 +47,20 @@ final class VerifyBackupCommand implements Callable<Integer> {
       hasDefinitions = verifier.hasDefinitions();
     }
     if (!hasDefinitions) {
-      console.note(
+      note(
           "warning: the backup has no definitions.meta. Unless release 0.2 wrote it, that file is lost; a restore creates no resource groups, quotas or rules");
     }
     if (json) {
       var report =
           BackupReport.json(config.redactedUrl(), manifest).put("intact", problems.isEmpty());
       problems.forEach(report.putArray("problems")::add);
-      console.say(PdHttpClient.pretty(report));
+      say(PdHttpClient.pretty(report));
     } else if (problems.isEmpty()) {
-      console.say("the backup in " + config.redactedUrl() + " is intact");
-      BackupReport.lines(manifest).forEach(console::say);
+      say("the backup in " + config.redactedUrl() + " is intact");
+      BackupReport.lines(manifest).forEach(this::say);
     } else {
-      problems.forEach(console::say);
-      console.note("cairn: the backup in " + config.redactedUrl() + " is damaged");
+      problems.forEach(this::say);
+      note("cairn: the backup in " + config.redactedUrl() + " is damaged");
     }
     return problems.isEmpty() ? Exit.OK : Exit.FAILED;
   }

@@ -4,13 +4,12 @@ import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.txn.TxnConfig;
 import dev.cairn.tools.bench.BankBenchmark;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,7 +17,6 @@ import picocli.CommandLine.Option;
 /// `cairn bench bank`.
 @Command(
     name = "bank",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Runs concurrent transfers between accounts and checks that the total balance never"
@@ -33,9 +31,7 @@ import picocli.CommandLine.Option;
       "",
       "Exit codes: 0 the total was always correct, 1 it was not or no transfer committed."
     })
-public final class BenchBankCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class BenchBankCommand extends CliCommand {
   @Mixin private final ClusterFlags flags = new ClusterFlags();
 
   @Option(
@@ -64,10 +60,6 @@ public final class BenchBankCommand implements Callable<Integer> {
   @Option(names = "--quiet", description = "Do not print progress every second.")
   private boolean quiet;
 
-  BenchBankCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     if (callers < 1 || accounts < 2) {
@@ -84,8 +76,8 @@ public final class BenchBankCommand implements Callable<Integer> {
     try (var cluster = flags.connectForLoad();
         var transport = new RemoteTxnCluster(cluster)) {
       var client = RemoteTxnCluster.client(transport, config);
-      var benchmark = new BankBenchmark(client, callers, accounts, lock, console::note, quiet);
-      return benchmark.run(time, console::say) ? Exit.OK : Exit.FAILED;
+      var benchmark = new BankBenchmark(client, callers, accounts, lock, this::note, quiet);
+      return benchmark.run(time, this::say) ? Exit.OK : Exit.FAILED;
     }
   }
 }

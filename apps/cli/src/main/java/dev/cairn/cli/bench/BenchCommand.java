@@ -6,8 +6,6 @@ import picocli.CommandLine.Command;
 /// `cairn bench`.
 @Command(
     name = "bench",
-    mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
     description = "Runs benchmarks against a cluster.",
     subcommands = {
       BenchRawCommand.class,

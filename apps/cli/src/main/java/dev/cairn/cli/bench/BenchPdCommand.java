@@ -5,7 +5,7 @@ import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.bench.DashboardBenchmark;
 import dev.cairn.tools.bench.DashboardReport;
@@ -17,7 +17,6 @@ import dev.cairn.tools.bench.ProgressTicker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,7 +25,6 @@ import picocli.CommandLine.Option;
 /// `cairn bench pd`.
 @Command(
     name = "pd",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Measures PD's latency with many simulated stores and Regions.",
@@ -40,9 +38,7 @@ import picocli.CommandLine.Option;
       "Example (kill the PD leader during the run to see the failover):",
       "  cairn bench pd --pd 127.0.0.1:2379,127.0.0.1:2382,127.0.0.1:2384 --duration 2m"
     })
-public final class BenchPdCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class BenchPdCommand extends CliCommand {
   @Mixin private final ClusterFlags flags = new ClusterFlags();
 
   @Option(
@@ -89,10 +85,6 @@ public final class BenchPdCommand implements Callable<Integer> {
   @Option(names = "--quiet", description = "Do not print progress every second.")
   private boolean quiet;
 
-  BenchPdCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     flags.ignoreSavedContext();
@@ -108,7 +100,7 @@ public final class BenchPdCommand implements Callable<Integer> {
         var pages = dashboard ? new DashboardBenchmark(flags.address()) : null) {
       long startNanos = System.nanoTime();
       load.bootstrap();
-      console.note(
+      note(
           String.format(
               Locale.ROOT,
               "registered %d Regions on %d stores in %.1f s",
@@ -136,7 +128,7 @@ public final class BenchPdCommand implements Callable<Integer> {
   private void printProgress(PdWorkload load, double since) {
     var latest = load.recorders().stream().map(LatencyRecorder::takeInterval).toList();
     if (!quiet) {
-      console.note(
+      note(
           String.format(
               Locale.ROOT,
               "%3.0f s  responses and max latency: timestamps %d, %.1f ms  regions %d, %.1f ms"
@@ -160,12 +152,12 @@ public final class BenchPdCommand implements Callable<Integer> {
       if (pages != null) {
         out.set("dashboard", pages.json());
       }
-      console.say(out.toString());
+      say(out.toString());
     } else {
-      OperationStats.table(stats).forEach(console::say);
+      OperationStats.table(stats).forEach(this::say);
       if (pages != null) {
-        console.say("");
-        pages.table().forEach(console::say);
+        say("");
+        pages.table().forEach(this::say);
       }
     }
   }

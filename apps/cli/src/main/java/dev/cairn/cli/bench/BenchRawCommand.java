@@ -4,7 +4,7 @@ import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.tools.bench.AppliedLoad;
@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,7 +33,6 @@ import picocli.CommandLine.Option;
 /// `cairn bench raw`.
 @Command(
     name = "raw",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Measures raw puts and gets of single keys.",
@@ -52,7 +50,7 @@ import picocli.CommandLine.Option;
       "  cairn bench raw --rate 5000 --batch                   latency at 5,000 puts a second",
       "  cairn bench raw --target etcd --endpoints 127.0.0.1:12379,127.0.0.1:22379,127.0.0.1:32379"
     })
-public final class BenchRawCommand implements Callable<Integer> {
+public final class BenchRawCommand extends CliCommand {
   private static final Duration DRAIN_MAX = Duration.ofSeconds(10);
   private static final Duration CONNECT_TIME = Duration.ofSeconds(10);
 
@@ -64,7 +62,6 @@ public final class BenchRawCommand implements Callable<Integer> {
     ETCD
   }
 
-  private final Console console;
   private final LatencyRecorder puts = new LatencyRecorder();
   private final LatencyRecorder getRecorder = new LatencyRecorder();
 
@@ -162,10 +159,6 @@ public final class BenchRawCommand implements Callable<Integer> {
   @Option(names = "--quiet", description = "Do not print progress every second.")
   private boolean quiet;
 
-  BenchRawCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     RawWorkloadSpec workload;
@@ -258,16 +251,16 @@ public final class BenchRawCommand implements Callable<Integer> {
     }
     try (var cluster = flags.connect(clientThreads)) {
       var result = BatchPutFill.run(cluster, workload, batchPairs, callers);
-      console.say(json ? result.json().toString() : result.line());
+      say(json ? result.json().toString() : result.line());
     }
     return Exit.OK;
   }
 
   private void show(RawBenchmarkReport report) {
     if (json) {
-      console.say(report.json().toString());
+      say(report.json().toString());
     } else {
-      report.lines().forEach(console::say);
+      report.lines().forEach(this::say);
     }
   }
 
@@ -322,7 +315,7 @@ public final class BenchRawCommand implements Callable<Integer> {
 
   private void printProgress(String line) {
     if (!quiet) {
-      console.note(line);
+      note(line);
     }
   }
 }

@@ -4,7 +4,7 @@ import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.txn.TxnClient;
@@ -16,7 +16,6 @@ import dev.cairn.tools.bench.tpcc.TpccLoader;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -28,7 +27,6 @@ import picocli.CommandLine.Option;
 /// `cairn bench tpcc`.
 @Command(
     name = "tpcc",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Runs the TPC-C benchmark as key-value transactions.",
@@ -51,11 +49,9 @@ import picocli.CommandLine.Option;
       "",
       "Exit codes: 0 the tables are consistent, 1 they are not or no New-Order committed."
     })
-public final class BenchTpccCommand implements Callable<Integer> {
+public final class BenchTpccCommand extends CliCommand {
   private static final int LOAD_THREADS_MIN = 16;
   private static final int PROGRESS_SECONDS = 5;
-
-  private final Console console;
 
   @Mixin private final ClusterFlags flags = new ClusterFlags();
 
@@ -90,10 +86,6 @@ public final class BenchTpccCommand implements Callable<Integer> {
   @Option(names = "--quiet", description = "Do not print progress every second.")
   private boolean quiet;
 
-  BenchTpccCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     if (warehouses < 1 || threads < 1) {
@@ -126,7 +118,7 @@ public final class BenchTpccCommand implements Callable<Integer> {
     long startNanos = System.nanoTime();
     runWithProgress(population::rows, () -> population.load(Math.max(threads, LOAD_THREADS_MIN)));
     double took = (System.nanoTime() - startNanos) / 1e9;
-    console.note(
+    note(
         "wrote %,d rows in %.1f s: %,.0f rows/s"
             .formatted(population.rows(), took, population.rows() / took));
   }
@@ -149,7 +141,7 @@ public final class BenchTpccCommand implements Callable<Integer> {
 
   private void printProgress(String line) {
     if (!quiet) {
-      console.note(line);
+      note(line);
     }
   }
 
@@ -161,17 +153,17 @@ public final class BenchTpccCommand implements Callable<Integer> {
     }
     var run = new TpccRun();
     run.runFor(terminals(client, warehouseCount), time, this::printProgress);
-    console.say(
+    say(
         "TPC-C: %d warehouses, %d threads, %s, %s"
             .formatted(
                 warehouseCount,
                 threads,
                 DurationText.of(time),
                 optimistic ? "optimistic" : "locking"));
-    run.report().forEach(console::say);
+    run.report().forEach(this::say);
     printProgress("checking the consistency of all tables");
     var violations = TpccConsistencyCheck.run(client, warehouseCount, threads);
-    TpccConsistencyCheck.lines(violations).forEach(console::say);
+    TpccConsistencyCheck.lines(violations).forEach(this::say);
     var loss = run.dataLoss();
     if (loss != null) {
       throw loss;

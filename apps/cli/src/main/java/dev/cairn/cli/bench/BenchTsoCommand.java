@@ -5,7 +5,7 @@ import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.bench.OperationStats;
 import dev.cairn.tools.bench.TsoBenchmark;
@@ -13,7 +13,6 @@ import dev.cairn.tools.bench.TsoBenchmark.RequestLayout;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,7 +20,6 @@ import picocli.CommandLine.Option;
 /// `cairn bench tso`.
 @Command(
     name = "tso",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Measures timestamp allocation (TSO) by PD.",
@@ -36,9 +34,7 @@ import picocli.CommandLine.Option;
       "  cairn bench tso                     10000 clients, 16 requests in flight",
       "  cairn bench tso --callers 1         latency of a single timestamp"
     })
-public final class BenchTsoCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class BenchTsoCommand extends CliCommand {
   @Mixin private final ClusterFlags flags = new ClusterFlags();
 
   @Option(
@@ -77,10 +73,6 @@ public final class BenchTsoCommand implements Callable<Integer> {
   @Option(names = "--quiet", description = "Do not print progress every second.")
   private boolean quiet;
 
-  BenchTsoCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     RequestLayout shape;
@@ -94,7 +86,7 @@ public final class BenchTsoCommand implements Callable<Integer> {
       throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
     }
     var stats =
-        new TsoBenchmark(flags.address(), shape, quiet ? _ -> {} : console::note)
+        new TsoBenchmark(flags.address(), shape, quiet ? _ -> {} : this::note)
             .run(warmUpTime, measured);
     show(shape, stats);
     OperationStats.requireSuccess(List.of(stats));
@@ -108,10 +100,10 @@ public final class BenchTsoCommand implements Callable<Integer> {
       out.put("streams", shape.streams()).put("requests_under_way", shape.requests());
       out.put("timestamps_per_request", shape.count()).put("timestamps_per_second", perSecond);
       out.set("request", stats.json());
-      console.say(out.toString());
+      say(out.toString());
       return;
     }
-    console.say(
+    say(
         String.format(
             Locale.ROOT,
             "%,.0f timestamps/s: %d streams, %d requests in flight per stream, %d timestamps per"
@@ -121,6 +113,6 @@ public final class BenchTsoCommand implements Callable<Integer> {
             shape.requests(),
             shape.count(),
             stats.seconds()));
-    OperationStats.table(List.of(stats)).forEach(console::say);
+    OperationStats.table(List.of(stats)).forEach(this::say);
   }
 }

@@ -4,7 +4,7 @@ import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.internal.raw.RawKvClient;
@@ -12,7 +12,6 @@ import dev.cairn.client.txn.TxnConfig;
 import dev.cairn.tools.bench.TxnBenchmark;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,7 +20,6 @@ import picocli.CommandLine.Parameters;
 /// `cairn bench txn`.
 @Command(
     name = "txn",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Compares the cost of transactions with raw puts and gets.",
@@ -47,9 +45,7 @@ import picocli.CommandLine.Parameters;
       "  cairn bench txn commit                only the commit comparison",
       "  cairn bench txn --keys 1000000 --duration 30s"
     })
-public final class BenchTxnCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class BenchTxnCommand extends CliCommand {
   @Mixin private final ClusterFlags flags = new ClusterFlags();
 
   @Parameters(
@@ -86,10 +82,6 @@ public final class BenchTxnCommand implements Callable<Integer> {
           "Warm-up time at full speed before each measurement, for JIT compilation. Default: 30s.")
   private String warmUp = "30s";
 
-  BenchTxnCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     if (callers < 1 || keys < 1 || valueSize < 1) {
@@ -114,7 +106,7 @@ public final class BenchTxnCommand implements Callable<Integer> {
       var client =
           RemoteTxnCluster.client(transport, TxnConfig.DEFAULT.withTimeout(flags.timeout()));
       var raw = RawKvClient.retryingWrites(cluster, flags.timeout());
-      new TxnBenchmark(kinds, callers, keys, valueSize, console::note, console::say)
+      new TxnBenchmark(kinds, callers, keys, valueSize, this::note, this::say)
           .run(cluster, raw, client, times);
       return Exit.OK;
     }

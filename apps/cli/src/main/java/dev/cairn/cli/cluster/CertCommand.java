@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cluster.cert.CertificateDirectory;
 import dev.cairn.net.access.CertificateNames;
@@ -14,7 +14,6 @@ import java.security.cert.CertificateParsingException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,18 +45,12 @@ public final class CertCommand {
   private CertCommand() {}
 
   /// Prints the certificates that a subcommand returns.
-  abstract static class Base implements Callable<Integer> {
-    private final Console console;
-
+  abstract static class Base extends CliCommand {
     @Option(
         names = "--dir",
         paramLabel = "DIR",
         description = "Directory of the CA and its certificates. Default: certs.")
     private Path path = Path.of("certs");
-
-    Base(Console console) {
-      this.console = console;
-    }
 
     abstract List<String> run(CertificateDirectory directory);
 
@@ -76,7 +69,7 @@ public final class CertCommand {
                 ? ""
                 : hosts.stream().map(host -> String.valueOf(host.get(1))).collect(joining(", ")));
       }
-      table.lines().forEach(console::say);
+      table.lines().forEach(this::say);
       return Exit.OK;
     }
   }
@@ -103,16 +96,9 @@ public final class CertCommand {
   }
 
   /// `cairn cert ca`.
-  @Command(
-      name = "ca",
-      mixinStandardHelpOptions = true,
-      description = "Creates the CA. Keep ca.key off the servers.")
+  @Command(name = "ca", description = "Creates the CA. Keep ca.key off the servers.")
   static final class Authority extends Base {
     @Mixin private final Validity validity = new Validity();
-
-    Authority(Console console) {
-      super(console);
-    }
 
     @Override
     List<String> run(CertificateDirectory directory) {
@@ -124,7 +110,6 @@ public final class CertCommand {
   /// `cairn cert issue`.
   @Command(
       name = "issue",
-      mixinStandardHelpOptions = true,
       description =
           "Creates NAME.pem and NAME.key: for a server with --host, otherwise for a client.")
   static final class Issue extends Base {
@@ -146,10 +131,6 @@ public final class CertCommand {
         description = "A name or address by which the server is reached. Repeatable.")
     private List<String> hosts = new ArrayList<>();
 
-    Issue(Console console) {
-      super(console);
-    }
-
     @Override
     List<String> run(CertificateDirectory directory) {
       directory.issue(name, commonName.isEmpty() ? name : commonName, hosts, validity.of(name));
@@ -158,19 +139,12 @@ public final class CertCommand {
   }
 
   /// `cairn cert renew`.
-  @Command(
-      name = "renew",
-      mixinStandardHelpOptions = true,
-      description = "Extends certificates. Their keys and names stay.")
+  @Command(name = "renew", description = "Extends certificates. Their keys and names stay.")
   static final class Renew extends Base {
     @Mixin private final Validity validity = new Validity();
 
     @Parameters(paramLabel = "NAME", arity = "1..*", description = "A certificate, or ca.")
     private List<String> names = new ArrayList<>();
-
-    Renew(Console console) {
-      super(console);
-    }
 
     @Override
     List<String> run(CertificateDirectory directory) {
@@ -180,16 +154,8 @@ public final class CertCommand {
   }
 
   /// `cairn cert list`.
-  @Command(
-      name = "list",
-      mixinStandardHelpOptions = true,
-      description = "Lists the certificates with their expiry.")
+  @Command(name = "list", description = "Lists the certificates with their expiry.")
   static final class Listing extends Base {
-
-    Listing(Console console) {
-      super(console);
-    }
-
     @Override
     List<String> run(CertificateDirectory directory) {
       return directory.names();

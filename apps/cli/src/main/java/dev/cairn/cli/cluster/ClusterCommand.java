@@ -1,6 +1,5 @@
 package dev.cairn.cli.cluster;
 
-import dev.cairn.cli.terminal.Console;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
@@ -32,15 +31,8 @@ public final class ClusterCommand {
   private ClusterCommand() {}
 
   /// `cairn cluster deploy`.
-  @Command(
-      name = "deploy",
-      mixinStandardHelpOptions = true,
-      description = "Creates a cluster, and its CA if there is none.")
+  @Command(name = "deploy", description = "Creates a cluster, and its CA if there is none.")
   static final class Deploy extends TopologyCommand {
-    Deploy(Console console) {
-      super(console);
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException {
       return converge(Goal.DEPLOY);
@@ -50,14 +42,9 @@ public final class ClusterCommand {
   /// `cairn cluster apply`.
   @Command(
       name = "apply",
-      mixinStandardHelpOptions = true,
       description =
           "Adds, starts, reconfigures and removes servers until the cluster matches the file.")
   static final class Apply extends TopologyCommand {
-    Apply(Console console) {
-      super(console);
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException {
       return converge(Goal.APPLY);
@@ -67,13 +54,8 @@ public final class ClusterCommand {
   /// `cairn cluster upgrade`.
   @Command(
       name = "upgrade",
-      mixinStandardHelpOptions = true,
       description = "Like apply, but also changes the release, one server at a time.")
   static final class Upgrade extends TopologyCommand {
-    Upgrade(Console console) {
-      super(console);
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException {
       return converge(Goal.UPGRADE);
@@ -83,14 +65,9 @@ public final class ClusterCommand {
   /// `cairn cluster stop`.
   @Command(
       name = "stop",
-      mixinStandardHelpOptions = true,
       description =
           "Flushes the log backup and stops all servers. Their data stays, and apply starts them again.")
   static final class Stop extends TopologyCommand {
-    Stop(Console console) {
-      super(console);
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException {
       return stopAll();

@@ -1,6 +1,6 @@
 package dev.cairn.cli.cluster;
 
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cluster.control.Controller;
 import dev.cairn.cluster.plan.Planner;
@@ -9,7 +9,6 @@ import dev.cairn.cluster.ssh.SshPlatform;
 import dev.cairn.tools.io.TextTable;
 import java.io.IOException;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,16 +16,10 @@ import picocli.CommandLine.Mixin;
 /// `cairn cluster status`.
 @Command(
     name = "status",
-    mixinStandardHelpOptions = true,
     description =
         "Shows each server and the next step. Exits with 1 unless all are up to date and ready.")
-final class ClusterStatusCommand implements Callable<Integer> {
-  private final Console console;
+final class ClusterStatusCommand extends CliCommand {
   @Mixin private final TopologyArgument topology = new TopologyArgument();
-
-  ClusterStatusCommand(Console console) {
-    this.console = console;
-  }
 
   @Override
   public Integer call() throws IOException {
@@ -44,9 +37,9 @@ final class ClusterStatusCommand implements Callable<Integer> {
             seen.cluster().find(server).map(known -> "" + known.leaders()).orElse("-"),
             problem.isEmpty() ? "ready" : problem);
       }
-      table.lines().forEach(console::say);
+      table.lines().forEach(this::say);
       var step = Planner.next(seen);
-      console.say((step instanceof Step.Done ? "" : "next: ") + step.text());
+      say((step instanceof Step.Done ? "" : "next: ") + step.text());
       return step instanceof Step.Done ? Exit.OK : Exit.FAILED;
     }
   }

@@ -1,6 +1,7 @@
 package dev.cairn.cli.cluster;
 
 import dev.cairn.cli.log.LogSetup;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.operator.CairnOperator;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
@@ -8,15 +9,14 @@ import picocli.CommandLine.Command;
 /// `cairn operator`.
 @Command(
     name = "operator",
-    mixinStandardHelpOptions = true,
     description = "Runs the Kubernetes operator for the CairnCluster resources of its namespace.")
-public final class OperatorCommand implements Runnable {
+public final class OperatorCommand extends CliCommand {
   private OperatorCommand() {}
 
   @Override
-  public void run() {
+  public Integer call() {
     LogSetup.toStandardError("info");
     CairnOperator.start();
-    new CompletableFuture<Void>().join();
+    return new CompletableFuture<Integer>().join();
   }
 }

@@ -7,7 +7,7 @@ import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.DurationConverter;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cluster.control.Controller;
@@ -23,16 +23,14 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Shows a plan, has it confirmed, and executes it.
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
-abstract class TopologyCommand implements Callable<Integer> {
+abstract class TopologyCommand extends CliCommand {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private final Console console;
   private String lastReport = "";
   @Mixin private final TopologyArgument topology = new TopologyArgument();
 
@@ -55,10 +53,6 @@ abstract class TopologyCommand implements Callable<Integer> {
     UPGRADE
   }
 
-  TopologyCommand(Console console) {
-    this.console = console;
-  }
-
   final int converge(Goal goal) throws IOException, InterruptedException {
     var file = topology.read(goal == Goal.DEPLOY);
     try (var platform = new SshPlatform(file, !dryRun);
@@ -66,7 +60,7 @@ abstract class TopologyCommand implements Callable<Integer> {
       var planned = controller.observe();
       check(goal, Planner.next(planned), platform);
       if (platform.hasOtherRelease()) {
-        console.note(
+        note(
             "warning: a finished upgrade cannot be undone, unless you first run 'cairn ctl format-level hold'");
       }
       if (!confirm(planned.changes())) {
@@ -124,7 +118,7 @@ abstract class TopologyCommand implements Callable<Integer> {
       if (e.code() == ErrorCode.CONFIG_INVALID) {
         throw e;
       }
-      console.note("  failed, will try again: " + ErrorLine.of(e));
+      note("  failed, will try again: " + ErrorLine.of(e));
       return false;
     }
   }
@@ -177,12 +171,12 @@ abstract class TopologyCommand implements Callable<Integer> {
 
   /// Returns false for a dry run.
   private boolean confirm(List<String> changes) throws IOException {
-    console.say(changes.isEmpty() ? "Plan: no changes" : "Plan:");
-    changes.forEach(change -> console.say("  " + change));
-    console.out().flush();
+    say(changes.isEmpty() ? "Plan: no changes" : "Plan:");
+    changes.forEach(change -> say("  " + change));
+    console().out().flush();
     if (!dryRun && !yes && !changes.isEmpty()) {
-      console.note("Type yes to continue:");
-      var answer = new BufferedReader(new InputStreamReader(console.in(), UTF_8)).readLine();
+      note("Type yes to continue:");
+      var answer = new BufferedReader(new InputStreamReader(console().in(), UTF_8)).readLine();
       if (answer == null || !answer.strip().equalsIgnoreCase("yes")) {
         throw failure("not confirmed, so no server was changed; --yes skips the question");
       }
@@ -192,8 +186,8 @@ abstract class TopologyCommand implements Callable<Integer> {
 
   private void report(String text) {
     if (!text.equals(lastReport)) {
-      console.say(text);
-      console.out().flush();
+      say(text);
+      console().out().flush();
       lastReport = text;
     }
   }

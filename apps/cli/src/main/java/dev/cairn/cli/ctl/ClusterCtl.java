@@ -1,34 +1,22 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.tools.io.TextTable;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /// `cairn ctl cluster`.
 @Command(
     name = "cluster",
-    mixinStandardHelpOptions = true,
     description = {
       "Shows the cluster ID, version and bootstrap time.",
       "",
       "REPLICATED says whether the first Region has all its replicas.",
       ""
     })
-final class ClusterCtl implements Callable<Integer> {
-  private final Console console;
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
-
-  ClusterCtl(Console console) {
-    this.console = console;
-  }
-
+final class ClusterCtl extends CtlSubcommand {
   @Override
   public Integer call() {
-    var pd = flags.http();
+    var pd = http();
     var cluster = pd.get("/cluster");
     var status = pd.get("/cluster/status");
     var version = pd.get("/config/cluster-version");
@@ -45,6 +33,6 @@ final class ClusterCtl implements Callable<Integer> {
                 cluster.path("max_peer_count").asText(),
                 bootstrapTime.startsWith("0001") ? "not yet: start a store" : bootstrapTime,
                 status.path("is_initialized").asBoolean() ? "yes" : "not yet");
-    return flags.show(console, response, table);
+    return show(response, table);
   }
 }

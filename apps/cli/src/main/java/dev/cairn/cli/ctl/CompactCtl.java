@@ -7,7 +7,6 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.KeyText;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.store.region.DataKeys;
 import dev.cairn.tools.io.TextTable;
@@ -16,22 +15,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import kvproto.debugpb.BottommostLevelCompaction;
 import kvproto.debugpb.CompactRequest;
 import kvproto.debugpb.DB;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// `cairn ctl compact`.
 @Command(
     name = "compact",
-    mixinStandardHelpOptions = true,
     description = {
       "Rewrites the stores' data files to free the space of deleted data.",
       "",
@@ -50,18 +43,10 @@ import picocli.CommandLine.Spec;
       "  cairn ctl compact --store 4 --cf default --from log/ --to log0",
       "  cairn ctl compact --txn --from orders/ --to orders0"
     })
-final class CompactCtl implements Callable<Integer> {
+final class CompactCtl extends CtlSubcommand {
   private static final List<String> FAMILIES = List.of("default", "lock", "write");
   private static final int THREADS_MAX = 64;
   private static final double MEBIBYTE = 1 << 20;
-
-  private final Console console;
-
-  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Spec
-  private CommandSpec spec = CommandSpec.create();
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
 
   @Option(
       names = "--store",
@@ -121,10 +106,6 @@ final class CompactCtl implements Callable<Integer> {
           "skip leaves the files of the lowest level alone, which is faster and may free less. default and force rewrite them.")
   private String bottommost = "default";
 
-  CompactCtl(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     var requests = requests();
@@ -132,15 +113,15 @@ final class CompactCtl implements Callable<Integer> {
     int exit = Exit.OK;
     var response = JsonNodeFactory.instance.arrayNode();
     var table = new TextTable("STORE", "CF", "BEFORE", "AFTER");
-    try (var cluster = flags.cluster().connect(1)) {
+    try (var cluster = flags().cluster().connect(1)) {
       for (var target : stores.entrySet()) {
         long id = target.getKey();
         var compactor =
             new StoreCompactor(
-                id, cluster.channels().channel(target.getValue()), flags.cluster().timeout());
+                id, cluster.channels().channel(target.getValue()), flags().cluster().timeout());
         try {
           for (var request : requests) {
-            console.note("compacting %s on store %d".formatted(request.getCf(), id));
+            note("compacting %s on store %d".formatted(request.getCf(), id));
             var sizes = compactor.compact(request);
             table.row(id, request.getCf(), size(sizes.beforeBytes()), size(sizes.afterBytes()));
             response
@@ -151,12 +132,12 @@ final class CompactCtl implements Callable<Integer> {
                 .put("after_bytes", sizes.afterBytes());
           }
         } catch (CairnException failure) {
-          console.note(String.valueOf(failure.getMessage()));
+          note(String.valueOf(failure.getMessage()));
           exit = Exit.FAILED;
         }
       }
     }
-    int shown = flags.show(console, response, table);
+    int shown = show(response, table);
     return exit == Exit.OK ? shown : exit;
   }
 
@@ -166,12 +147,12 @@ final class CompactCtl implements Callable<Integer> {
 
   /// The addresses of the chosen stores, by ID.
   private SortedMap<Long, String> stores() {
-    String host = spec.parent().userObject() instanceof CtlCommand ctl ? ctl.host() : "";
+    String host = spec().parent().userObject() instanceof CtlCommand ctl ? ctl.host() : "";
     if (store != null && !host.isEmpty()) {
-      throw usage("specify either --store or --host");
+      throw usageError("specify either --store or --host");
     }
     var found = new TreeMap<Long, String>();
-    for (var entry : flags.http().get("/stores").path("stores")) {
+    for (var entry : http().get("/stores").path("stores")) {
       long id = entry.path("store").path("id").asLong();
       String address = entry.path("store").path("address").asText();
       if ((store == null || store == id) && (host.isEmpty() || host.equals(address))) {
@@ -189,10 +170,10 @@ final class CompactCtl implements Callable<Integer> {
 
   private List<CompactRequest> requests() {
     if (!db.equals("kv")) {
-      throw usage("--db must be kv; the Raft log frees its space by itself");
+      throw usageError("--db must be kv; the Raft log frees its space by itself");
     }
     if (threads < 1 || threads > THREADS_MAX) {
-      throw usage("--threads must be between 1 and " + THREADS_MAX);
+      throw usageError("--threads must be between 1 and " + THREADS_MAX);
     }
     var range = range();
     var request =
@@ -209,26 +190,26 @@ final class CompactCtl implements Callable<Integer> {
     return switch (bottommost) {
       case "default", "force" -> BottommostLevelCompaction.Force;
       case "skip" -> BottommostLevelCompaction.Skip;
-      default -> throw usage("--bottommost must be default, skip or force");
+      default -> throw usageError("--bottommost must be default, skip or force");
     };
   }
 
   private List<String> families(KeyRange range) {
     for (String family : families) {
       if (!FAMILIES.contains(family) && !family.equals("raft")) {
-        throw usage(
+        throw usageError(
             "unknown column family '%s'; use default, lock, write or raft".formatted(family));
       }
     }
     if (families.contains("raft") && !range.equals(KeyRange.ALL)) {
-      throw usage("the column family raft holds no client keys, so it takes no range");
+      throw usageError("the column family raft holds no client keys, so it takes no range");
     }
     return families.isEmpty() ? FAMILIES : families.stream().distinct().toList();
   }
 
   /// The range in engine keys.
   private KeyRange range() {
-    var format = StoredKeyFormat.of(spec.commandLine(), txn, keyspace);
+    var format = StoredKeyFormat.of(spec().commandLine(), txn, keyspace);
     if (from.isEmpty() && to.isEmpty() && keyspace == null) {
       return KeyRange.ALL;
     }
@@ -237,12 +218,8 @@ final class CompactCtl implements Callable<Integer> {
     var end =
         Key.of((to.isEmpty() ? format.end() : format.encode(text.parse(to, "--to"))).toByteArray());
     if (!end.isEmpty() && start.compareTo(end) >= 0) {
-      throw usage("--from must be less than --to");
+      throw usageError("--from must be less than --to");
     }
     return DataKeys.encode(new KeyRange(start, end));
-  }
-
-  private ParameterException usage(String message) {
-    return new ParameterException(spec.commandLine(), message);
   }
 }

@@ -4,23 +4,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.CommandGroup;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `cairn ctl config`.
 @Command(
     name = "config",
-    mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
     description = {
       "Shows or changes the configuration of PD, or of stores with --store, at run time.",
       "",
@@ -53,16 +48,8 @@ final class ConfigCtl extends CommandGroup {
   private ConfigCtl() {}
 
   /// `cairn ctl config show`.
-  @Command(name = "show", mixinStandardHelpOptions = true, description = "Shows all settings.")
-  static final class Show implements Callable<Integer> {
-    private final Console console;
-
-    @Mixin private final CtlFlags flags = new CtlFlags();
-
-    Show(Console console) {
-      this.console = console;
-    }
-
+  @Command(name = "show", description = "Shows all settings.")
+  static final class Show extends CtlSubcommand {
     @Option(
         names = "--store",
         paramLabel = "ID",
@@ -71,11 +58,11 @@ final class ConfigCtl extends CommandGroup {
 
     @Override
     public Integer call() {
-      return store == null ? showPdConfig() : showStoreConfig(flags.stores(store).getFirst());
+      return store == null ? showPdConfig() : showStoreConfig(flags().stores(store).getFirst());
     }
 
     private int showPdConfig() {
-      var response = flags.http().get("/config");
+      var response = http().get("/config");
       var table = new TextTable("GROUP", "SETTING", "VALUE");
       for (var group : response.properties()) {
         for (var setting : group.getValue().properties()) {
@@ -83,7 +70,7 @@ final class ConfigCtl extends CommandGroup {
           table.row(group.getKey(), setting.getKey(), value.isEmpty() ? "-" : value);
         }
       }
-      return flags.show(console, response, table);
+      return show(response, table);
     }
 
     private int showStoreConfig(StoreStatusClient storeHttp) {
@@ -91,7 +78,7 @@ final class ConfigCtl extends CommandGroup {
       var changed = PdHttpClient.parse(storeHttp.get("/config/changed"));
       var table = new TextTable("SETTING", "VALUE", "");
       addAll("", response, changed, table);
-      return flags.show(console, response, table);
+      return show(response, table);
     }
 
     private static void addAll(String prefix, JsonNode group, JsonNode changed, TextTable table) {
@@ -111,10 +98,7 @@ final class ConfigCtl extends CommandGroup {
   }
 
   /// `cairn ctl config set`.
-  @Command(
-      name = "set",
-      mixinStandardHelpOptions = true,
-      description = "Changes one setting, permanently or for a limited time.")
+  @Command(name = "set", description = "Changes one setting, permanently or for a limited time.")
   static final class Set extends PdChangeCommand {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Parameters(
@@ -145,10 +129,6 @@ final class ConfigCtl extends CommandGroup {
             "Change one store or all stores instead of PD. The value 'default' reverts a change.")
     private @Nullable String store;
 
-    Set(Console console) {
-      super(console);
-    }
-
     @Override
     public Integer call() {
       return store == null ? super.call() : changeStores(store);
@@ -173,9 +153,9 @@ final class ConfigCtl extends CommandGroup {
           var response = PdHttpClient.parse(entry.post("/config", body));
           boolean needsRestart = !response.path("after_restart").isEmpty();
           var result = needsRestart ? "takes effect after a restart" : "done";
-          console().say("store " + entry.id() + ": " + response.path("warning").asText(result));
+          say("store " + entry.id() + ": " + response.path("warning").asText(result));
         } catch (CairnException failure) {
-          console().note("cairn: " + ErrorLine.of(failure));
+          note("cairn: " + ErrorLine.of(failure));
           exit = Exit.FAILED;
         }
       }

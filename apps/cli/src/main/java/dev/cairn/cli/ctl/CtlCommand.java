@@ -7,8 +7,6 @@ import picocli.CommandLine.Option;
 /// `cairn ctl`.
 @Command(
     name = "ctl",
-    mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
     description = {
       "Inspects and administers a cluster: stores, Regions, PD members and scheduling.",
       ""

@@ -1,12 +1,8 @@
 package dev.cairn.cli.ctl;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
-import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.tools.io.PdHttpClient;
-import dev.cairn.tools.io.TextTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -41,15 +37,6 @@ public final class CtlFlags {
   /// The store with this ID, or all stores if it is null.
   List<StoreStatusClient> stores(@Nullable Long id) {
     return StoreStatusClient.of(http(), client(), id);
-  }
-
-  int show(Console console, JsonNode response, TextTable table) {
-    if (json) {
-      console.say(PdHttpClient.pretty(response));
-    } else {
-      table.lines().forEach(console::say);
-    }
-    return Exit.OK;
   }
 
   private synchronized JsonHttpClient client() {

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
@@ -19,7 +19,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import picocli.CommandLine.Command;
@@ -29,7 +28,6 @@ import picocli.CommandLine.Parameters;
 /// `cairn diagnostics`.
 @Command(
     name = "diagnostics",
-    mixinStandardHelpOptions = true,
     description = {
       "Saves PD's state and each server's readiness, metrics, settings and threads in a ZIP file.",
       "",
@@ -37,7 +35,7 @@ import picocli.CommandLine.Parameters;
       "If a server does not answer, the file has the rest, and the command exits with 1.",
       ""
     })
-public final class DiagnosticsCommand implements Callable<Integer> {
+public final class DiagnosticsCommand extends CliCommand {
   private static final String READY = "/ready?verbose";
   private static final List<String> PD_ROUTES =
       List.of(
@@ -54,17 +52,12 @@ public final class DiagnosticsCommand implements Callable<Integer> {
           "/dashboard/api/backup",
           "/dashboard/api/events?minutes=1440");
 
-  private final Console console;
   private final List<String> failures = new ArrayList<>();
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
 
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Parameters(paramLabel = "FILE", description = "The file to create.")
   private Path file = Path.of("");
-
-  DiagnosticsCommand(Console console) {
-    this.console = console;
-  }
 
   @Override
   public Integer call() {
@@ -94,8 +87,8 @@ public final class DiagnosticsCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CairnException(ErrorCode.REQUEST_FAILED, "cannot create " + file + ": " + e, e);
     }
-    failures.forEach(failure -> console.note("warning: " + failure));
-    console.say("wrote " + file);
+    failures.forEach(failure -> note("warning: " + failure));
+    say("wrote " + file);
     if (!failures.isEmpty()) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,

@@ -1,34 +1,22 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `cairn ctl format-level`.
 @Command(
     name = "format-level",
-    mixinStandardHelpOptions = true,
     description = {"Shows the format level of the cluster and of each PD member and store.", ""},
     subcommands = {FormatLevelCtl.Hold.class, FormatLevelCtl.Release.class})
-final class FormatLevelCtl implements Callable<Integer> {
-  private final Console console;
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
-
-  FormatLevelCtl(Console console) {
-    this.console = console;
-  }
-
+final class FormatLevelCtl extends CtlSubcommand {
   @Override
   public Integer call() {
-    var response = flags.http().get("/format-level");
-    if (!flags.json()) {
-      console.say(
+    var response = http().get("/format-level");
+    if (!flags().json()) {
+      say(
           "Format level: active %s, required %s, hold %s"
               .formatted(
                   response.path("active").asText(),
@@ -44,20 +32,15 @@ final class FormatLevelCtl implements Callable<Integer> {
           member.path("supported").asText("unknown"),
           member.path("marked").asText("unknown"));
     }
-    return flags.show(console, response, table);
+    return show(response, table);
   }
 
   @Command(
       name = "hold",
-      mixinStandardHelpOptions = true,
       description = {"Keeps the format level from rising, so that a downgrade stays possible.", ""})
   static final class Hold extends PdChangeCommand {
     @Parameters(paramLabel = "LEVEL", description = "The highest level that the cluster may use.")
     private int level;
-
-    Hold(Console console) {
-      super(console);
-    }
 
     @Override
     JsonNode send(PdHttpClient pd) {
@@ -67,13 +50,8 @@ final class FormatLevelCtl implements Callable<Integer> {
 
   @Command(
       name = "release",
-      mixinStandardHelpOptions = true,
       description = {"Removes the hold. Once the level has risen, older binaries are refused.", ""})
   static final class Release extends PdChangeCommand {
-    Release(Console console) {
-      super(console);
-    }
-
     @Override
     JsonNode send(PdHttpClient pd) {
       return pd.send("DELETE", "/format-level/hold", null);

@@ -7,17 +7,14 @@ import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,7 +22,6 @@ import picocli.CommandLine.Parameters;
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "gc",
-    mixinStandardHelpOptions = true,
     description = {
       "Shows the owner, safe points and barriers of garbage collection (GC).",
       "",
@@ -41,20 +37,12 @@ import picocli.CommandLine.Parameters;
       "  cairn ctl gc remove-barrier cairn-export-1f0c"
     },
     subcommands = {GcCtl.Owner.class, GcCtl.RemoveBarrier.class})
-final class GcCtl implements Callable<Integer> {
+final class GcCtl extends CtlSubcommand {
   private static final String PATH = "/pd/api/v1/gc";
-
-  private final Console console;
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
-
-  GcCtl(Console console) {
-    this.console = console;
-  }
 
   @Override
   public Integer call() {
-    var response = flags.http().get(PATH);
+    var response = http().get(PATH);
     var table =
         new TextTable("SCOPE", "KEYSPACE", "OWNER", "TXN SAFE POINT", "GC SAFE POINT", "BARRIERS");
     for (var scope : response.path("scopes")) {
@@ -69,7 +57,7 @@ final class GcCtl implements Callable<Integer> {
           time(scope.path("gc_safe_point")),
           barriers);
     }
-    return flags.show(console, response, table);
+    return show(response, table);
   }
 
   private static String barrier(JsonNode barrier) {
@@ -88,7 +76,6 @@ final class GcCtl implements Callable<Integer> {
   /// `cairn ctl gc owner`.
   @Command(
       name = "owner",
-      mixinStandardHelpOptions = true,
       description = {
         "Sets whether PD or a client runs GC.",
         "",
@@ -106,10 +93,6 @@ final class GcCtl implements Callable<Integer> {
         description = "A keyspace with keyspace-level GC. Default: the cluster scope.")
     private @Nullable String keyspace;
 
-    Owner(Console console) {
-      super(console);
-    }
-
     @Override
     JsonNode send(PdHttpClient pd) {
       var body = NODES.objectNode().put("owner", owner);
@@ -123,7 +106,6 @@ final class GcCtl implements Callable<Integer> {
   /// `cairn ctl gc remove-barrier`.
   @Command(
       name = "remove-barrier",
-      mixinStandardHelpOptions = true,
       description = {
         "Removes a GC barrier or service safe point whose holder is gone.",
         "",
@@ -141,10 +123,6 @@ final class GcCtl implements Callable<Integer> {
         paramLabel = "NAME",
         description = "The barrier's keyspace. Default: the cluster scope and global barriers.")
     private @Nullable String keyspace;
-
-    RemoveBarrier(Console console) {
-      super(console);
-    }
 
     @Override
     JsonNode send(PdHttpClient pd) {

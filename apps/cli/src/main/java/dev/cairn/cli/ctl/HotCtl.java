@@ -1,22 +1,15 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.tools.io.TextTable;
 import java.util.ArrayList;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `cairn ctl hot`.
 @Command(
     name = "hot",
-    mixinStandardHelpOptions = true,
     description = {
       "Shows hot Regions by writes or reads, or the load on each store.",
       "",
@@ -33,15 +26,7 @@ import picocli.CommandLine.Spec;
       "  cairn ctl hot read --json",
       "  cairn ctl hot store"
     })
-final class HotCtl implements Callable<Integer> {
-  private final Console console;
-
-  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Spec
-  private CommandSpec spec = CommandSpec.create();
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
-
+final class HotCtl extends CtlSubcommand {
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Parameters(
       index = "0",
@@ -49,25 +34,19 @@ final class HotCtl implements Callable<Integer> {
       description = "Write-hot Regions, read-hot Regions, or load per store.")
   private String view = "";
 
-  HotCtl(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
-    var pd = flags.http();
+    var pd = http();
     return switch (view) {
       case "write", "read" -> {
         var response = pd.get("/hotspot/regions/" + view);
-        yield flags.show(console, response, regions(response));
+        yield show(response, regions(response));
       }
       case "store" -> {
         var response = pd.get("/hotspot/stores");
-        yield flags.show(console, response, stores(response));
+        yield show(response, stores(response));
       }
-      default ->
-          throw new ParameterException(
-              spec.commandLine(), "'" + view + "' is not one of write, read, store");
+      default -> throw usageError("'" + view + "' is not one of write, read, store");
     };
   }
 

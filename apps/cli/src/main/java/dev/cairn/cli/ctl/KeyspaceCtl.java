@@ -1,21 +1,17 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.time.Instant;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `cairn ctl keyspace`.
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "keyspace",
-    mixinStandardHelpOptions = true,
     description = {
       "Lists keyspaces, creates one, or changes the state of one.",
       "",
@@ -31,20 +27,12 @@ import picocli.CommandLine.Parameters;
       "  cairn ctl keyspace set shop disabled"
     },
     subcommands = {KeyspaceCtl.Create.class, KeyspaceCtl.Set.class})
-final class KeyspaceCtl implements Callable<Integer> {
+final class KeyspaceCtl extends CtlSubcommand {
   private static final String PATH = "/pd/api/v2/keyspaces";
-
-  private final Console console;
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
-
-  KeyspaceCtl(Console console) {
-    this.console = console;
-  }
 
   @Override
   public Integer call() {
-    var response = flags.http().get(PATH);
+    var response = http().get(PATH);
     var table = new TextTable("ID", "NAME", "STATE", "SINCE");
     for (var entry : response.path("keyspaces")) {
       table.row(
@@ -53,20 +41,16 @@ final class KeyspaceCtl implements Callable<Integer> {
           entry.path("state").asText().toLowerCase(Locale.ROOT),
           Instant.ofEpochSecond(entry.path("state_changed_at").asLong()));
     }
-    return flags.show(console, response, table);
+    return show(response, table);
   }
 
   /// `cairn ctl keyspace create`.
-  @Command(name = "create", mixinStandardHelpOptions = true, description = "Creates a keyspace.")
+  @Command(name = "create", description = "Creates a keyspace.")
   static final class Create extends PdChangeCommand {
     @Parameters(
         paramLabel = "NAME",
         description = "Keyspace name: 1 to 20 letters, digits, - and _.")
     private String name = "";
-
-    Create(Console console) {
-      super(console);
-    }
 
     @Override
     JsonNode send(PdHttpClient pd) {
@@ -77,7 +61,6 @@ final class KeyspaceCtl implements Callable<Integer> {
   /// `cairn ctl keyspace set`.
   @Command(
       name = "set",
-      mixinStandardHelpOptions = true,
       description = {
         "Changes the state of a keyspace.",
         "",
@@ -93,10 +76,6 @@ final class KeyspaceCtl implements Callable<Integer> {
         paramLabel = "STATE",
         description = "New state: enabled, disabled, archived or tombstone.")
     private String state = "";
-
-    Set(Console console) {
-      super(console);
-    }
 
     @Override
     JsonNode send(PdHttpClient pd) {

@@ -3,20 +3,16 @@ package dev.cairn.cli.ctl;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.TextTable;
 import java.net.URI;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `cairn ctl log`.
 @Command(
     name = "log",
-    mixinStandardHelpOptions = true,
     description = {
       "Shows or changes the log level of all PD members.",
       "",
@@ -27,12 +23,8 @@ import picocli.CommandLine.Parameters;
       ""
     },
     footer = {"", "Examples:", "  cairn ctl log", "  cairn ctl log debug"})
-final class LogCtl implements Callable<Integer> {
+final class LogCtl extends CtlSubcommand {
   private static final String PATH = "/admin/log";
-
-  private final Console console;
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
 
   @Parameters(
       arity = "0..1",
@@ -40,18 +32,14 @@ final class LogCtl implements Callable<Integer> {
       description = "New level: debug, info, warn or error.")
   private @Nullable String level;
 
-  LogCtl(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     int exit = Exit.OK;
     var response = JsonNodeFactory.instance.objectNode();
     var table = new TextTable("PD", "LEVEL");
-    for (var member : flags.http().get("/members").path("members")) {
+    for (var member : http().get("/members").path("members")) {
       var url = URI.create(member.path("client_urls").path(0).asText());
-      var pd = flags.http(url.getAuthority());
+      var pd = flags().http(url.getAuthority());
       var name = member.path("name").asText();
       try {
         if (level != null) {
@@ -61,11 +49,11 @@ final class LogCtl implements Callable<Integer> {
         response.put(name, currentLevel);
         table.row(name, currentLevel);
       } catch (CairnException refused) {
-        console.note(name + ": " + refused.getMessage());
+        note(name + ": " + refused.getMessage());
         exit = Exit.FAILED;
       }
     }
-    int shown = flags.show(console, response, table);
+    int shown = show(response, table);
     return exit == Exit.OK ? shown : exit;
   }
 }

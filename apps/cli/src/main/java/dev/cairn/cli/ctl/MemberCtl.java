@@ -10,21 +10,15 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `cairn ctl member`.
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "member",
-    mixinStandardHelpOptions = true,
     description = {
       "Lists PD members, removes one, or controls which one is the leader.",
       "",
@@ -38,18 +32,10 @@ import picocli.CommandLine.Spec;
       "  cairn ctl member delete name pd2"
     },
     subcommands = {MemberCtl.Delete.class, MemberCtl.Leader.class, MemberCtl.Priority.class})
-final class MemberCtl implements Callable<Integer> {
-  private final Console console;
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
-
-  MemberCtl(Console console) {
-    this.console = console;
-  }
-
+final class MemberCtl extends CtlSubcommand {
   @Override
   public Integer call() {
-    var http = flags.http();
+    var http = http();
     var response = http.get("/members");
     var healthy = new HashMap<String, Boolean>();
     for (var entry : http.get("/health")) {
@@ -66,7 +52,7 @@ final class MemberCtl implements Callable<Integer> {
     for (var learner : response.path("learners")) {
       addRow(table, learner, "learner", "joining");
     }
-    return flags.show(console, response, table);
+    return show(response, table);
   }
 
   private static void addRow(TextTable table, JsonNode member, String role, String health) {
@@ -98,7 +84,6 @@ final class MemberCtl implements Callable<Integer> {
   /// `cairn ctl member delete`.
   @Command(
       name = "delete",
-      mixinStandardHelpOptions = true,
       description = {
         "Removes a PD member permanently; its process then exits.",
         "",
@@ -113,13 +98,7 @@ final class MemberCtl implements Callable<Integer> {
         "  cairn ctl member delete name pd2",
         "  cairn ctl member delete id 1319539429105371180"
       })
-  static final class Delete implements Callable<Integer> {
-    private final Console console;
-
-    @Spec private CommandSpec spec = CommandSpec.create();
-
-    @Mixin private final CtlFlags flags = new CtlFlags();
-
+  static final class Delete extends CtlSubcommand {
     @Parameters(
         index = "0",
         paramLabel = "name|id",
@@ -129,26 +108,20 @@ final class MemberCtl implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "MEMBER", description = "Member name or ID.")
     private String member = "";
 
-    Delete(Console console) {
-      this.console = console;
-    }
-
     @Override
     public Integer call() {
       if (!kind.equals("name") && !kind.equals("id")) {
-        throw new ParameterException(
-            spec.commandLine(),
+        throw usageError(
             "select the member by name or id: delete name " + kind + ", or delete id " + member);
       }
       var path = "/members/" + kind + "/" + urlEncode(member);
-      return printResponse(console, flags, flags.http().send("DELETE", path, null));
+      return printResponse(console(), flags(), http().send("DELETE", path, null));
     }
   }
 
   /// `cairn ctl member leader`.
   @Command(
       name = "leader",
-      mixinStandardHelpOptions = true,
       description = {
         "Shows the PD leader, or changes it and waits up to --timeout for the new one.",
         "",
@@ -163,13 +136,7 @@ final class MemberCtl implements Callable<Integer> {
         "  cairn ctl member leader resign",
         "  cairn ctl member leader transfer pd2"
       })
-  static final class Leader implements Callable<Integer> {
-    private final Console console;
-
-    @Spec private CommandSpec spec = CommandSpec.create();
-
-    @Mixin private final CtlFlags flags = new CtlFlags();
-
+  static final class Leader extends CtlSubcommand {
     @Parameters(
         index = "0",
         arity = "0..1",
@@ -184,16 +151,12 @@ final class MemberCtl implements Callable<Integer> {
         description = "For transfer: name of the new leader.")
     private @Nullable String transferee;
 
-    Leader(Console console) {
-      this.console = console;
-    }
-
     @Override
     public Integer call() {
-      var http = flags.http();
+      var http = http();
       if (action.equals("show") && transferee == null) {
         var leader = http.get("/leader");
-        console.say(flags.json() ? PdHttpClient.pretty(leader) : leader.path("name").asText());
+        say(flags().json() ? PdHttpClient.pretty(leader) : leader.path("name").asText());
         return Exit.OK;
       }
       if (action.equals("resign") && transferee == null) {
@@ -203,24 +166,23 @@ final class MemberCtl implements Callable<Integer> {
       if (action.equals("transfer") && transferee != null) {
         return changeLeader(http, "/leader/transfer/" + urlEncode(transferee), transferee::equals);
       }
-      throw new ParameterException(
-          spec.commandLine(), "expected one of: leader show, leader resign, leader transfer NAME");
+      throw usageError("expected one of: leader show, leader resign, leader transfer NAME");
     }
 
     private int changeLeader(PdHttpClient http, String path, Predicate<String> isWanted) {
       var response = http.send("POST", path, null);
       Confirmation.await(
           "the change of its leader",
-          flags.cluster().timeout(),
+          flags().cluster().timeout(),
           () -> {
             var name = leaderName(http);
             if (name.isEmpty() || !isWanted.test(name)) {
               return name.isEmpty() ? "PD has no leader" : "the leader is " + name;
             }
-            console.note(name + " is the PD leader");
+            note(name + " is the PD leader");
             return "";
           });
-      return printResponse(console, flags, response);
+      return printResponse(console(), flags(), response);
     }
 
     private static String leaderName(PdHttpClient http) {
@@ -231,7 +193,6 @@ final class MemberCtl implements Callable<Integer> {
   /// `cairn ctl member leader_priority`.
   @Command(
       name = "leader_priority",
-      mixinStandardHelpOptions = true,
       description = {
         "Sets the leader priority of a PD member.",
         "",
@@ -240,11 +201,7 @@ final class MemberCtl implements Callable<Integer> {
         ""
       },
       footer = {"", "Example:", "  cairn ctl member leader_priority pd2 5"})
-  static final class Priority implements Callable<Integer> {
-    private final Console console;
-
-    @Mixin private final CtlFlags flags = new CtlFlags();
-
+  static final class Priority extends CtlSubcommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Member name.")
     private String name = "";
 
@@ -254,15 +211,11 @@ final class MemberCtl implements Callable<Integer> {
         description = "Leader priority, an integer; higher wins.")
     private int priority;
 
-    Priority(Console console) {
-      this.console = console;
-    }
-
     @Override
     public Integer call() {
       var body = JsonNodeFactory.instance.objectNode().put("leader-priority", priority);
       var path = "/members/name/" + urlEncode(name);
-      return printResponse(console, flags, flags.http().send("POST", path, body));
+      return printResponse(console(), flags(), http().send("POST", path, body));
     }
   }
 }

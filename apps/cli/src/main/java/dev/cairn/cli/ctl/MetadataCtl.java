@@ -1,8 +1,8 @@
 package dev.cairn.cli.ctl;
 
 import dev.cairn.cli.raw.ClusterFlags;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cli.transfer.ExportFile;
 import dev.cairn.net.recovery.RecoveryApi;
@@ -11,7 +11,6 @@ import dev.cairn.pd.metadata.recovery.MetadataFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,8 +19,6 @@ import picocli.CommandLine.Parameters;
 /// `cairn ctl metadata`.
 @Command(
     name = "metadata",
-    mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
     description = {"Saves PD's metadata to a file, for `cairn pd-recover --from-file`.", ""},
     subcommands = MetadataCtl.Save.class)
 final class MetadataCtl extends CommandGroup {
@@ -31,16 +28,13 @@ final class MetadataCtl extends CommandGroup {
   @SuppressWarnings("FieldCanBeFinal") // picocli sets them
   @Command(
       name = "save",
-      mixinStandardHelpOptions = true,
       description = {
         "Saves settings, rules, keyspaces, stores, GC state, the log backup task and etcd keys.",
         "",
         "The storage credentials of the log backup task are left out.",
         ""
       })
-  static final class Save implements Callable<Integer> {
-    private final Console console;
-
+  static final class Save extends CliCommand {
     @Mixin private final ClusterFlags cluster = new ClusterFlags();
 
     @Parameters(paramLabel = "FILE", description = "The file to write.")
@@ -48,10 +42,6 @@ final class MetadataCtl extends CommandGroup {
 
     @Option(names = "--overwrite", description = "Replace the file if it exists.")
     private boolean overwrite;
-
-    Save(Console console) {
-      this.console = console;
-    }
 
     @Override
     public Integer call() throws IOException {
@@ -62,8 +52,7 @@ final class MetadataCtl extends CommandGroup {
       byte[] bytes = Base64.getDecoder().decode(reply.file());
       long id = MetadataFile.decode(bytes, "PD's response").cluster();
       ExportFile.write(file, overwrite, out -> out.write(bytes));
-      console.note(
-          "Saved the metadata of cluster %d to %s (%d bytes).".formatted(id, file, bytes.length));
+      note("Saved the metadata of cluster %d to %s (%d bytes).".formatted(id, file, bytes.length));
       return Exit.OK;
     }
   }

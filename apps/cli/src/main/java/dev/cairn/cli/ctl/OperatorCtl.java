@@ -2,25 +2,17 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.terminal.CommandGroup;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `cairn ctl operator`.
 @Command(
     name = "operator",
-    mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
     description = {
       "Lists, adds or cancels operators, which are PD's scheduling tasks for one Region.",
       "",
@@ -60,22 +52,11 @@ final class OperatorCtl extends CommandGroup {
   private OperatorCtl() {}
 
   /// `cairn ctl operator list`.
-  @Command(
-      name = "list",
-      mixinStandardHelpOptions = true,
-      description = "Lists the running operators.")
-  static final class ListAll implements Callable<Integer> {
-    private final Console console;
-
-    @Mixin private final CtlFlags flags = new CtlFlags();
-
-    ListAll(Console console) {
-      this.console = console;
-    }
-
+  @Command(name = "list", description = "Lists the running operators.")
+  static final class ListAll extends CtlSubcommand {
     @Override
     public Integer call() {
-      var response = flags.http().get(PATH + "?object");
+      var response = http().get(PATH + "?object");
       var table = new TextTable("REGION", "OPERATOR", "KIND", "STEPS");
       for (var entry : response) {
         table.row(
@@ -84,20 +65,13 @@ final class OperatorCtl extends CommandGroup {
             entry.path("kind_name").asText(),
             entry.path("brief").asText());
       }
-      return flags.show(console, response, table);
+      return show(response, table);
     }
   }
 
   /// `cairn ctl operator add`.
-  @Command(
-      name = "add",
-      mixinStandardHelpOptions = true,
-      description = "Adds an operator; 'cairn ctl operator --help' lists them.")
+  @Command(name = "add", description = "Adds an operator; 'cairn ctl operator --help' lists them.")
   static final class Add extends PdChangeCommand {
-    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Parameters(
         index = "0",
@@ -112,49 +86,35 @@ final class OperatorCtl extends CommandGroup {
         description = "The Region ID, then the operator's other IDs.")
     private final List<Long> ids = new ArrayList<>();
 
-    Add(Console console) {
-      super(console);
-    }
-
     @Override
     JsonNode send(PdHttpClient pd) {
       var fields = ARGUMENT_FIELDS.get(name);
       if (fields == null) {
-        throw new ParameterException(
-            spec.commandLine(),
+        throw usageError(
             "unknown operator '%s'; expected one of: %s"
                 .formatted(
                     name, String.join(", ", ARGUMENT_FIELDS.keySet().stream().sorted().toList())));
       }
       if (fields.size() != ids.size()) {
-        throw new ParameterException(
-            spec.commandLine(), name + " needs " + String.join(", ", fields));
+        throw usageError(name + " needs " + String.join(", ", fields));
       }
       var body = NODES.objectNode().put("name", name);
       for (int i = 0; i < ids.size(); i++) {
         body.put(fields.get(i), ids.get(i));
       }
       var response = pd.send("POST", PATH, body);
-      console()
-          .note(
-              "the change is only requested and can still fail; follow it with 'cairn ctl operator list' and 'cairn ctl region %d'"
-                  .formatted(ids.getFirst()));
+      note(
+          "the change is only requested and can still fail; follow it with 'cairn ctl operator list' and 'cairn ctl region %d'"
+              .formatted(ids.getFirst()));
       return response;
     }
   }
 
   /// `cairn ctl operator remove`.
-  @Command(
-      name = "remove",
-      mixinStandardHelpOptions = true,
-      description = "Cancels the running operator of a Region.")
+  @Command(name = "remove", description = "Cancels the running operator of a Region.")
   static final class Remove extends PdChangeCommand {
     @Parameters(index = "0", paramLabel = "REGION", description = "Region ID.")
     private long region;
-
-    Remove(Console console) {
-      super(console);
-    }
 
     @Override
     JsonNode send(PdHttpClient pd) {

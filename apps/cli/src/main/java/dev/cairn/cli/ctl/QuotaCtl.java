@@ -3,10 +3,8 @@ package dev.cairn.cli.ctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,7 +15,6 @@ import picocli.CommandLine.Parameters;
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "quota",
-    mixinStandardHelpOptions = true,
     description = {
       "Shows the rate limits that the stores enforce, and their use.",
       "",
@@ -34,18 +31,10 @@ import picocli.CommandLine.Parameters;
       "  cairn ctl quota delete --name reports"
     },
     subcommands = {QuotaCtl.SetQuota.class, QuotaCtl.Delete.class})
-final class QuotaCtl implements Callable<Integer> {
-  private final Console console;
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
-
-  QuotaCtl(Console console) {
-    this.console = console;
-  }
-
+final class QuotaCtl extends CtlSubcommand {
   @Override
   public Integer call() {
-    var response = flags.http().get("/quotas");
+    var response = http().get("/quotas");
     var table = new TextTable("NAME", "KEYSPACE", "FUNCTION", "RU/S", "USED RU/S", "THROTTLED");
     for (var quota : response) {
       table.row(
@@ -56,7 +45,7 @@ final class QuotaCtl implements Callable<Integer> {
           Math.round(quota.path("used_ru_per_sec").asDouble()),
           quota.path("throttled").asBoolean() ? "yes" : "no");
     }
-    return flags.show(console, response, table);
+    return show(response, table);
   }
 
   /// Whose quota a command changes.
@@ -89,17 +78,12 @@ final class QuotaCtl implements Callable<Integer> {
   /// `cairn ctl quota set`.
   @Command(
       name = "set",
-      mixinStandardHelpOptions = true,
       description = "Sets the quota of a certificate name, a keyspace or a function.")
   static final class SetQuota extends PdChangeCommand {
     @Mixin private final TenantFlags tenant = new TenantFlags();
 
     @Parameters(paramLabel = "RU_PER_SEC", description = "Request units per second.")
     private long rate;
-
-    SetQuota(Console console) {
-      super(console);
-    }
 
     @Override
     JsonNode send(PdHttpClient pd) {
@@ -110,14 +94,9 @@ final class QuotaCtl implements Callable<Integer> {
   /// `cairn ctl quota delete`.
   @Command(
       name = "delete",
-      mixinStandardHelpOptions = true,
       description = "Removes the quota of a certificate name, a keyspace or a function.")
   static final class Delete extends PdChangeCommand {
     @Mixin private final TenantFlags tenant = new TenantFlags();
-
-    Delete(Console console) {
-      super(console);
-    }
 
     @Override
     JsonNode send(PdHttpClient pd) {

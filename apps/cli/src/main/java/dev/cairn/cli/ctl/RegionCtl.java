@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.RegionBounds;
 import dev.cairn.cli.raw.KeyText;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.check.RegionCheck;
 import dev.cairn.tools.io.PdHttpClient;
@@ -14,22 +13,16 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `cairn ctl region`.
 @Command(
     name = "region",
-    mixinStandardHelpOptions = true,
     description = {
       "Lists Regions, shows one, or checks their consistency.",
       "",
@@ -50,17 +43,9 @@ import picocli.CommandLine.Spec;
       "  cairn ctl region --check",
       "  cairn ctl region 4 --check --json"
     })
-final class RegionCtl implements Callable<Integer> {
+final class RegionCtl extends CtlSubcommand {
   private static final int HEAD_BYTES = 14;
   private static final int TAIL_BYTES = 6;
-
-  private final Console console;
-
-  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Spec
-  private CommandSpec spec = CommandSpec.create();
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
 
   @Parameters(arity = "0..1", paramLabel = "ID", description = "Region ID. Default: all Regions.")
   private @Nullable Long id;
@@ -92,27 +77,22 @@ final class RegionCtl implements Callable<Integer> {
       description = "With --check: check only metadata, without reading the replicas' data.")
   private boolean noData;
 
-  RegionCtl(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     if (key != null && id != null) {
-      throw new ParameterException(spec.commandLine(), "specify an ID or --key, not both");
+      throw usageError("specify an ID or --key, not both");
     }
     if (filter != null && (key != null || id != null || check)) {
-      throw new ParameterException(
-          spec.commandLine(), "a Region filter cannot be combined with an ID, --key or --check");
+      throw usageError("a Region filter cannot be combined with an ID, --key or --check");
     }
     if (noData && !check) {
-      throw new ParameterException(spec.commandLine(), "--no-data requires --check");
+      throw usageError("--no-data requires --check");
     }
     return check ? check() : show();
   }
 
   private int show() {
-    var listed = flags.http().get(path());
+    var listed = http().get(path());
     var response = filter == null ? listed : filter.filter(listed);
     var table = new TextTable("ID", "START", "END", "EPOCH", "LEADER", "PEERS", "KEYS", "MIB");
     for (var region : response.has("regions") ? response.path("regions") : List.of(response)) {
@@ -131,7 +111,7 @@ final class RegionCtl implements Callable<Integer> {
           region.path("approximate_keys").asText("0"),
           region.path("approximate_size").asText("0"));
     }
-    return flags.show(console, response, table);
+    return show(response, table);
   }
 
   private String path() {
@@ -140,7 +120,7 @@ final class RegionCtl implements Callable<Integer> {
       return "/region/key/" + HexFormat.of().formatHex(bytes) + "?format=hex";
     }
     if (filter != null) {
-      return filter.path(spec.commandLine(), limit);
+      return filter.path(spec().commandLine(), limit);
     }
     return id == null ? "/regions" : "/region/id/" + id;
   }
@@ -185,14 +165,14 @@ final class RegionCtl implements Callable<Integer> {
   }
 
   private int check() {
-    var regionId = key == null ? id : (Long) flags.http().get(path()).path("id").asLong();
-    try (var cluster = flags.cluster().connect(1)) {
+    var regionId = key == null ? id : (Long) http().get(path()).path("id").asLong();
+    try (var cluster = flags().cluster().connect(1)) {
       var result =
-          new RegionCheck(cluster, console::note, flags.cluster().timeout(), regionId).run(!noData);
-      if (flags.json()) {
-        console.say(PdHttpClient.pretty(result.json()));
+          new RegionCheck(cluster, this::note, flags().cluster().timeout(), regionId).run(!noData);
+      if (flags().json()) {
+        say(PdHttpClient.pretty(result.json()));
       } else {
-        result.lines().forEach(console::say);
+        result.lines().forEach(this::say);
       }
       return result.isConsistent() ? Exit.OK : Exit.FAILED;
     }

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.TextTable;
 import java.io.IOException;
@@ -16,20 +16,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `cairn ctl rule`.
 @Command(
     name = "rule",
-    mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description = {
       "Shows or changes placement rules, which set the number and location of replicas.",
@@ -52,42 +46,27 @@ import picocli.CommandLine.Spec;
       "    \"label_constraints\": [{\"key\": \"disk\", \"op\": \"in\", \"values\": [\"hdd\"]}]}]"
     },
     subcommands = {RuleCtl.Show.class, RuleCtl.Set.class, RuleCtl.Remove.class})
-final class RuleCtl implements Runnable {
-  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Spec
-  private CommandSpec spec = CommandSpec.create();
-
+final class RuleCtl extends CliCommand {
   private RuleCtl() {}
 
   @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "missing subcommand: show, set or remove");
+  public Integer call() {
+    throw usageError("missing subcommand: show, set or remove");
   }
 
   /// `cairn ctl rule show`.
-  @Command(
-      name = "show",
-      mixinStandardHelpOptions = true,
-      description = "Lists all rules, or those that apply to a Region.")
-  static final class Show implements Callable<Integer> {
-    private final Console console;
-
-    @Mixin private final CtlFlags flags = new CtlFlags();
-
+  @Command(name = "show", description = "Lists all rules, or those that apply to a Region.")
+  static final class Show extends CtlSubcommand {
     @Option(
         names = "--region",
         paramLabel = "ID",
         description = "Only rules that apply to this Region.")
     private @Nullable Long region;
 
-    Show(Console console) {
-      this.console = console;
-    }
-
     @Override
     public Integer call() {
       var response =
-          flags.http().get(region == null ? "/config/rules" : "/config/rules/region/" + region);
+          http().get(region == null ? "/config/rules" : "/config/rules/region/" + region);
       var table = new TextTable("GROUP", "RULE", "FROM", "TO", "ROLE", "COUNT", "WHERE");
       for (var rule : response) {
         table.row(
@@ -99,7 +78,7 @@ final class RuleCtl implements Runnable {
             rule.path("count").asText(),
             formatConstraints(rule));
       }
-      return flags.show(console, response, table);
+      return show(response, table);
     }
 
     private static String key(JsonNode hex) {
@@ -125,27 +104,18 @@ final class RuleCtl implements Runnable {
   /// `cairn ctl rule set`.
   @Command(
       name = "set",
-      mixinStandardHelpOptions = true,
       description = {
         "Adds the rules in a file, replacing those with the same group and ID.",
         "",
         "The change is atomic: if one rule is rejected, none is applied.",
         ""
       })
-  static final class Set implements Callable<Integer> {
+  static final class Set extends CtlSubcommand {
     private static final ObjectMapper JSON = new ObjectMapper();
-
-    private final Console console;
-
-    @Mixin private final CtlFlags flags = new CtlFlags();
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Parameters(paramLabel = "FILE", description = "JSON file with one rule or an array of rules.")
     private Path file = Path.of("");
-
-    Set(Console console) {
-      this.console = console;
-    }
 
     @Override
     public Integer call() {
@@ -158,7 +128,7 @@ final class RuleCtl implements Runnable {
         }
         batch.addObject().put("action", "add").setAll((ObjectNode) rule);
       }
-      console.say(flags.http().send("POST", "/config/rules/batch", batch).asText());
+      say(http().send("POST", "/config/rules/batch", batch).asText());
       return Exit.OK;
     }
 
@@ -175,12 +145,8 @@ final class RuleCtl implements Runnable {
   }
 
   /// `cairn ctl rule remove`.
-  @Command(name = "remove", mixinStandardHelpOptions = true, description = "Removes a rule.")
-  static final class Remove implements Callable<Integer> {
-    private final Console console;
-
-    @Mixin private final CtlFlags flags = new CtlFlags();
-
+  @Command(name = "remove", description = "Removes a rule.")
+  static final class Remove extends CtlSubcommand {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Parameters(
         index = "0",
@@ -195,15 +161,11 @@ final class RuleCtl implements Runnable {
         description = "Rule ID, as listed by 'rule show'.")
     private String name = "";
 
-    Remove(Console console) {
-      this.console = console;
-    }
-
     @Override
     public Integer call() {
       var path = "/config/rule/" + MemberCtl.urlEncode(group) + "/" + MemberCtl.urlEncode(name);
-      var _ = flags.http().get(path);
-      console.say(flags.http().send("DELETE", path, null).asText());
+      var _ = http().get(path);
+      say(http().send("DELETE", path, null).asText());
       return Exit.OK;
     }
   }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.CommandGroup;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.net.URLEncoder;
@@ -13,20 +12,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `cairn ctl scheduler`.
 @Command(
     name = "scheduler",
-    mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
     description = {
       "Lists and configures the schedulers with which PD balances stores.",
       "",
@@ -86,22 +78,11 @@ final class SchedulerCtl extends CommandGroup {
   private SchedulerCtl() {}
 
   /// `cairn ctl scheduler list`.
-  @Command(
-      name = "list",
-      mixinStandardHelpOptions = true,
-      description = "Lists the enabled schedulers and their configuration.")
-  static final class ListAll implements Callable<Integer> {
-    private final Console console;
-
-    @Mixin private final CtlFlags flags = new CtlFlags();
-
-    ListAll(Console console) {
-      this.console = console;
-    }
-
+  @Command(name = "list", description = "Lists the enabled schedulers and their configuration.")
+  static final class ListAll extends CtlSubcommand {
     @Override
     public Integer call() {
-      var http = flags.http();
+      var http = http();
       var response = http.get(PATH);
       var paused = new HashSet<String>();
       http.get(PATH + "?status=paused").forEach(name -> paused.add(name.asText()));
@@ -109,12 +90,12 @@ final class SchedulerCtl extends CommandGroup {
       for (var entry : response) {
         var name = entry.asText();
         var settings =
-            flags.json()
+            flags().json()
                 ? ""
                 : http.get("/scheduler-config/" + MemberCtl.urlEncode(name)).toString();
         table.row(name, paused.contains(name) ? "paused" : "on", settings);
       }
-      return flags.show(console, response, table);
+      return show(response, table);
     }
   }
 
@@ -123,10 +104,6 @@ final class SchedulerCtl extends CommandGroup {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Parameters(index = "0", paramLabel = "SCHEDULER", description = "Scheduler name.")
     private String name = "";
-
-    SchedulerChangeCommand(Console console) {
-      super(console);
-    }
 
     String name() {
       return name;
@@ -138,12 +115,8 @@ final class SchedulerCtl extends CommandGroup {
   }
 
   /// `cairn ctl scheduler add`.
-  @Command(name = "add", mixinStandardHelpOptions = true, description = "Enables a scheduler.")
+  @Command(name = "add", description = "Enables a scheduler.")
   static final class Add extends SchedulerChangeCommand {
-    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Parameters(
         index = "1..*",
         arity = "0..*",
@@ -151,16 +124,11 @@ final class SchedulerCtl extends CommandGroup {
         description = "Scheduler arguments; see 'cairn ctl scheduler --help'.")
     private final List<String> values = new ArrayList<>();
 
-    Add(Console console) {
-      super(console);
-    }
-
     @Override
     JsonNode send(PdHttpClient pd) {
       var fields = ARGUMENT_FIELDS.getOrDefault(name(), List.of());
       if (values.size() > fields.size()) {
-        throw new ParameterException(
-            spec.commandLine(),
+        throw usageError(
             name() + " takes " + (fields.isEmpty() ? "no arguments" : String.join(", ", fields)));
       }
       var body = NODES.objectNode().put("name", name());
@@ -186,10 +154,7 @@ final class SchedulerCtl extends CommandGroup {
   }
 
   /// `cairn ctl scheduler set`.
-  @Command(
-      name = "set",
-      mixinStandardHelpOptions = true,
-      description = "Changes a scheduler's configuration.")
+  @Command(name = "set", description = "Changes a scheduler's configuration.")
   static final class Set extends SchedulerChangeCommand {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Parameters(
@@ -202,10 +167,6 @@ final class SchedulerCtl extends CommandGroup {
     @Parameters(index = "2", paramLabel = "VALUE", description = "New value, such as 8.")
     private String value = "";
 
-    Set(Console console) {
-      super(console);
-    }
-
     @Override
     JsonNode send(PdHttpClient pd) {
       var body = NODES.objectNode().put(setting, value);
@@ -214,7 +175,7 @@ final class SchedulerCtl extends CommandGroup {
   }
 
   /// `cairn ctl scheduler remove`.
-  @Command(name = "remove", mixinStandardHelpOptions = true, description = "Disables a scheduler.")
+  @Command(name = "remove", description = "Disables a scheduler.")
   static final class Remove extends SchedulerChangeCommand {
     @Parameters(
         index = "1",
@@ -222,10 +183,6 @@ final class SchedulerCtl extends CommandGroup {
         paramLabel = "STORE",
         description = "Disable it for this store ID only.")
     private @Nullable Long store;
-
-    Remove(Console console) {
-      super(console);
-    }
 
     @Override
     JsonNode send(PdHttpClient pd) {
@@ -235,20 +192,13 @@ final class SchedulerCtl extends CommandGroup {
   }
 
   /// `cairn ctl scheduler pause`.
-  @Command(
-      name = "pause",
-      mixinStandardHelpOptions = true,
-      description = "Pauses a scheduler, or all of them with the name 'all'.")
+  @Command(name = "pause", description = "Pauses a scheduler, or all of them with the name 'all'.")
   static final class Pause extends SchedulerChangeCommand {
     @Parameters(
         index = "1",
         paramLabel = "SECONDS",
         description = "Length of the pause; 0 resumes.")
     private long seconds;
-
-    Pause(Console console) {
-      super(console);
-    }
 
     @Override
     JsonNode send(PdHttpClient pd) {

@@ -7,26 +7,19 @@ import dev.cairn.base.bytes.RegionBounds;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.KeyText;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.placement.PdClient;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `cairn ctl split`.
 @Command(
     name = "split",
-    mixinStandardHelpOptions = true,
     description = {
       "Splits Regions at the given keys, or splits a key range into equal parts.",
       "",
@@ -46,18 +39,10 @@ import picocli.CommandLine.Spec;
       "  cairn ctl split --txn --parts 16 --from customers/ --to customers0",
       "  cairn ctl split --parts 100 --from user/ --to user0 --scatter"
     })
-final class SplitCtl implements Callable<Integer> {
+final class SplitCtl extends CtlSubcommand {
   private static final int BATCH_KEYS = 128;
   private static final int RETRIES = 8;
   private static final int PARTS_MAX = 1_000_000;
-
-  private final Console console;
-
-  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Spec
-  private CommandSpec spec = CommandSpec.create();
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
 
   @Parameters(
       arity = "0..*",
@@ -106,42 +91,38 @@ final class SplitCtl implements Callable<Integer> {
           "Split on both sides of every bound that transactional clients cannot decode, so that they can use the keys around it.")
   private boolean repair;
 
-  SplitCtl(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     // Guards come first, so that a command that is interrupted leaves no bound without them.
     var splitKeys =
         splitKeys().stream().sorted(Comparator.comparing(SplitCtl::isUndecodable)).toList();
     if (splitKeys.isEmpty()) {
-      console.say("All Region bounds are decodable; nothing to repair");
+      say("All Region bounds are decodable; nothing to repair");
       return Exit.OK;
     }
     warnIfUndecodable(splitKeys);
     int done = 0;
-    try (var cluster = flags.cluster().connect(1)) {
+    try (var cluster = flags().cluster().connect(1)) {
       // After this, a timeout is more likely the fault of a Region than of PD.
       var _ = PdClient.await(cluster.pd().clusterId());
       for (int offset = 0; offset < splitKeys.size(); offset += BATCH_KEYS) {
         var batch = splitKeys.subList(offset, Math.min(splitKeys.size(), offset + BATCH_KEYS));
         long percent = split(cluster.pd(), batch, done);
         if (percent < 100) {
-          console.note(
+          note(
               "split at %,d of %,d keys, then PD completed only %d %% of the next %d; run 'cairn ctl region --check', then repeat this command"
                   .formatted(done, splitKeys.size(), percent, batch.size()));
           return Exit.FAILED;
         }
         done += batch.size();
         if (done < splitKeys.size()) {
-          console.note("  %,d of %,d keys".formatted(done, splitKeys.size()));
+          note("  %,d of %,d keys".formatted(done, splitKeys.size()));
         }
       }
     }
-    console.say("Regions are split at %,d keys".formatted(done));
+    say("Regions are split at %,d keys".formatted(done));
     if (scatter) {
-      console.note("scattering is only requested; follow it with 'cairn ctl operator list'");
+      note("scattering is only requested; follow it with 'cairn ctl operator list'");
     }
     return Exit.OK;
   }
@@ -151,7 +132,7 @@ final class SplitCtl implements Callable<Integer> {
       return PdClient.await(pd.splitRegions(batch, RETRIES, scatter));
     } catch (CairnException e) {
       if (e.code() == ErrorCode.PD_UNREACHABLE) {
-        console.note(
+        note(
             "split at %,d keys; the next %d are not confirmed. PD responds only once their Regions have split, so check them with 'cairn ctl region --check'"
                 .formatted(done, batch.size()));
       }
@@ -172,7 +153,7 @@ final class SplitCtl implements Callable<Integer> {
         parts == 0
             ? "They cannot use the Regions on either side until you run 'cairn ctl split --repair'."
             : "These split raw keys only, and transactional scans across them fail.";
-    console.note(
+    note(
         "warning: transactional clients cannot decode %,d of these bounds, such as \"%s\". %s Use --txn for transactional keys; raw clients are not affected."
             .formatted(
                 undecodable.size(), new KeyText(hex).format(undecodable.getFirst()), effect));
@@ -181,10 +162,9 @@ final class SplitCtl implements Callable<Integer> {
   private List<ByteString> repairKeys() {
     boolean hasRange = parts != 0 || !from.isEmpty() || !to.isEmpty();
     if (!keys.isEmpty() || hasRange || isEncoding()) {
-      throw new ParameterException(
-          spec.commandLine(), "--repair takes no keys, --parts, --from, --to, --txn or --keyspace");
+      throw usageError("--repair takes no keys, --parts, --from, --to, --txn or --keyspace");
     }
-    return UndecodableRegions.guards(flags.http().get("/regions"));
+    return UndecodableRegions.guards(http().get("/regions"));
   }
 
   private boolean isEncoding() {
@@ -196,10 +176,10 @@ final class SplitCtl implements Callable<Integer> {
       return repairKeys();
     }
     if (keys.isEmpty() == (parts == 0)) {
-      throw new ParameterException(spec.commandLine(), "specify either keys or --parts");
+      throw usageError("specify either keys or --parts");
     }
     if (parts == 0 && !(from.isEmpty() && to.isEmpty())) {
-      throw new ParameterException(spec.commandLine(), "--from and --to require --parts");
+      throw usageError("--from and --to require --parts");
     }
     var text = new KeyText(hex);
     if (parts == 0) {
@@ -209,8 +189,7 @@ final class SplitCtl implements Callable<Integer> {
           .toList();
     }
     if (parts < 2 || parts > PARTS_MAX) {
-      throw new ParameterException(
-          spec.commandLine(), "--parts must be between 2 and %,d".formatted(PARTS_MAX));
+      throw usageError("--parts must be between 2 and %,d".formatted(PARTS_MAX));
     }
     var start = text.parse(from, "--from");
     var end = text.parse(to, "--to");
@@ -219,12 +198,12 @@ final class SplitCtl implements Callable<Integer> {
             ? SplitKeyGenerator.of(start, end, parts)
             : SplitKeyGenerator.forRawKeys(start, end, parts);
     if (bounds.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "--from must be less than --to");
+      throw usageError("--from must be less than --to");
     }
     return bounds.stream().map(this::toStoredKey).toList();
   }
 
   private ByteString toStoredKey(ByteString key) {
-    return StoredKeyFormat.of(spec.commandLine(), txn, keyspace).encode(key);
+    return StoredKeyFormat.of(spec().commandLine(), txn, keyspace).encode(key);
   }
 }

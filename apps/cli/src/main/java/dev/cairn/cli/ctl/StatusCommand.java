@@ -1,30 +1,19 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.TextTable;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /// `cairn status`.
 @Command(
     name = "status",
-    mixinStandardHelpOptions = true,
     description =
         "Shows the cluster's health, as the dashboard judges it. Exits with 1 unless it is healthy.")
-public final class StatusCommand implements Callable<Integer> {
-  private final Console console;
-  @Mixin private final CtlFlags flags = new CtlFlags();
-
-  StatusCommand(Console console) {
-    this.console = console;
-  }
-
+public final class StatusCommand extends CtlSubcommand {
   @Override
   public Integer call() {
-    var overview = flags.http().get("/dashboard/api/overview");
+    var overview = http().get("/dashboard/api/overview");
     var verdict = overview.path("verdict").asText();
     var table =
         new TextTable("cluster", verdict)
@@ -35,7 +24,7 @@ public final class StatusCommand implements Callable<Integer> {
         .path("reasons")
         .forEach(
             reason -> table.row(reason.path("severity").asText(), reason.path("text").asText()));
-    flags.show(console, overview, table);
+    show(overview, table);
     return verdict.equals("healthy") ? Exit.OK : Exit.FAILED;
   }
 

@@ -1,21 +1,17 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.tools.io.TextTable;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `cairn ctl store`.
 @Command(
     name = "store",
-    mixinStandardHelpOptions = true,
     description = {
       "Lists stores, shows one, removes one, or changes how PD schedules it.",
       "",
@@ -45,11 +41,7 @@ import picocli.CommandLine.Parameters;
       StoreSubcommands.Weight.class,
       StoreSubcommands.Limit.class
     })
-final class StoreCtl implements Callable<Integer> {
-  private final Console console;
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
-
+final class StoreCtl extends CtlSubcommand {
   @Parameters(arity = "0..1", paramLabel = "ID", description = "Store ID. Default: all stores.")
   private @Nullable Long id;
 
@@ -61,18 +53,14 @@ final class StoreCtl implements Callable<Integer> {
       description = "Only stores in these states. Default: all except Tombstone.")
   private List<String> states = List.of();
 
-  StoreCtl(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
-    var response = flags.http().get(path());
-    int code = flags.show(console, response, table(response));
-    if (!flags.json()) {
+    var response = http().get(path());
+    int code = show(response, table(response));
+    if (!flags().json()) {
       for (var entry : response.has("stores") ? response.path("stores") : List.of(response)) {
         for (var problem : problems(entry.path("status"))) {
-          console.say("store " + entry.path("store").path("id").asText() + ": " + problem);
+          say("store " + entry.path("store").path("id").asText() + ": " + problem);
         }
       }
     }

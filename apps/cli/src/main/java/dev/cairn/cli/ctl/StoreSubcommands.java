@@ -4,22 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// The subcommands of `cairn ctl store` that change stores. Each prints the effect or, with
 /// `--json`, the store's new state.
@@ -29,27 +23,19 @@ final class StoreSubcommands {
   private StoreSubcommands() {}
 
   /// A command that changes one store.
-  abstract static class StoreChangeCommand implements Callable<Integer> {
-    private final Console console;
-
-    @Mixin private final CtlFlags flags = new CtlFlags();
-
+  abstract static class StoreChangeCommand extends CtlSubcommand {
     @Parameters(index = "0", paramLabel = "ID", description = "Store ID.")
     private long id;
-
-    StoreChangeCommand(Console console) {
-      this.console = console;
-    }
 
     /// Applies the change and returns the message to print.
     abstract String change(PdHttpClient pd, String store);
 
     @Override
     public Integer call() {
-      var pd = flags.http();
+      var pd = http();
       var store = "/store/" + Long.toUnsignedString(id);
       var message = change(pd, store);
-      console.say(flags.json() ? PdHttpClient.pretty(pd.get(store)) : message);
+      say(flags().json() ? PdHttpClient.pretty(pd.get(store)) : message);
       return Exit.OK;
     }
 
@@ -61,7 +47,6 @@ final class StoreSubcommands {
   /// `cairn ctl store delete`.
   @Command(
       name = "delete",
-      mixinStandardHelpOptions = true,
       description = {
         "Removes a store: PD moves all its replicas away, then marks it Tombstone.",
         "",
@@ -84,10 +69,6 @@ final class StoreSubcommands {
         })
     private boolean force;
 
-    Delete(Console console) {
-      super(console);
-    }
-
     @Override
     String change(PdHttpClient pd, String store) {
       pd.send("DELETE", store + (force ? "?force" : ""), null);
@@ -109,16 +90,11 @@ final class StoreSubcommands {
   /// `cairn ctl store cancel-delete`.
   @Command(
       name = "cancel-delete",
-      mixinStandardHelpOptions = true,
       description = {
         "Cancels the removal of a store. Not possible after --force or once it is Tombstone.",
         ""
       })
   static final class CancelDelete extends StoreChangeCommand {
-    CancelDelete(Console console) {
-      super(console);
-    }
-
     @Override
     String change(PdHttpClient pd, String store) {
       pd.send("POST", store + "/state?state=Up", null);
@@ -129,7 +105,6 @@ final class StoreSubcommands {
   /// `cairn ctl store remove-tombstone`.
   @Command(
       name = "remove-tombstone",
-      mixinStandardHelpOptions = true,
       description = {
         "Deletes the records of all Tombstone stores.",
         "",
@@ -137,10 +112,6 @@ final class StoreSubcommands {
         ""
       })
   static final class RemoveTombstone extends PdChangeCommand {
-    RemoveTombstone(Console console) {
-      super(console);
-    }
-
     @Override
     JsonNode send(PdHttpClient pd) {
       return pd.send("DELETE", "/stores/remove-tombstone", null);
@@ -150,7 +121,6 @@ final class StoreSubcommands {
   /// `cairn ctl store label`.
   @Command(
       name = "label",
-      mixinStandardHelpOptions = true,
       description = {
         "Sets a store's labels, which PD uses to isolate replicas by location.",
         "",
@@ -164,10 +134,6 @@ final class StoreSubcommands {
         "  cairn ctl store label 4 --remove rack"
       })
   static final class Label extends StoreChangeCommand {
-    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Parameters(
         index = "1..*",
         paramLabel = "KEY=VALUE",
@@ -185,14 +151,10 @@ final class StoreSubcommands {
         description = "Labels to remove.")
     private List<String> removed = List.of();
 
-    Label(Console console) {
-      super(console);
-    }
-
     @Override
     String change(PdHttpClient pd, String store) {
       if (labels.isEmpty() && removed.isEmpty() && !replace) {
-        throw new ParameterException(spec.commandLine(), "specify KEY=VALUE or --remove KEY");
+        throw usageError("specify KEY=VALUE or --remove KEY");
       }
       for (var key : removed) {
         pd.send("DELETE", store + "/label", NODES.textNode(key));
@@ -209,7 +171,6 @@ final class StoreSubcommands {
   /// `cairn ctl store weight`.
   @Command(
       name = "weight",
-      mixinStandardHelpOptions = true,
       description = {
         "Sets a store's share of leaders and replicas relative to other stores. Default: 1 1.",
         ""
@@ -226,10 +187,6 @@ final class StoreSubcommands {
     @Parameters(index = "2", paramLabel = "REGIONS", description = "Region (replica) weight.")
     private double regions;
 
-    Weight(Console console) {
-      super(console);
-    }
-
     @Override
     String change(PdHttpClient pd, String store) {
       pd.send(
@@ -243,7 +200,6 @@ final class StoreSubcommands {
   /// `cairn ctl store limit`.
   @Command(
       name = "limit",
-      mixinStandardHelpOptions = true,
       description = {
         "Shows or sets how many peers PD may add to or remove from a store per minute.",
         "",
@@ -259,15 +215,7 @@ final class StoreSubcommands {
         "  cairn ctl store limit disk=hdd 5",
         "  cairn ctl store limit all 600 --for 3600"
       })
-  static final class Limit implements Callable<Integer> {
-    private final Console console;
-
-    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    @Mixin private final CtlFlags flags = new CtlFlags();
-
+  static final class Limit extends CtlSubcommand {
     @Parameters(
         index = "0",
         arity = "0..1",
@@ -297,22 +245,17 @@ final class StoreSubcommands {
             "Apply the limit for this long only; 0 removes a temporary limit. Not with KEY=VALUE.")
     private @Nullable Long seconds;
 
-    Limit(Console console) {
-      this.console = console;
-    }
-
     @Override
     public Integer call() {
-      var pd = flags.http();
+      var pd = http();
       if (selector != null) {
         if (rate == null) {
-          throw new ParameterException(
-              spec.commandLine(), "missing rate in peers per minute: limit " + selector + " RATE");
+          throw usageError("missing rate in peers per minute: limit " + selector + " RATE");
         }
         set(pd, selector, rate);
       }
       var limits = pd.get("/stores/limit");
-      return flags.show(console, limits, table(limits));
+      return show(limits, table(limits));
     }
 
     private void set(PdHttpClient pd, String store, double perMinute) {
@@ -327,9 +270,7 @@ final class StoreSubcommands {
         requireStoreWithLabel(pd, key, value);
         body.putObject("labels").put(key, value);
       } else if (!store.equals("all") && !store.matches("\\d+")) {
-        throw new ParameterException(
-            spec.commandLine(),
-            "'" + store + "' is not a store ID, 'all', or a label such as disk=hdd");
+        throw usageError("'" + store + "' is not a store ID, 'all', or a label such as disk=hdd");
       }
       var path = store.matches("\\d+") ? "/store/" + store + "/limit" : "/stores/limit";
       pd.send("POST", path + (seconds == null ? "" : "?ttlSecond=" + seconds), body);

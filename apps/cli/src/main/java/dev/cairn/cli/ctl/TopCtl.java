@@ -13,16 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `cairn ctl top`.
 @Command(
     name = "top",
-    mixinStandardHelpOptions = true,
     description = {
       "Shows the load and latency of each store, refreshed every few seconds.",
       "",
@@ -32,15 +29,12 @@ import picocli.CommandLine.Option;
       ""
     },
     footer = {"", "Examples:", "  cairn ctl top", "  cairn ctl top --interval 10 --rounds 1"})
-final class TopCtl implements Callable<Integer> {
+final class TopCtl extends CtlSubcommand {
   private static final String CLEAR = "\u001b[H\u001b[2J";
   private static final int MILLIS = 1_000;
   private static final int PERCENT = 100;
 
-  private final Console console;
   private final Set<String> failures = new LinkedHashSet<>();
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
 
   @Option(
       names = "--interval",
@@ -54,10 +48,6 @@ final class TopCtl implements Callable<Integer> {
       description =
           "Exit after this many refreshes, with 1 if the last one lacks a store. Default: run until Ctrl-C.")
   private int rounds = Integer.MAX_VALUE;
-
-  TopCtl(Console console) {
-    this.console = console;
-  }
 
   @Override
   public Integer call() {
@@ -75,8 +65,8 @@ final class TopCtl implements Callable<Integer> {
       var lines = new ArrayList<>(stores(before, now).lines());
       lines.add("");
       lines.addAll(requests(before, now).lines());
-      console.say((clearsScreen ? CLEAR : "") + String.join("\n", lines) + "\n");
-      failures.forEach(failure -> console.note("cairn: " + failure));
+      say((clearsScreen ? CLEAR : "") + String.join("\n", lines) + "\n");
+      failures.forEach(failure -> note("cairn: " + failure));
       failures.clear();
       before = now;
     }
@@ -95,7 +85,7 @@ final class TopCtl implements Callable<Integer> {
   /// Metrics by store ID; null for an unreachable store.
   private Map<Long, @Nullable MetricsScrape> scrapes() {
     var found = new TreeMap<Long, @Nullable MetricsScrape>();
-    for (var store : flags.stores(null)) {
+    for (var store : flags().stores(null)) {
       try {
         found.put(store.id(), MetricsScrape.parse(System.nanoTime(), store.get("/metrics")));
       } catch (CairnException unreachable) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.tools.io.PdHttpClient;
@@ -12,16 +11,13 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
 /// `cairn ctl --host STORE transfer-region-leader`.
 @Command(
     name = "transfer-region-leader",
-    mixinStandardHelpOptions = true,
     description = {
       "Transfers a Region's leader to another store, and waits up to --timeout until it leads.",
       "",
@@ -30,14 +26,10 @@ import picocli.CommandLine.ParentCommand;
       ""
     },
     footer = {"", "Example:", "  cairn ctl --host 10.0.1.11:20160 transfer-region-leader 4 2"})
-final class TransferCtl implements Callable<Integer> {
-  private final Console console;
-
+final class TransferCtl extends CtlSubcommand {
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @ParentCommand
   private CtlCommand ctl = new CtlCommand();
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
 
   @Parameters(index = "0", paramLabel = "REGION", description = "Region ID.")
   private long region;
@@ -45,13 +37,9 @@ final class TransferCtl implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "TARGET", description = "Store ID of the new leader.")
   private long target;
 
-  TransferCtl(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
-    var http = flags.http();
+    var http = http();
     if (!ctl.host().isEmpty()) {
       checkHostIsLeader(http);
     }
@@ -60,7 +48,7 @@ final class TransferCtl implements Callable<Integer> {
     var response = http.send("POST", "/operators", operator);
     Confirmation.await(
         "the transfer",
-        flags.cluster().timeout(),
+        flags().cluster().timeout(),
         () -> {
           long leader = leader(http);
           return leader == target
@@ -68,8 +56,8 @@ final class TransferCtl implements Callable<Integer> {
               : "the leader of Region %d is %s"
                   .formatted(region, leader == 0 ? "unknown" : "store " + leader);
         });
-    console.say(response.asText());
-    console.note("store %d leads Region %d".formatted(target, region));
+    say(response.asText());
+    note("store %d leads Region %d".formatted(target, region));
     return Exit.OK;
   }
 

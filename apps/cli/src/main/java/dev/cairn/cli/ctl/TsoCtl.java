@@ -2,20 +2,16 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.tools.io.TextTable;
 import java.time.Instant;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `cairn ctl tso`.
 @Command(
     name = "tso",
-    mixinStandardHelpOptions = true,
     description = {
       "Gets a new timestamp from PD, or decodes a given one.",
       "",
@@ -23,21 +19,12 @@ import picocli.CommandLine.Parameters;
       ""
     },
     footer = {"", "Examples:", "  cairn ctl tso", "  cairn ctl tso 395181938313123110"})
-final class TsoCtl implements Callable<Integer> {
-
-  private final Console console;
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
-
+final class TsoCtl extends CtlSubcommand {
   @Parameters(
       arity = "0..1",
       paramLabel = "TIMESTAMP",
       description = "Timestamp to decode. Default: a new one.")
   private @Nullable Long given;
-
-  TsoCtl(Console console) {
-    this.console = console;
-  }
 
   @Override
   public Integer call() {
@@ -52,14 +39,12 @@ final class TsoCtl implements Callable<Integer> {
             .put("physical", millis)
             .put("logical", logical)
             .put("time", time);
-    return flags.show(
-        console,
-        response,
-        new TextTable("TIMESTAMP", "TIME", "LOGICAL").row(timestamp, time, logical));
+    return show(
+        response, new TextTable("TIMESTAMP", "TIME", "LOGICAL").row(timestamp, time, logical));
   }
 
   private long fetchTimestamp() {
-    try (var cluster = flags.cluster().connect(1)) {
+    try (var cluster = flags().cluster().connect(1)) {
       // A denial fails here; the request for a timestamp would retry until the timeout.
       var _ = PdClient.await(cluster.pd().clusterId());
       return PdClient.await(cluster.pd().timestamp());

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.BufferedReader;
@@ -15,19 +15,13 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `cairn ctl unsafe-recovery`.
 @Command(
     name = "unsafe-recovery",
-    mixinStandardHelpOptions = true,
     description = {
       "Recovers Regions that have permanently lost their quorum. Committed writes may be lost.",
       "",
@@ -47,18 +41,10 @@ import picocli.CommandLine.Spec;
       "  cairn ctl unsafe-recovery 4,5",
       "  cairn ctl unsafe-recovery show"
     })
-class UnsafeRecoveryCtl implements Callable<Integer> {
+class UnsafeRecoveryCtl extends CtlSubcommand {
   private static final String UNSAFE = "/admin/unsafe/remove-failed-stores";
   private static final long POLL_MILLIS = 500;
   private static final int PLAN_POLLS_MAX = 120;
-
-  private final Console console;
-
-  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Spec
-  private CommandSpec spec = CommandSpec.create();
-
-  @Mixin private final CtlFlags flags = new CtlFlags();
 
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Parameters(
@@ -72,46 +58,32 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
-  UnsafeRecoveryCtl(Console console) {
-    this.console = console;
-  }
-
   /// `cairn ctl unsafe`, the spelling of `pd-ctl`.
   @Command(
       name = "unsafe",
-      mixinStandardHelpOptions = true,
       subcommands = RemoveFailedStores.class,
       description = "Alias of unsafe-recovery: unsafe remove-failed-stores STORE[,...]")
-  static final class Unsafe implements Runnable {
-    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    private Unsafe() {}
+  static final class Unsafe extends CliCommand {
 
     @Override
-    public void run() {
-      throw new ParameterException(spec.commandLine(), "missing subcommand: remove-failed-stores");
+    public Integer call() {
+      throw usageError("missing subcommand: remove-failed-stores");
     }
   }
 
   /// `cairn ctl unsafe remove-failed-stores`.
   @Command(name = "remove-failed-stores")
-  static final class RemoveFailedStores extends UnsafeRecoveryCtl {
-    RemoveFailedStores(Console console) {
-      super(console);
-    }
-  }
+  static final class RemoveFailedStores extends UnsafeRecoveryCtl {}
 
   @Override
   public Integer call() {
-    var pd = flags.http();
+    var pd = http();
     if (stores.equals(List.of("show"))) {
       return report(pd.get(UNSAFE + "/plan"));
     }
     for (var store : stores) {
       if (!store.matches("[0-9]{1,18}")) {
-        throw new ParameterException(spec.commandLine(), "'" + store + "' is not a store ID");
+        throw usageError("'" + store + "' is not a store ID");
       }
     }
     if (pd.get(UNSAFE + "/plan").path("state").asText().equals("running")) {
@@ -126,17 +98,16 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
     var plan = plan(pd);
     int regions = plan.path("regions").size() + plan.path("empty").size();
     if (regions == 0) {
-      console.say("Every Region still has a quorum without these stores; nothing was changed.");
+      say("Every Region still has a quorum without these stores; nothing was changed.");
       stores.forEach(store ->
-          console.say(
-              "To replace the store's replicas: cairn ctl store delete " + store + " --force"));
+          say("To replace the store's replicas: cairn ctl store delete " + store + " --force"));
       return Exit.OK;
     }
     printPlan(plan);
-    console.note(
+    note(
         "PD cannot tell a lost store from one that is cut off from it. Make sure that these stores are stopped: one that runs may still serve clients, with outdated data and writes that are lost.");
     if (!yes && !confirmed(regions)) {
-      console.say("Cancelled; nothing was changed.");
+      say("Cancelled; nothing was changed.");
       return Exit.FAILED;
     }
     return runRecovery(pd);
@@ -178,25 +149,24 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
   /// Prints a status unless it equals the previous one.
   private String printIfChanged(String before, String now) {
     if (!now.equals(before)) {
-      console.note(now);
+      note(now);
     }
     return now;
   }
 
   private void printPlan(JsonNode plan) {
-    console.note("Current recovery plan without stores " + String.join(", ", stores) + ":");
-    plan.path("regions").forEach(region -> console.note("  " + region.path("what").asText()));
+    note("Current recovery plan without stores " + String.join(", ", stores) + ":");
+    plan.path("regions").forEach(region -> note("  " + region.path("what").asText()));
     for (var range : plan.path("empty")) {
-      console.note(
+      note(
           "  Keys [%s, %s) (hexadecimal) have no surviving replica: an empty Region will be created"
               .formatted(range.path("start_key").asText(), range.path("end_key").asText()));
     }
   }
 
   private boolean confirmed(int regions) {
-    console.note(
-        "Lost data cannot be restored afterwards, and these stores must never be started again.");
-    console.note("To confirm, type the number of affected Regions (%d):".formatted(regions));
+    note("Lost data cannot be restored afterwards, and these stores must never be started again.");
+    note("To confirm, type the number of affected Regions (%d):".formatted(regions));
     try {
       var typed = new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();
       return typed != null && typed.strip().equals(String.valueOf(regions));
@@ -228,12 +198,12 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
   }
 
   private int report(JsonNode response) {
-    if (flags.json()) {
-      console.say(PdHttpClient.pretty(response));
+    if (flags().json()) {
+      say(PdHttpClient.pretty(response));
       return Exit.OK;
     }
-    response.path("done").forEach(line -> console.say(line.asText()));
-    console.say(
+    response.path("done").forEach(line -> say(line.asText()));
+    say(
         switch (response.path("state").asText()) {
           case "finished" ->
               "Unsafe recovery finished: every Region has a quorum. PD now adds the missing replicas.\nWatches, standbys and the log backup cannot continue across it. Keep a standby or a log: it may have the only copy of a lost commit.";

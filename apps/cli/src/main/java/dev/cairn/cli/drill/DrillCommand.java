@@ -4,7 +4,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.server.ChildServer;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.drill.DiskDrillResult;
 import dev.cairn.tools.drill.DrillKind;
@@ -18,21 +18,17 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `cairn drill`.
 @Command(
     name = "drill",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Injects a fault under load and reports what clients observed.",
@@ -72,14 +68,7 @@ import picocli.CommandLine.Spec;
       "  cairn drill io-hang --workload tpcc --pending-conf-change",
       "  cairn drill region-down --pd 10.0.1.10:2379"
     })
-public final class DrillCommand implements Callable<Integer> {
-
-  private final Console console;
-
-  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Spec
-  private CommandSpec spec = CommandSpec.create();
-
+public final class DrillCommand extends CliCommand {
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Parameters(paramLabel = "DRILL", description = "The drill to run, from the list above.")
   private String drillName = "";
@@ -126,10 +115,6 @@ public final class DrillCommand implements Callable<Integer> {
   @ArgGroup(exclusive = false, heading = "%nOptions of io-hang and slow-disk:%n")
   private @Nullable DiskDrillOptions diskOptions;
 
-  DrillCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     var kind = kind();
@@ -137,15 +122,14 @@ public final class DrillCommand implements Callable<Integer> {
       return runDiskDrill(kind, diskOptions == null ? new DiskDrillOptions() : diskOptions);
     }
     if (diskOptions != null && !kind.isDiskDrill()) {
-      throw new ParameterException(
-          spec.commandLine(), kind.label() + " does not take the options of io-hang and slow-disk");
+      throw usageError(kind.label() + " does not take the options of io-hang and slow-disk");
     }
     var verdict =
         pd.isEmpty() ? runner().runOnOwnCluster(kind, repeat) : runOnExistingCluster(kind);
     if (json) {
-      console.say(PdHttpClient.pretty(verdict.json()));
+      say(PdHttpClient.pretty(verdict.json()));
     } else {
-      verdict.lines().forEach(console::say);
+      verdict.lines().forEach(this::say);
     }
     return verdict.passed() ? Exit.OK : Exit.FAILED;
   }
@@ -156,14 +140,12 @@ public final class DrillCommand implements Callable<Integer> {
         || regions > 999
         || repeat < 1
         || withinSeconds < 1) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "--stores must be at least 3, --regions 1 to 999, and --repeat and --within at least 1");
     }
     return DrillKind.of(drillName)
         .orElseThrow(() ->
-            new ParameterException(
-                spec.commandLine(),
+            usageError(
                 "unknown drill '%s'; expected one of: %s"
                     .formatted(
                         drillName,
@@ -174,14 +156,13 @@ public final class DrillCommand implements Callable<Integer> {
 
   private void printProgress(String line) {
     if (!json) {
-      console.say(line);
+      say(line);
     }
   }
 
   private DrillReport runOnExistingCluster(DrillKind kind) {
     if (kind != DrillKind.REGION_DOWN) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           kind.label()
               + " needs control over the cluster's processes or network; omit --pd to run it on a"
               + " cluster that the drill starts");
@@ -192,8 +173,7 @@ public final class DrillCommand implements Callable<Integer> {
 
   private int runDiskDrill(DrillKind kind, DiskDrillOptions options) throws InterruptedException {
     if (repeat > 1) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           kind.label()
               + " does not take --repeat: PD keeps leaders off a store for minutes after its disk"
               + " recovers");
@@ -201,7 +181,7 @@ public final class DrillCommand implements Callable<Integer> {
     try {
       options.validate(kind);
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+      throw new ParameterException(spec().commandLine(), e.getMessage(), e);
     }
     return runner()
             .runDiskDrill(
@@ -210,7 +190,7 @@ public final class DrillCommand implements Callable<Integer> {
                 result -> {
                   printProgress("");
                   (json ? List.of(PdHttpClient.pretty(result.json())) : result.lines())
-                      .forEach(console::say);
+                      .forEach(this::say);
                   writeChart(options.chartFile(kind), result);
                 })
         ? Exit.OK
@@ -220,7 +200,7 @@ public final class DrillCommand implements Callable<Integer> {
   private DrillRunner runner() {
     var layout = new DrillRunner.Layout(stores, regions, dataDir);
     return new DrillRunner(
-        new ChildLauncher(), layout, withinSeconds, this::printProgress, console::note);
+        new ChildLauncher(), layout, withinSeconds, this::printProgress, this::note);
   }
 
   private static final class ChildLauncher implements ServerLauncher {

@@ -1,7 +1,7 @@
 package dev.cairn.cli.feed;
 
 import dev.cairn.base.error.CairnException;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.DurationConverter;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.http.JsonHttpClient;
@@ -11,19 +11,14 @@ import dev.cairn.tools.replicate.CutOver;
 import dev.cairn.tools.replicate.Replicator;
 import dev.cairn.tools.replicate.Standby;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// `cairn replicate`.
 @Command(
     name = "replicate",
-    mixinStandardHelpOptions = true,
     description = {
       "Keeps a standby cluster up to date with a primary.",
       "",
@@ -38,13 +33,7 @@ import picocli.CommandLine.Spec;
       "  cairn replicate --from a:2379 --to b:2379 --cut-over",
       "  cairn replicate --to b:2379 --cut-over --force"
     })
-public final class ReplicateCommand implements Callable<Integer> {
-  private final Console console;
-
-  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Spec
-  private CommandSpec spec = CommandSpec.create();
-
+public final class ReplicateCommand extends CliCommand {
   @Mixin private final ReplicationFlags clusters = new ReplicationFlags();
   @Mixin private final BufferFlag buffer = new BufferFlag();
 
@@ -88,10 +77,6 @@ public final class ReplicateCommand implements Callable<Integer> {
       description = "How long the primary's GC is held after the last progress. Default: 24h.")
   private Duration gcTtl = Duration.ofDays(1);
 
-  ReplicateCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     require(!status || !cutOver, "specify --status or --cut-over, not both");
@@ -121,11 +106,11 @@ public final class ReplicateCommand implements Callable<Integer> {
       try {
         found = withPrimary(standby, bufferBytes, Replicator::status);
       } catch (CairnException e) {
-        console.say("not checked against the primary: " + found.describe());
+        say("not checked against the primary: " + found.describe());
         throw e;
       }
     }
-    console.say(found.describe());
+    say(found.describe());
     found.advice().ifPresent(this::warn);
     if (found.needsPrimaryCheck() && !clusters.hasPrimary()) {
       warn(
@@ -136,12 +121,12 @@ public final class ReplicateCommand implements Callable<Integer> {
 
   private int replicate(Replicator replicator) {
     replicator.run();
-    console.say("the standby was cut over");
+    say("the standby was cut over");
     return Exit.OK;
   }
 
   private int verify(Replicator replicator) {
-    console.say(replicator.verify() + " keys are equal");
+    say(replicator.verify() + " keys are equal");
     var found = replicator.status();
     if (!found.isHealthy()) {
       warn("that is as of the standby's checkpoint: " + found.describe());
@@ -160,10 +145,10 @@ public final class ReplicateCommand implements Callable<Integer> {
               new PdHttpClient(target.pd(), http),
               new BreakClient(connection.pd()),
               forceTimestamp,
-              console::note);
+              this::note);
       if (force) {
         var result = ending.force();
-        console.say("cut over: " + result.summary());
+        say("cut over: " + result.summary());
         result.warnings().forEach(this::warn);
         return Exit.OK;
       }
@@ -171,7 +156,7 @@ public final class ReplicateCommand implements Callable<Integer> {
           standby,
           bufferBytes,
           replicator -> {
-            console.say("cut over: " + replicator.cutOver(ending, !skipVerify));
+            say("cut over: " + replicator.cutOver(ending, !skipVerify));
             // Afterwards, since in API V1 this reads the keys of all long values.
             replicator.checkRawKeys().ifPresent(this::warn);
             return Exit.OK;
@@ -187,17 +172,11 @@ public final class ReplicateCommand implements Callable<Integer> {
               new Replicator.Primary(client, connection, clusters.keyspace(), gcTtl),
               standby,
               bufferBytes,
-              console::note));
+              this::note));
     }
   }
 
   private void warn(String text) {
-    console.note("cairn: " + text);
-  }
-
-  private void require(boolean holds, String message) {
-    if (!holds) {
-      throw new ParameterException(spec.commandLine(), message);
-    }
+    note("cairn: " + text);
   }
 }

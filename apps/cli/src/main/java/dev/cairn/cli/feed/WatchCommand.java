@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.primitives.Longs;
 import dev.cairn.cli.raw.DataFlags;
 import dev.cairn.cli.raw.KeyText;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.Range;
 import dev.cairn.client.Watch;
@@ -13,7 +13,6 @@ import dev.cairn.client.WatchOptions;
 import dev.cairn.tools.transfer.ChangeLines;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -25,7 +24,6 @@ import picocli.CommandLine.TypeConversionException;
 /// `cairn watch`.
 @Command(
     name = "watch",
-    mixinStandardHelpOptions = true,
     description = {
       "Prints the committed changes of transactional keys as JSON Lines.",
       "",
@@ -38,8 +36,7 @@ import picocli.CommandLine.TypeConversionException;
       "  cairn watch user/",
       "  cairn watch --snapshot --keyspace shop order/"
     })
-public final class WatchCommand implements Callable<Integer> {
-  private final Console console;
+public final class WatchCommand extends CliCommand {
   @Mixin private final DataFlags data = new DataFlags();
   @Mixin private final BufferFlag buffer = new BufferFlag();
 
@@ -99,10 +96,6 @@ public final class WatchCommand implements Callable<Integer> {
     }
   }
 
-  WatchCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     var range = Range.prefix(new KeyText(hex).bytes(prefix, "PREFIX"));
@@ -126,10 +119,10 @@ public final class WatchCommand implements Callable<Integer> {
       watch
           .poll(Duration.ofSeconds(1))
           .filter(set -> set.timestamp() <= end)
-          .ifPresent(set -> console.write(ChangeLines.format(set, suffix).getBytes(UTF_8)));
+          .ifPresent(set -> console().write(ChangeLines.format(set, suffix).getBytes(UTF_8)));
       var obstacle = watch.obstacle();
       if (obstacle.isPresent() && reported.isEmpty()) {
-        console.note("cairn: waiting: " + obstacle.get());
+        note("cairn: waiting: " + obstacle.get());
       }
       reported = obstacle;
     }

@@ -4,13 +4,12 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.DataFlags;
 import dev.cairn.cli.raw.KeyText;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.Functions;
 import dev.cairn.client.Range;
 import dev.cairn.functions.builtin.BuiltIns;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,10 +20,8 @@ import picocli.CommandLine.Parameters;
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "call",
-    mixinStandardHelpOptions = true,
     description = "Calls add, min, max, append or a deployed function, and prints its result.")
-final class CallFunctionCommand implements Callable<Integer> {
-  private final Console console;
+final class CallFunctionCommand extends CliCommand {
   @Mixin private final DataFlags flags = new DataFlags();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The function's name.")
@@ -54,17 +51,13 @@ final class CallFunctionCommand implements Callable<Integer> {
   @Option(names = "--hex", description = "Read and print bytes as hexadecimal.")
   private boolean hex;
 
-  CallFunctionCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     if (prefix && BuiltIns.BY_NAME.containsKey(name)) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, "--prefix is only for deployed functions");
     }
     try (var client = flags.connect()) {
-      console.say(
+      say(
           run(
               requestId == null
                   ? client.functions()

@@ -3,30 +3,21 @@ package dev.cairn.cli.function;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.placement.FunctionCatalogClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `cairn function delete`.
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
-@Command(
-    name = "delete",
-    mixinStandardHelpOptions = true,
-    description = "Deletes a function. The stores drop it within seconds.")
-final class DeleteFunctionCommand implements Callable<Integer> {
-  private final Console console;
+@Command(name = "delete", description = "Deletes a function. The stores drop it within seconds.")
+final class DeleteFunctionCommand extends CliCommand {
   @Mixin private final ClusterFlags flags = new ClusterFlags();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The function's name.")
   private String name = "";
-
-  DeleteFunctionCommand(Console console) {
-    this.console = console;
-  }
 
   @Override
   public Integer call() {
@@ -35,8 +26,8 @@ final class DeleteFunctionCommand implements Callable<Integer> {
         throw new CairnException(ErrorCode.REQUEST_FAILED, "there is no function " + name);
       }
     }
-    console.say(name + " is deleted.");
-    console.note("a store may still run it until its next contact with PD");
+    say(name + " is deleted.");
+    note("a store may still run it until its next contact with PD");
     return Exit.OK;
   }
 }

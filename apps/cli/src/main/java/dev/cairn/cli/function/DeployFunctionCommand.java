@@ -5,7 +5,7 @@ import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.DurationConverter;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.functions.FunctionException;
@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import kvproto.cairnpb.FunctionDefinition;
 import kvproto.cairnpb.FunctionStatus;
@@ -29,11 +28,9 @@ import picocli.CommandLine.Parameters;
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "deploy",
-    mixinStandardHelpOptions = true,
     description =
         "Adds or replaces a WebAssembly function, and waits until the stores have compiled it.")
-final class DeployFunctionCommand implements Callable<Integer> {
-  private final Console console;
+final class DeployFunctionCommand extends CliCommand {
   @Mixin private final ClusterFlags flags = new ClusterFlags();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The function's name.")
@@ -74,10 +71,6 @@ final class DeployFunctionCommand implements Callable<Integer> {
       description = "How long to wait for the stores. Default: 60s.")
   private Duration waitTime = Duration.ofSeconds(60);
 
-  DeployFunctionCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     var definition = compile();
@@ -86,7 +79,7 @@ final class DeployFunctionCommand implements Callable<Integer> {
       checkCallers(cluster.awaitPd(catalog.list(), flags.timeout()));
       var version = cluster.awaitPd(catalog.deploy(definition), flags.timeout());
       var status = awaitStores(version, () -> cluster.awaitPd(catalog.list(), flags.timeout()));
-      console.say(
+      say(
           "%s@%s is deployed. Stores ready: %d."
               .formatted(name, version, status.getReadyStoresCount()));
     }

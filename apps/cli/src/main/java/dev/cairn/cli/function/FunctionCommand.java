@@ -6,7 +6,6 @@ import picocli.CommandLine.Command;
 /// `cairn function`.
 @Command(
     name = "function",
-    mixinStandardHelpOptions = true,
     description = "Deploys and calls functions that run in the stores.",
     footer = {
       "",

@@ -2,26 +2,19 @@ package dev.cairn.cli.function;
 
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.placement.FunctionCatalogClient;
 import dev.cairn.tools.io.TextTable;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /// `cairn function list`.
 @Command(
     name = "list",
-    mixinStandardHelpOptions = true,
     description = "Lists the deployed functions, and how many stores have loaded each.")
-final class ListFunctionsCommand implements Callable<Integer> {
-  private final Console console;
+final class ListFunctionsCommand extends CliCommand {
   @Mixin private final ClusterFlags flags = new ClusterFlags();
-
-  ListFunctionsCommand(Console console) {
-    this.console = console;
-  }
 
   @Override
   public Integer call() {
@@ -46,11 +39,10 @@ final class ListFunctionsCommand implements Callable<Integer> {
         status
             .getStoreErrorsMap()
             .forEach((store, error) ->
-                console.note(
-                    "cairn: %s on store %d: %s".formatted(function.getName(), store, error)));
+                note("cairn: %s on store %d: %s".formatted(function.getName(), store, error)));
       }
     }
-    table.lines().forEach(console::say);
+    table.lines().forEach(this::say);
     return Exit.OK;
   }
 }

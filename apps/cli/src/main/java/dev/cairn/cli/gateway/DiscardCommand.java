@@ -3,11 +3,10 @@ package dev.cairn.cli.gateway;
 import com.google.common.collect.Iterators;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.gateway.storage.DeviceStore;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,25 +15,16 @@ import picocli.CommandLine.ParentCommand;
 
 /// `cairn gateway discard`.
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
-@Command(
-    name = "discard",
-    mixinStandardHelpOptions = true,
-    description = "Deletes kept messages for good.")
-final class DiscardCommand implements Callable<Integer> {
+@Command(name = "discard", description = "Deletes kept messages for good.")
+final class DiscardCommand extends CliCommand {
   /// Each may hold a payload of 1 MiB.
   private static final int BATCH_MESSAGES = 64;
-
-  private final Console console;
 
   @ParentCommand private @Nullable GatewayCommand parent;
   @Mixin private KeptSelection selection = new KeptSelection();
 
   @Option(names = "--all", description = "Delete all of them.")
   private boolean all;
-
-  DiscardCommand(Console console) {
-    this.console = console;
-  }
 
   @Override
   public Integer call() {
@@ -52,7 +42,7 @@ final class DiscardCommand implements Callable<Integer> {
         store.kept().delete(some);
         count += some.stream().filter(kept -> kept.part() == 1).count();
       }
-      console.say("discarded: " + count);
+      say("discarded: " + count);
       return Exit.OK;
     }
   }

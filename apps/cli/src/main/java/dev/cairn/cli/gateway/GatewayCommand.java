@@ -4,13 +4,12 @@ import dev.cairn.base.config.ConfigSource;
 import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.server.ConfigSourceBuilder;
 import dev.cairn.cli.server.ServerLifecycle;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.gateway.Gateway;
 import dev.cairn.gateway.config.GatewayConfig;
 import dev.cairn.gateway.mapping.Mapping;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -18,7 +17,6 @@ import picocli.CommandLine.ScopeType;
 /// `cairn gateway`.
 @Command(
     name = "gateway",
-    mixinStandardHelpOptions = true,
     description =
         "Stores device values from MQTT, OPC UA and OpenTelemetry, and serves them to Prometheus.",
     subcommands = {
@@ -28,9 +26,7 @@ import picocli.CommandLine.ScopeType;
       ReplayCommand.class,
       DiscardCommand.class
     })
-public final class GatewayCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class GatewayCommand extends CliCommand {
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Option(
       names = "--config",
@@ -46,10 +42,6 @@ public final class GatewayCommand implements Callable<Integer> {
 
   @Option(names = "--end-with-parent", hidden = true)
   private boolean endWithParent;
-
-  GatewayCommand(Console console) {
-    this.console = console;
-  }
 
   GatewayConfig config() {
     return GatewayConfig.of(ConfigSourceBuilder.read(file, "--config").getFirst());
@@ -68,7 +60,7 @@ public final class GatewayCommand implements Callable<Integer> {
     var config = config();
     try (var gateway = new Gateway(config, mapping(config))) {
       if (configCheck) {
-        console.say("config check successful");
+        say("config check successful");
         return Exit.OK;
       }
       LogSetup.toStandardError("info");
@@ -76,7 +68,7 @@ public final class GatewayCommand implements Callable<Integer> {
         ServerLifecycle.exitWithParent();
       }
       gateway.start();
-      console.note("serving http://" + config.statusAddr() + "/metrics and /ready");
+      note("serving http://" + config.statusAddr() + "/metrics and /ready");
       return ServerLifecycle.await(gateway::close, gateway.fatal());
     }
   }

@@ -5,7 +5,7 @@ import com.google.common.base.Suppliers;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.gateway.mapping.Reading;
 import dev.cairn.gateway.mapping.Series;
@@ -15,7 +15,6 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,11 +28,8 @@ import picocli.CommandLine.TypeConversionException;
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "history",
-    mixinStandardHelpOptions = true,
     description = "Prints a device's values, oldest first. Needs no running gateway.")
-final class HistoryCommand implements Callable<Integer> {
-  private final Console console;
-
+final class HistoryCommand extends CliCommand {
   @ParentCommand private @Nullable GatewayCommand parent;
 
   @Parameters(
@@ -86,10 +82,6 @@ final class HistoryCommand implements Callable<Integer> {
     }
   }
 
-  HistoryCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     var cairn = Objects.requireNonNull(parent).config().cairn();
@@ -104,11 +96,11 @@ final class HistoryCommand implements Callable<Integer> {
       boolean isService = !store.contains(device);
       var devices = isService ? new OtlpStore(store).devicesOf(device) : List.of(device);
       if (devices.isEmpty()) {
-        console.note("cairn: nothing is stored for the device '" + device + "'");
+        note("cairn: nothing is stored for the device '" + device + "'");
         return Exit.FAILED;
       }
       if (isService) {
-        console.note(
+        note(
             "cairn: '%s' is a service; printing its devices (%d) one after another"
                 .formatted(device, devices.size()));
       }
@@ -138,11 +130,11 @@ final class HistoryCommand implements Callable<Integer> {
         labels.put(Series.DEVICE, reading.device());
       }
       series.labels().forEach(labels::put);
-      console.say(
+      say(
           json
               ? line.toString()
               : reading.time() + "\t" + series.name() + "\t" + value.number() + "\t" + labels);
     }
-    console.checkOutput();
+    console().checkOutput();
   }
 }

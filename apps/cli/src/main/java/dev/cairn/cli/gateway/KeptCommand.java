@@ -5,13 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.base.Utf8;
 import dev.cairn.base.bytes.Printable;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.gateway.storage.DeviceStore;
 import dev.cairn.gateway.storage.KeptMessage;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,23 +21,16 @@ import picocli.CommandLine.ParentCommand;
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "kept",
-    mixinStandardHelpOptions = true,
     description =
         "Lists the messages that could not be decoded in full, oldest first, with the reason.")
-final class KeptCommand implements Callable<Integer> {
+final class KeptCommand extends CliCommand {
   private static final int SHOWN_BYTES_MAX = 200;
-
-  private final Console console;
 
   @ParentCommand private @Nullable GatewayCommand parent;
   @Mixin private KeptSelection selection = new KeptSelection();
 
   @Option(names = "--json", description = "Print JSON Lines, with whole payloads.")
   private boolean json;
-
-  KeptCommand(Console console) {
-    this.console = console;
-  }
 
   @Override
   public Integer call() {
@@ -51,11 +43,11 @@ final class KeptCommand implements Callable<Integer> {
 
   private void print(KeptMessage kept) {
     if (json) {
-      console.say(toJson(kept));
+      say(toJson(kept));
     } else if (kept.part() == 1) {
-      console.say(toLine(kept));
+      say(toLine(kept));
     }
-    console.checkOutput();
+    console().checkOutput();
   }
 
   private static String toLine(KeptMessage kept) {

@@ -10,7 +10,7 @@ import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.server.ConfigSourceBuilder;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.gateway.config.GatewayConfig;
 import dev.cairn.gateway.mapping.DeviceMessage;
@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,14 +35,11 @@ import picocli.CommandLine.ParentCommand;
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "map",
-    mixinStandardHelpOptions = true,
     description =
         "Shows what the mapping makes of one MQTT message. Needs no cluster or broker. Exits with 1 if the message would not be wholly stored.")
-final class MapCommand implements Callable<Integer> {
+final class MapCommand extends CliCommand {
   /// Enough for the largest `mqtt.max-payload` in hex.
   private static final int INPUT_BYTES_MAX = 4 << 20;
-
-  private final Console console;
 
   @ParentCommand private @Nullable GatewayCommand parent;
 
@@ -79,10 +75,6 @@ final class MapCommand implements Callable<Integer> {
       description = "When it arrived: 2026-03-01T14:30:00Z, or an age such as 15m. Default: now.")
   private HistoryCommand.Time arrival = now -> now.get();
 
-  MapCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     if (topic.isEmpty() || CharMatcher.anyOf("+#").matchesAnyOf(topic)) {
@@ -99,7 +91,7 @@ final class MapCommand implements Callable<Integer> {
             : new Mapping(ConfigSourceBuilder.read(mappingFile, "--mapping").getFirst());
     var message = new DeviceMessage(topic, payload(), arrival.resolve(Instant::now), isRetained);
     var decoded = mapping.map(message, config.mqtt().maxPayload().bytes());
-    mapping.ruleName(topic).ifPresent(name -> console.say("rule\t" + new TextNode(name)));
+    mapping.ruleName(topic).ifPresent(name -> say("rule\t" + new TextNode(name)));
     var reading = decoded.reading();
     var problem = decoded.problem();
     if (problem != null) {
@@ -113,22 +105,22 @@ final class MapCommand implements Callable<Integer> {
       }
       print(reading);
     }
-    console.checkOutput();
+    console().checkOutput();
     return problem == null && !isExpired ? Exit.OK : Exit.FAILED;
   }
 
   private void print(Reading reading) {
-    console.say("device\t" + new TextNode(reading.device()));
-    console.say("time\t" + reading.time());
+    say("device\t" + new TextNode(reading.device()));
+    say("time\t" + reading.time());
     for (var value : reading.values()) {
       var labels = JsonNodeFactory.instance.objectNode();
       value.series().labels().forEach(labels::put);
-      console.say("value\t" + value.series().name() + "\t" + value.number() + "\t" + labels);
+      say("value\t" + value.series().name() + "\t" + value.number() + "\t" + labels);
     }
   }
 
   private void print(Problem problem) {
-    console.say(
+    say(
         "problem\t"
             + problem.reason().label()
             + "\t"
@@ -153,7 +145,7 @@ final class MapCommand implements Callable<Integer> {
   private byte[] read() {
     try {
       if (file == null) {
-        return readAll(console.in());
+        return readAll(console().in());
       }
       try (var in = Files.newInputStream(file)) {
         return readAll(in);

@@ -1,7 +1,7 @@
 package dev.cairn.cli.gateway;
 
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.gateway.mapping.Decoded;
 import dev.cairn.gateway.mapping.Problem;
@@ -12,7 +12,6 @@ import dev.cairn.gateway.storage.GatewayClock;
 import dev.cairn.gateway.storage.KeptMessage;
 import dev.cairn.gateway.storage.Replay;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -23,18 +22,11 @@ import picocli.CommandLine.ParentCommand;
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "replay",
-    mixinStandardHelpOptions = true,
     description =
         "Decodes the kept messages with the current mapping, and moves them into the history. Exits with 1 if some still cannot be decoded.")
-final class ReplayCommand implements Callable<Integer> {
-  private final Console console;
-
+final class ReplayCommand extends CliCommand {
   @ParentCommand private @Nullable GatewayCommand parent;
   @Mixin private KeptSelection selection = new KeptSelection();
-
-  ReplayCommand(Console console) {
-    this.console = console;
-  }
 
   @Override
   public Integer call() {
@@ -58,15 +50,12 @@ final class ReplayCommand implements Callable<Integer> {
   }
 
   private int report(Replay.Result result) {
-    console.say("stored: " + result.stored());
-    result
-        .left()
-        .forEach((reason, count) -> console.say("still kept as " + reason.label() + ": " + count));
+    say("stored: " + result.stored());
+    result.left().forEach((reason, count) -> say("still kept as " + reason.label() + ": " + count));
     if (result.left().keySet().stream().allMatch(Problem.Reason::isHarmless)) {
       return Exit.OK;
     }
-    console.note(
-        "cairn: some messages are not wholly in the history; 'cairn gateway kept' says why");
+    note("cairn: some messages are not wholly in the history; 'cairn gateway kept' says why");
     return Exit.FAILED;
   }
 }

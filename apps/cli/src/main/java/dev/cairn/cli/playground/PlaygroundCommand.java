@@ -5,7 +5,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.server.ServerLifecycle;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.embedded.internal.LocalServers;
@@ -16,7 +16,6 @@ import dev.cairn.tools.tidb.TidbProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -28,7 +27,6 @@ import picocli.CommandLine.Option;
 /// `cairn playground`.
 @Command(
     name = "playground",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Runs a complete cluster, PD and replicated stores, on this machine until Ctrl-C.",
@@ -43,12 +41,11 @@ import picocli.CommandLine.Option;
       "  cairn playground --db.binpath ./tidb-server     with TiDB, for SQL",
       "  cairn playground --pd-port 12379 --store-port 30160 --status-port 30180"
     })
-public final class PlaygroundCommand implements Callable<Integer> {
+public final class PlaygroundCommand extends CliCommand {
   /// The start of the line that reports a running cluster.
   public static final String READY = "Cairn is ready";
 
-  private final Console console;
-  private final PlaygroundTidb tidb;
+  private final PlaygroundTidb tidb = new PlaygroundTidb();
   private final long started = System.nanoTime();
 
   @Option(names = "--stores", paramLabel = "N", description = "Number of stores. Default: 3.")
@@ -119,11 +116,6 @@ public final class PlaygroundCommand implements Callable<Integer> {
   @Option(names = "--end-with-parent", hidden = true)
   private boolean endWithParent;
 
-  PlaygroundCommand(Console console) {
-    this.console = console;
-    this.tidb = new PlaygroundTidb(console);
-  }
-
   @Override
   public Integer call() {
     if (stores < 1) {
@@ -148,7 +140,7 @@ public final class PlaygroundCommand implements Callable<Integer> {
               cluster.join().stop();
             }
             if (keptDir == null) {
-              TempDirectory.remove(dir, console::note);
+              TempDirectory.remove(dir, this::note);
             }
           }
         };
@@ -158,12 +150,12 @@ public final class PlaygroundCommand implements Callable<Integer> {
           PlaygroundConfig.of(
               dir, stores, ports, new PlaygroundConfig.ConfigFiles(kvConfig, pdConfig), apiVersion);
       if (!config.withoutEffect().isEmpty()) {
-        console.note("warning: " + ConfigDialect.warning(config.withoutEffect()));
+        note("warning: " + ConfigDialect.warning(config.withoutEffect()));
       }
       LogSetup.toFile(config.log("playground"), "info");
       var running =
           separateProcesses
-              ? new MultiProcessCluster(config, console)
+              ? new MultiProcessCluster(config, console())
               : new InProcessCluster(config);
       cluster.complete(running);
       return run(config, running);
@@ -173,7 +165,7 @@ public final class PlaygroundCommand implements Callable<Integer> {
   }
 
   private int run(PlaygroundConfig config, PlaygroundCluster cluster) {
-    console.note("starting PD on " + config.pdAddress());
+    note("starting PD on " + config.pdAddress());
     cluster.startPd();
     if (separateProcesses) {
       await(config, cluster, ReadinessWaiter::awaitPd);
@@ -182,17 +174,16 @@ public final class PlaygroundCommand implements Callable<Integer> {
         stores,
         n -> {
           var server = config.stores().get(n).server();
-          console.note("starting store " + (n + 1) + " on " + server.addr());
+          note("starting store " + (n + 1) + " on " + server.addr());
           cluster.startStore(n);
         });
-    await(
-        config, cluster, waiter -> waiter.await(missing -> console.note("  waiting: " + missing)));
+    await(config, cluster, waiter -> waiter.await(missing -> note("  waiting: " + missing)));
     if (rehearse != null) {
       AotTrainingRun.run(config.pdAddress(), rehearse);
       return Exit.OK;
     }
     var tidbConfig = tidbOptions.toConfig(config);
-    printReady(config, tidbConfig == null ? null : tidb.start(tidbConfig));
+    printReady(config, tidbConfig == null ? null : tidb.start(tidbConfig, console()));
     var cause = awaitFailure(cluster);
     throw new CairnException(
         ErrorCode.REQUEST_FAILED, "the playground stopped: " + ErrorLine.of(cause), cause);
@@ -202,7 +193,7 @@ public final class PlaygroundCommand implements Callable<Integer> {
     if (cluster.exitsOnFailure()) {
       return cluster.failure().applyToEither(tidb.failure(), cause -> cause).join();
     }
-    console.note("cairn: " + tidb.failure().join().getMessage());
+    note("cairn: " + tidb.failure().join().getMessage());
     return new CompletableFuture<Throwable>().join();
   }
 
@@ -218,38 +209,37 @@ public final class PlaygroundCommand implements Callable<Integer> {
 
   private void printReady(PlaygroundConfig config, @Nullable TidbProcess sql) {
     var took = Duration.ofNanos(System.nanoTime() - started);
-    console.say("");
-    console.say(
+    say("");
+    say(
         READY
             + " after %d.%d s: %d stores, %d replicas per Region."
                 .formatted(took.toSeconds(), took.toMillisPart() / 100, stores, config.replicas()));
-    console.say("");
-    console.say("  dashboard http://" + config.pdAddress() + "/dashboard/");
-    console.say("  PD        " + config.pdAddress() + "   (give this address to clients)");
+    say("");
+    say("  dashboard http://" + config.pdAddress() + "/dashboard/");
+    say("  PD        " + config.pdAddress() + "   (give this address to clients)");
     for (int n = 0; n < stores; n++) {
       var server = config.stores().get(n).server();
-      console.say(
+      say(
           "  store %-3d %s   http://%s/ready?verbose"
               .formatted(n + 1, server.addr(), server.statusAddr()));
     }
     if (sql != null) {
-      console.say("  TiDB      " + TidbProcess.HOST + ":" + sql.config().port());
+      say("  TiDB      " + TidbProcess.HOST + ":" + sql.config().port());
     }
-    console.say(
-        "  data      " + config.dir() + (dataDir == null ? "   (removed on exit)" : "   (kept)"));
-    console.say("");
-    console.say("Try, in another terminal:");
+    say("  data      " + config.dir() + (dataDir == null ? "   (removed on exit)" : "   (kept)"));
+    say("");
+    say("Try, in another terminal:");
     if (sql != null) {
-      console.say("  " + sql.mysqlCommand());
+      say("  " + sql.mysqlCommand());
     }
     // Even for the default address, because a saved context may name another cluster.
     var pd = " --pd " + config.pdAddress();
     if (config.stores().getFirst().storage().apiVersion() == 2) {
       pd += " --keyspace DEFAULT";
     }
-    console.say("  ./cairn raw put" + pd + " greeting hello");
-    console.say("  ./cairn raw get" + pd + " greeting");
-    console.say("");
-    console.say("Press Ctrl-C to stop.");
+    say("  ./cairn raw put" + pd + " greeting hello");
+    say("  ./cairn raw get" + pd + " greeting");
+    say("");
+    say("Press Ctrl-C to stop.");
   }
 }

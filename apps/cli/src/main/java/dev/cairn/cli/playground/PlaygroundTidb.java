@@ -12,17 +12,12 @@ import org.jspecify.annotations.Nullable;
 final class PlaygroundTidb {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
-  private final Console console;
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private @Nullable TidbProcess process;
   private volatile boolean stopping;
 
-  PlaygroundTidb(Console console) {
-    this.console = console;
-  }
-
   /// Starts TiDB and waits until it accepts connections.
-  TidbProcess start(TidbProcess.Config config) {
+  TidbProcess start(TidbProcess.Config config, Console console) {
     console.note("starting TiDB on " + TidbProcess.HOST + ":" + config.port());
     var started = launch(config);
     console.note("  tidb is process " + started.pid() + ", log " + config.log());

@@ -2,14 +2,13 @@ package dev.cairn.cli.raw;
 
 import static java.util.stream.Collectors.joining;
 
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.channel.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -17,23 +16,17 @@ import picocli.CommandLine.Option;
 /// `cairn context`.
 @Command(
     name = "context",
-    mixinStandardHelpOptions = true,
     description = {
       "Saves PD's addresses and the TLS files for commands without --pd, or shows them.",
       "",
       "They are kept in ~/.config/cairn/context, or in the file that CAIRN_CONTEXT names. Servers, drill, bench pd, replicate and pd-recover ignore them.",
       ""
     })
-public final class ContextCommand implements Callable<Integer> {
-  private final Console console;
+public final class ContextCommand extends CliCommand {
   @Mixin private final ClusterFlags flags = new ClusterFlags();
 
   @Option(names = "--clear", description = "Forget the saved flags.")
   private boolean clear;
-
-  ContextCommand(Console console) {
-    this.console = console;
-  }
 
   @Override
   public Integer call() throws IOException {
@@ -50,7 +43,7 @@ public final class ContextCommand implements Callable<Integer> {
               name, name.equals("pd") ? value : Path.of(value).toAbsolutePath().toString()));
       SavedContext.write(values);
     }
-    console.say(
+    say(
         values.isEmpty()
             ? "no context is saved"
             : values.stringPropertyNames().stream()

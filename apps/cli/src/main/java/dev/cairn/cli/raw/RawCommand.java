@@ -3,12 +3,11 @@ package dev.cairn.cli.raw;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.CairnClient;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -20,8 +19,6 @@ import picocli.CommandLine.TypeConversionException;
 /// `cairn raw`.
 @Command(
     name = "raw",
-    mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
     description = {
       "Reads and writes raw keys.",
       "",
@@ -70,23 +67,16 @@ public final class RawCommand extends CommandGroup {
   /// `cairn raw get`.
   @Command(
       name = "get",
-      mixinStandardHelpOptions = true,
       description = "Prints the value of a key; exits with 1 if it does not exist.")
-  static final class Get implements Callable<Integer> {
-    private final Console console;
-
+  static final class Get extends CliCommand {
     @Mixin private final Flags flags = new Flags();
     @Mixin private final GetArguments arguments = new GetArguments();
-
-    Get(Console console) {
-      this.console = console;
-    }
 
     @Override
     public Integer call() {
       var key = arguments.key(flags.text());
       try (var client = flags.connect()) {
-        return arguments.print(client.raw().get(key).orElse(null), flags.text(), console);
+        return arguments.print(client.raw().get(key).orElse(null), flags.text(), console());
       }
     }
   }
@@ -94,11 +84,8 @@ public final class RawCommand extends CommandGroup {
   /// `cairn raw put`.
   @Command(
       name = "put",
-      mixinStandardHelpOptions = true,
       description = "Sets the value of a key; returns when a quorum has it on disk.")
-  static final class Put implements Callable<Integer> {
-    private final Console console;
-
+  static final class Put extends CliCommand {
     @Mixin private final Flags flags = new Flags();
     @Mixin private final PutArguments arguments = new PutArguments();
 
@@ -110,14 +97,10 @@ public final class RawCommand extends CommandGroup {
             "Expire the key after this many seconds, or a time such as 30m. Needs storage.enable-ttl. Default: 0, never.")
     private Duration ttl = Duration.ZERO;
 
-    Put(Console console) {
-      this.console = console;
-    }
-
     @Override
     public Integer call() {
       var key = arguments.key(flags.text());
-      var value = arguments.value(flags.text(), console);
+      var value = arguments.value(flags.text(), console());
       try (var client = flags.connect()) {
         if (ttl.isZero()) {
           client.raw().put(key, value);
@@ -144,11 +127,8 @@ public final class RawCommand extends CommandGroup {
   }
 
   /// `cairn raw delete`.
-  @Command(
-      name = "delete",
-      mixinStandardHelpOptions = true,
-      description = "Deletes a key if it exists.")
-  static final class Delete implements Callable<Integer> {
+  @Command(name = "delete", description = "Deletes a key if it exists.")
+  static final class Delete extends CliCommand {
     @Mixin private final Flags flags = new Flags();
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
@@ -168,14 +148,13 @@ public final class RawCommand extends CommandGroup {
   /// `cairn raw delete-range`.
   @Command(
       name = "delete-range",
-      mixinStandardHelpOptions = true,
       description = {
         "Deletes all keys with a prefix, or from one key up to another. Not atomic across Regions.",
         "",
         DataFlags.SHARED_KEY_SPACE,
         ""
       })
-  static final class DeleteRange implements Callable<Integer> {
+  static final class DeleteRange extends CliCommand {
     @Mixin private final Flags flags = new Flags();
     @Mixin private final RangeFlags range = new RangeFlags();
 
@@ -197,11 +176,9 @@ public final class RawCommand extends CommandGroup {
   /// `cairn raw cas`.
   @Command(
       name = "cas",
-      mixinStandardHelpOptions = true,
       description =
           "Sets a key if it has the expected value. Otherwise prints its value and exits with 1.")
-  static final class Cas implements Callable<Integer> {
-    private final Console console;
+  static final class Cas extends CliCommand {
     @Mixin private final Flags flags = new Flags();
     @Mixin private final PutArguments arguments = new PutArguments();
 
@@ -211,23 +188,19 @@ public final class RawCommand extends CommandGroup {
         description = "Expected value. Default: the key must not exist.")
     private @Nullable String expected;
 
-    Cas(Console console) {
-      this.console = console;
-    }
-
     @Override
     public Integer call() {
       var text = flags.text();
       var key = arguments.key(text);
-      var value = arguments.value(text, console);
+      var value = arguments.value(text, console());
       var before = expected == null ? null : text.bytes(expected, "--expect");
       try (var client = flags.connect()) {
         var result = client.raw().compareAndSwap(key, before, value);
         if (result.swapped()) {
           return Exit.OK;
         }
-        result.previous().map(text::format).ifPresent(console::say);
-        console.note(
+        result.previous().map(text::format).ifPresent(this::say);
+        note(
             "cairn: not set, as the key "
                 + (result.previous().isPresent() ? "has another value" : "does not exist"));
         return Exit.FAILED;
@@ -236,26 +209,17 @@ public final class RawCommand extends CommandGroup {
   }
 
   /// `cairn raw scan`.
-  @Command(
-      name = "scan",
-      mixinStandardHelpOptions = true,
-      description = "Prints tab-separated keys and values in key order.")
-  static final class Scan implements Callable<Integer> {
-    private final Console console;
-
+  @Command(name = "scan", description = "Prints tab-separated keys and values in key order.")
+  static final class Scan extends CliCommand {
     @Mixin private final Flags flags = new Flags();
     @Mixin private final ScanArguments arguments = new ScanArguments();
-
-    Scan(Console console) {
-      this.console = console;
-    }
 
     @Override
     public Integer call() {
       var range = arguments.range(flags.text());
       try (var client = flags.connect()) {
         var scan = arguments.keysOnly() ? client.raw().scanKeys(range) : client.raw().scan(range);
-        return arguments.print(scan, flags.text(), console);
+        return arguments.print(scan, flags.text(), console());
       }
     }
   }

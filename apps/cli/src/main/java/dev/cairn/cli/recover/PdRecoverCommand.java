@@ -2,7 +2,7 @@ package dev.cairn.cli.recover;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.recovery.RecoveryApi;
 import dev.cairn.net.recovery.RecoveryClient;
@@ -10,20 +10,15 @@ import dev.cairn.net.recovery.RecoveryStatus;
 import dev.cairn.net.recovery.RecoveryStatus.Phase;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// `cairn pd-recover`.
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "pd-recover",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Turns a new, empty PD into the PD of existing stores, after PD's data was lost.",
@@ -40,16 +35,13 @@ import picocli.CommandLine.Spec;
       "  cairn pd-recover --endpoints http://10.0.1.10:2379 --from-file pd.meta --gone-stores 7",
       "  cairn pd-recover --endpoints http://10.0.1.10:2379 --resume"
     })
-public final class PdRecoverCommand implements Callable<Integer> {
+public final class PdRecoverCommand extends CliCommand {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
   private static final Duration LEADER_WAIT = Duration.ofSeconds(20);
   private static final int WAIT_SECONDS = 60;
   private static final int WAIT_SECONDS_WITH_IDS = 5;
   private static final List<String> ACTIONS = List.of("--status", "--resume", "--cancel");
 
-  private final Console console;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private final EndpointFlags endpoints = new EndpointFlags();
 
   @Mixin(name = "recovery")
@@ -72,10 +64,6 @@ public final class PdRecoverCommand implements Callable<Integer> {
   @Option(names = "--cancel", description = "Abandon the recovery in progress.")
   private boolean cancel;
 
-  PdRecoverCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     checkActionIsAlone();
@@ -84,9 +72,9 @@ public final class PdRecoverCommand implements Callable<Integer> {
         show(send(pd, "GET", RecoveryApi.RECOVERY, null));
       } else if (resume) {
         var _ = send(pd, "DELETE", RecoveryApi.HOLD, null);
-        console.say("GC and replica scheduling are running.");
+        say("GC and replica scheduling are running.");
       } else if (cancel) {
-        console.say(summary(send(pd, "DELETE", RecoveryApi.RECOVERY, null)));
+        say(summary(send(pd, "DELETE", RecoveryApi.RECOVERY, null)));
       } else {
         recover(pd);
       }
@@ -95,13 +83,12 @@ public final class PdRecoverCommand implements Callable<Integer> {
   }
 
   private void checkActionIsAlone() {
-    var parsed = spec.commandLine().getParseResult();
+    var parsed = spec().commandLine().getParseResult();
     var actions = ACTIONS.stream().filter(parsed::hasMatchedOption).toList();
-    var flags = spec.mixins().get("recovery");
+    var flags = spec().mixins().get("recovery");
     boolean hasFlags = flags != null && flags.options().stream().anyMatch(parsed::hasMatchedOption);
     if (actions.size() + (hasFlags ? 1 : 0) > 1) {
-      throw new ParameterException(
-          spec.commandLine(), actions.getFirst() + " takes only --endpoints and the TLS flags");
+      throw usageError(actions.getFirst() + " takes only --endpoints and the TLS flags");
     }
   }
 
@@ -118,7 +105,7 @@ public final class PdRecoverCommand implements Callable<Integer> {
     long deadline =
         deadline(Duration.ofSeconds(waitSeconds == null ? defaultSeconds : waitSeconds));
     if (current.phase() == Phase.COLLECTING) {
-      console.note("Waiting for the stores to report to PD.");
+      note("Waiting for the stores to report to PD.");
     }
     // PD does not push its state, so it is polled.
     while (current.phase() == Phase.COLLECTING && !hasPassed(deadline)) {
@@ -161,11 +148,11 @@ public final class PdRecoverCommand implements Callable<Integer> {
   }
 
   private void show(RecoveryStatus current) {
-    current.findings().forEach(console::say);
-    current.obstacles().forEach(obstacle -> console.say("waiting: " + obstacle));
-    console.say(summary(current));
+    current.findings().forEach(this::say);
+    current.obstacles().forEach(obstacle -> say("waiting: " + obstacle));
+    say(summary(current));
     if (current.phase() == Phase.SERVING && current.held()) {
-      console.say(
+      say(
           "GC and replica repair are stopped. Check max-replicas, placement rules, gc-life-time,"
               + " the GC owner and GC barriers, then run `cairn pd-recover --resume`.");
     }

@@ -3,7 +3,7 @@ package dev.cairn.cli.server;
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.log.LogLevelRoute;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.pd.PdConfigCheck;
 import dev.cairn.pd.PdDialect;
@@ -12,7 +12,6 @@ import dev.cairn.pd.PdSettings;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -22,7 +21,6 @@ import picocli.CommandLine.Option;
 /// `cairn pd`.
 @Command(
     name = "pd",
-    mixinStandardHelpOptions = true,
     versionProvider = ServerVersion.class,
     sortOptions = false,
     description = {
@@ -50,9 +48,7 @@ import picocli.CommandLine.Option;
           + " \\",
       "    --join http://10.0.1.1:2379,http://10.0.1.2:2379"
     })
-public final class PdCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class PdCommand extends CliCommand {
   @Option(names = "--name", paramLabel = "NAME", description = "Name of this member. Default: pd.")
   private @Nullable String name;
 
@@ -133,10 +129,6 @@ public final class PdCommand implements Callable<Integer> {
   @Option(names = "--end-with-parent", hidden = true)
   private boolean endWithParent;
 
-  PdCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     var withoutEffect = new TreeSet<String>();
@@ -144,7 +136,7 @@ public final class PdCommand implements Callable<Integer> {
     var config = effective.toConfig();
     PdConfigCheck.check(config, SystemEnv.create().disk());
     if (!common.report(
-        console,
+        console(),
         effective,
         config.tls(),
         config.tls().isOn() ? PdConfigCheck.advertisedHosts(config) : List.of(),

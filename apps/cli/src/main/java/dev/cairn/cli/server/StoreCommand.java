@@ -5,7 +5,7 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.env.SystemLimits;
 import dev.cairn.cli.log.LogSetup;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.embedded.internal.StallingDisk;
 import dev.cairn.server.StoreServer;
@@ -16,7 +16,6 @@ import dev.cairn.server.config.TikvDialect;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,7 +24,6 @@ import picocli.CommandLine.Option;
 /// `cairn store`.
 @Command(
     name = "store",
-    mixinStandardHelpOptions = true,
     versionProvider = ServerVersion.class,
     sortOptions = false,
     description = {
@@ -42,9 +40,7 @@ import picocli.CommandLine.Option;
       "",
       "On SIGTERM the store transfers its leaders to other stores before it exits."
     })
-public final class StoreCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class StoreCommand extends CliCommand {
   @Option(
       names = {"--addr", "-A"},
       paramLabel = "HOST:PORT",
@@ -102,10 +98,6 @@ public final class StoreCommand implements Callable<Integer> {
   @Option(names = "--stall-flag", hidden = true)
   private @Nullable Path stallFlag;
 
-  StoreCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     var withoutEffect = new TreeSet<String>();
@@ -124,7 +116,7 @@ public final class StoreCommand implements Callable<Integer> {
     var _ = LiveSettings.open(env.disk(), effective, memory);
     var security = effective.security();
     if (!common.report(
-        console,
+        console(),
         effective,
         security.tls(),
         StoreServer.advertisedHosts(effective),

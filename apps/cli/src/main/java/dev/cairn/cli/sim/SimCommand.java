@@ -4,7 +4,7 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.log.LogSetup;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.sim.fault.CrashDrill;
 import dev.cairn.sim.fault.FaultKind;
@@ -25,23 +25,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// `cairn sim`.
 @Command(
     name = "sim",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Runs a cluster in the deterministic simulator.",
@@ -70,13 +65,9 @@ import picocli.CommandLine.Spec;
       "",
       "Exit codes: 0 no violation, 1 an invariant was violated, 2 usage error."
     })
-public final class SimCommand implements Callable<Integer> {
+public final class SimCommand extends CliCommand {
   private static final double NANOS = 1e9;
   private static final long PROGRESS_EVERY_SEEDS = 100;
-
-  private final Console console;
-
-  @Spec private @Nullable CommandSpec spec;
 
   @Option(
       names = "--seed",
@@ -172,11 +163,6 @@ public final class SimCommand implements Callable<Integer> {
   @Option(names = "--list", description = "List the fault kinds and mutants.")
   private boolean list;
 
-  /// Creates the command.
-  public SimCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     LogSetup.silence();
@@ -194,18 +180,18 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private int list() {
-    console.say("faults:");
+    say("faults:");
     for (var kind : FaultKind.values()) {
-      console.say(
+      say(
           "  %-12s %s%s"
               .formatted(
                   kind.label(),
                   kind.description(),
                   kind.isOnByDefault() ? "" : " (only with --faults)"));
     }
-    console.say("mutants (for --mistake):");
+    say("mutants (for --mistake):");
     for (var mutation : Mutant.values()) {
-      console.say("  %-26s %s".formatted(mutation.label(), mutation.description()));
+      say("  %-26s %s".formatted(mutation.label(), mutation.description()));
     }
     return Exit.OK;
   }
@@ -255,11 +241,6 @@ public final class SimCommand implements Callable<Integer> {
     return usageError("%s must be between %d and %d, not %d".formatted(option, min, max, given));
   }
 
-  private ParameterException usageError(String reason) {
-    return new ParameterException(
-        Objects.requireNonNull(spec, "set by picocli").commandLine(), reason);
-  }
-
   private Optional<Set<FaultKind>> kinds() {
     if (faults == null) {
       return Optional.empty();
@@ -287,8 +268,8 @@ public final class SimCommand implements Callable<Integer> {
     long startNanos = System.nanoTime();
     var result = trace == null ? Simulation.run(settings, null) : runWithTrace(settings, trace);
     double took = (System.nanoTime() - startNanos) / NANOS;
-    SimulationReport.summary(result).forEach(console::note);
-    console.note(
+    SimulationReport.summary(result).forEach(this::note);
+    note(
         String.format(
             Locale.ROOT,
             "took %.2f s, %.0f times faster than real time",
@@ -299,8 +280,8 @@ public final class SimCommand implements Callable<Integer> {
 
   private SimulationResult runWithTrace(SimulationSettings settings, String target) {
     if (target.equals("-")) {
-      var result = Simulation.run(settings, event -> console.out().println(event.line()));
-      console.out().flush();
+      var result = Simulation.run(settings, event -> console().out().println(event.line()));
+      console().out().flush();
       return result;
     }
     try (var file = Files.newBufferedWriter(Path.of(target), StandardCharsets.UTF_8)) {
@@ -323,11 +304,11 @@ public final class SimCommand implements Callable<Integer> {
   private int reportResult(SimulationResult result) {
     writePicture(result);
     if (result.violation().isEmpty()) {
-      console.note("no violations found");
+      note("no violations found");
       return Exit.OK;
     }
-    SimulationReport.failure(result).forEach(console::say);
-    console.say("to reproduce: " + SimulationReport.reproduceCommand(result));
+    SimulationReport.failure(result).forEach(this::say);
+    say("to reproduce: " + SimulationReport.reproduceCommand(result));
     return Exit.FAILED;
   }
 
@@ -348,13 +329,13 @@ public final class SimCommand implements Callable<Integer> {
         new Swarm.Limit(
             seeds != null ? seeds : Long.MAX_VALUE,
             (long) Math.min(limitMinutes * 60e9, Long.MAX_VALUE / 2.0));
-    console.note(
+    note(
         "swarm from seed %d on %d threads; to reproduce a run: cairn sim --seed N"
             .formatted(settings.seed(), threads));
-    var progress = new SwarmProgress(console, PROGRESS_EVERY_SEEDS);
+    var progress = new SwarmProgress(console(), PROGRESS_EVERY_SEEDS);
     var outcome =
         new Swarm(SystemEnv.create(), settings, limit, progress::onRunFinished).run(threads);
-    console.note(
+    note(
         String.format(
             Locale.ROOT,
             "%,d seeds from %d, %.1f h of virtual time in %.1f s: %.0f times faster than real time",
@@ -364,11 +345,11 @@ public final class SimCommand implements Callable<Integer> {
             outcome.realNanos() / NANOS,
             (double) outcome.virtualNanos() / outcome.realNanos()));
     if (outcome.failed().isEmpty()) {
-      console.note("no violations found");
+      note("no violations found");
       return Exit.OK;
     }
     var failed = outcome.failed().get();
-    SimulationReport.summary(failed).forEach(console::say);
+    SimulationReport.summary(failed).forEach(this::say);
     return reportResult(failed);
   }
 }

@@ -1,22 +1,12 @@
 package dev.cairn.cli.terminal;
 
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.Command;
 
 /// Base of commands that require a subcommand.
-public abstract class CommandGroup implements Runnable {
-  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Spec
-  private CommandSpec spec = CommandSpec.create();
-
-  /// For subclasses.
-  protected CommandGroup() {}
-
+@Command(synopsisSubcommandLabel = "COMMAND")
+public abstract class CommandGroup extends CliCommand {
   @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "missing subcommand: " + String.join(", ", spec.subcommands().keySet()));
+  public Integer call() {
+    throw usageError("missing subcommand: " + String.join(", ", spec().subcommands().keySet()));
   }
 }

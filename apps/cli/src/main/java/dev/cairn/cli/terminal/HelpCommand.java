@@ -3,29 +3,18 @@ package dev.cairn.cli.terminal;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `cairn help`. Unlike picocli's, it reaches subcommands at any depth.
-@Command(
-    name = "help",
-    mixinStandardHelpOptions = true,
-    description = "Prints the help of a command, as in 'cairn help raw put'.")
-public final class HelpCommand implements Runnable {
-  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Spec
-  private CommandSpec spec = CommandSpec.create();
-
+@Command(name = "help", description = "Prints the help of a command, as in 'cairn help raw put'.")
+public final class HelpCommand extends CliCommand {
   @Parameters(arity = "0..*", paramLabel = "COMMAND", description = "A command and subcommands.")
   private final List<String> names = new ArrayList<>();
 
-  HelpCommand() {}
-
   @Override
-  public void run() {
-    var command = spec.root().commandLine();
+  public Integer call() {
+    var command = spec().root().commandLine();
     for (var name : names) {
       var next = command.getSubcommands().get(name);
       if (next == null) {
@@ -34,5 +23,6 @@ public final class HelpCommand implements Runnable {
       command = next;
     }
     command.usage(command.getOut());
+    return Exit.OK;
   }
 }

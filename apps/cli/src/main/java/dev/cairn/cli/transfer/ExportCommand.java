@@ -5,7 +5,7 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.DataFlags;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.raw.RangeFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
@@ -17,20 +17,15 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `cairn export`.
 @Command(
     name = "export",
-    mixinStandardHelpOptions = true,
     description = {
       "Writes the keys of a Cairn or TiKV cluster as JSON Lines.",
       "",
@@ -47,13 +42,7 @@ import picocli.CommandLine.Spec;
       "  cairn export --raw --keyspace shop --prefix user/ | gzip > users.jsonl.gz",
       "  cairn export --txn --pd old:2379 | cairn import --pd new:2379"
     })
-public final class ExportCommand implements Callable<Integer> {
-  private final Console console;
-
-  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Spec
-  private CommandSpec spec = CommandSpec.create();
-
+public final class ExportCommand extends CliCommand {
   @Mixin private final DataFlags data = new DataFlags();
   @Mixin private final ModeFlags modes = new ModeFlags();
   @Mixin private final RangeFlags ranges = new RangeFlags();
@@ -89,22 +78,18 @@ public final class ExportCommand implements Callable<Integer> {
   @Option(names = "--quiet", description = "Do not print progress.")
   private boolean quiet;
 
-  ExportCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
     var mode = mode();
     var range = ranges.range(new KeyText(hex));
-    var progress = new TransferProgress("exported", quiet ? _ -> {} : console::note);
+    var progress = new TransferProgress("exported", quiet ? _ -> {} : this::note);
     boolean toFile = !file.equals("-");
     try (var client = data.connect()) {
       ExportFile.Content content = out -> export(client, mode, range, out, progress);
       if (toFile) {
         ExportFile.write(Path.of(file), overwrite, content);
       } else {
-        content.writeTo(console.bytes());
+        content.writeTo(console().bytes());
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write to " + (toFile ? file : "standard output"), e);
@@ -114,15 +99,15 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   private DataMode mode() {
-    var mode = modes.mode(spec);
+    var mode = modes.mode(spec());
     if (mode == null) {
-      throw new ParameterException(spec.commandLine(), "specify --raw or --txn");
+      throw usageError("specify --raw or --txn");
     }
     if (mode == DataMode.RAW && at != null) {
-      throw new ParameterException(spec.commandLine(), "--at requires --txn");
+      throw usageError("--at requires --txn");
     }
     if (mode == DataMode.TXN && withTtl != null) {
-      throw new ParameterException(spec.commandLine(), "--with-ttl requires --raw");
+      throw usageError("--with-ttl requires --raw");
     }
     return mode;
   }
@@ -137,7 +122,7 @@ public final class ExportCommand implements Callable<Integer> {
       try (var connection = data.cluster().connect(1)) {
         var clock =
             ExpiryClock.of(
-                connection, SystemEnv.create().clock(), text -> console.note("warning: " + text));
+                connection, SystemEnv.create().clock(), text -> note("warning: " + text));
         exporter.exportRaw(range, hasTtl, clock::latestSeconds);
       }
       return;
@@ -145,8 +130,7 @@ public final class ExportCommand implements Callable<Integer> {
     var snapshot = at == null ? client.txn().snapshot() : client.txn().snapshotAt(at);
     try (var connection = data.cluster().connect(1);
         var _ =
-            ServiceSafePoint.hold(
-                connection, data.keyspace(), snapshot.timestamp(), console::note)) {
+            ServiceSafePoint.hold(connection, data.keyspace(), snapshot.timestamp(), this::note)) {
       exporter.exportSnapshot(snapshot, range);
     }
   }

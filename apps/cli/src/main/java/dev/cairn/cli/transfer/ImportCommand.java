@@ -4,7 +4,7 @@ import dev.cairn.backup.cluster.ExpiryClock;
 import dev.cairn.backup.cluster.PairIngester;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.DataFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.routing.KeyCodec;
@@ -17,18 +17,14 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `cairn import`.
 @Command(
     name = "import",
-    mixinStandardHelpOptions = true,
     description = {
       "Writes the keys of an export into a Cairn or TiKV cluster.",
       "",
@@ -43,13 +39,7 @@ import picocli.CommandLine.Spec;
       "  cairn import data.jsonl",
       "  gzip -dc users.jsonl.gz | cairn import --keyspace shop"
     })
-public final class ImportCommand implements Callable<Integer> {
-  private final Console console;
-
-  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Spec
-  private CommandSpec spec = CommandSpec.create();
-
+public final class ImportCommand extends CliCommand {
   @Mixin private final DataFlags data = new DataFlags();
   @Mixin private final ModeFlags modes = new ModeFlags();
 
@@ -69,20 +59,15 @@ public final class ImportCommand implements Callable<Integer> {
           "Ingest transactional keys as files, as is done for raw keys. Faster, but it bypasses transactions, so no client may use these keys meanwhile.")
   private boolean ingest;
 
-  ImportCommand(Console console) {
-    this.console = console;
-  }
-
   @Override
   public Integer call() {
-    var mode = modes.mode(spec);
-    var progress = new TransferProgress("imported", quiet ? _ -> {} : console::note);
-    try (var in = file.equals("-") ? console.in() : new FileInputStream(file);
+    var mode = modes.mode(spec());
+    var progress = new TransferProgress("imported", quiet ? _ -> {} : this::note);
+    try (var in = file.equals("-") ? console().in() : new FileInputStream(file);
         var client = data.connect();
         var connection = data.cluster().connect(1)) {
       var clock =
-          ExpiryClock.of(
-              connection, SystemEnv.create().clock(), text -> console.note("warning: " + text));
+          ExpiryClock.of(connection, SystemEnv.create().clock(), text -> note("warning: " + text));
       new Importer(
               client,
               mode,
@@ -100,7 +85,7 @@ public final class ImportCommand implements Callable<Integer> {
   private Optional<BulkWriter> bulkWriter(ClusterConnection connection, DataMode mode) {
     var ingester = mode == DataMode.RAW || ingest ? PairIngester.open(connection, ingest) : null;
     if (ingester == null && ingest) {
-      console.note(
+      note(
           "warning: using ordinary writes; --ingest needs Cairn at format level 3, and the admin role");
     }
     return ingester == null

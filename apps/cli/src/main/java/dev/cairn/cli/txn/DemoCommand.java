@@ -4,34 +4,26 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.txn.CommitOutcome;
 import dev.cairn.client.txn.Transaction;
 import dev.cairn.client.txn.TxnConfig;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /// `cairn txn demo`.
 @Command(
     name = "demo",
-    mixinStandardHelpOptions = true,
     description = "Shows each step of a transfer between two accounts, and a write conflict.")
-final class DemoCommand implements Callable<Integer> {
+final class DemoCommand extends CliCommand {
   private static final ByteString ALICE = ByteString.copyFromUtf8("demo/alice");
   private static final ByteString BOB = ByteString.copyFromUtf8("demo/bob");
   private static final long AMOUNT = 10;
   private static final long INITIAL_BALANCE = 100;
 
-  private final Console console;
-
   @Mixin private final ClusterFlags flags = new ClusterFlags();
-
-  DemoCommand(Console console) {
-    this.console = console;
-  }
 
   @Override
   public Integer call() {
@@ -39,43 +31,39 @@ final class DemoCommand implements Callable<Integer> {
     var config = TxnConfig.DEFAULT.withTimeout(flags.timeout()).withTwoPhaseCommit();
     try (var cluster = flags.connect(1);
         var transport = new RemoteTxnCluster(cluster)) {
-      var client = RemoteTxnCluster.client(new NarratedCluster(transport, console), config);
+      var client = RemoteTxnCluster.client(new NarratedCluster(transport, console()), config);
 
-      console.say("1. Alice and Bob start with " + INITIAL_BALANCE + " each.");
+      say("1. Alice and Bob start with " + INITIAL_BALANCE + " each.");
       var setup = client.begin();
       put(setup, ALICE, INITIAL_BALANCE);
       put(setup, BOB, INITIAL_BALANCE);
       expectCommitted(setup.commit());
 
-      console.say(
-          "2. A transaction reads Alice's balance. It sees a snapshot as of its start timestamp.");
+      say("2. A transaction reads Alice's balance. It sees a snapshot as of its start timestamp.");
       var transfer = client.begin();
       long alice = get(transfer, ALICE);
-      console.say("3. A second transaction reads the same balance.");
+      say("3. A second transaction reads the same balance.");
       var other = client.begin();
       long seen = get(other, ALICE);
 
-      console.say("4. The first transaction moves " + AMOUNT + " from Alice to Bob.");
+      say("4. The first transaction moves " + AMOUNT + " from Alice to Bob.");
       long bob = get(transfer, BOB);
       put(transfer, ALICE, alice - AMOUNT);
       put(transfer, BOB, bob + AMOUNT);
-      console.say(
-          "   The writes are buffered in the client, so no other transaction sees them yet.");
-      console.say(
-          "5. It commits: prewrite locks all keys, then committing the primary key decides.");
+      say("   The writes are buffered in the client, so no other transaction sees them yet.");
+      say("5. It commits: prewrite locks all keys, then committing the primary key decides.");
       expectCommitted(transfer.commit());
 
-      console.say(
-          "6. The second transaction read " + seen + " as Alice's balance and tries to spend it.");
+      say("6. The second transaction read " + seen + " as Alice's balance and tries to spend it.");
       put(other, ALICE, seen - INITIAL_BALANCE);
       if (!(other.commit() instanceof CommitOutcome.RolledBack(var reason))) {
         throw new CairnException(ErrorCode.BUG, "two conflicting transactions both committed");
       }
-      console.say("   It is rolled back: " + reason + ". An application would retry it.");
+      say("   It is rolled back: " + reason + ". An application would retry it.");
 
-      console.say("7. Final balances:");
+      say("7. Final balances:");
       var end = client.begin();
-      console.say("   Alice %d, Bob %d".formatted(get(end, ALICE), get(end, BOB)));
+      say("   Alice %d, Bob %d".formatted(get(end, ALICE), get(end, BOB)));
       return Exit.OK;
     }
   }

@@ -5,14 +5,13 @@ import dev.cairn.cli.raw.GetArguments;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.raw.PutArguments;
 import dev.cairn.cli.raw.ScanArguments;
+import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.KvSnapshot;
 import dev.cairn.client.KvTransaction;
 import dev.cairn.client.Transactions;
 import dev.cairn.server.trace.OtlpTraceExporter;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +23,6 @@ import picocli.CommandLine.Parameters;
 /// `cairn txn`.
 @Command(
     name = "txn",
-    mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
     description = {
       "Reads and writes transactional keys.",
       "",
@@ -115,55 +112,37 @@ public final class TxnCommand extends CommandGroup {
   /// `cairn txn get`.
   @Command(
       name = "get",
-      mixinStandardHelpOptions = true,
       description = "Prints the value of a key; exits with 1 if it does not exist.")
-  static final class Get implements Callable<Integer> {
-    private final Console console;
-
+  static final class Get extends CliCommand {
     @Mixin private final ReadFlags reads = new ReadFlags();
     @Mixin private final GetArguments arguments = new GetArguments();
-
-    Get(Console console) {
-      this.console = console;
-    }
 
     @Override
     public Integer call() {
       var text = reads.flags.text();
       var key = arguments.key(text);
-      return reads.with(snapshot -> arguments.print(snapshot.get(key).orElse(null), text, console));
+      return reads.with(
+          snapshot -> arguments.print(snapshot.get(key).orElse(null), text, console()));
     }
   }
 
   /// `cairn txn put`.
-  @Command(
-      name = "put",
-      mixinStandardHelpOptions = true,
-      description = "Sets the value of a key in one transaction.")
-  static final class Put implements Callable<Integer> {
-    private final Console console;
-
+  @Command(name = "put", description = "Sets the value of a key in one transaction.")
+  static final class Put extends CliCommand {
     @Mixin private final Flags flags = new Flags();
     @Mixin private final PutArguments arguments = new PutArguments();
-
-    Put(Console console) {
-      this.console = console;
-    }
 
     @Override
     public Integer call() {
       var key = arguments.key(flags.text());
-      var value = arguments.value(flags.text(), console);
+      var value = arguments.value(flags.text(), console());
       return flags.write(transaction -> transaction.put(key, value));
     }
   }
 
   /// `cairn txn delete`.
-  @Command(
-      name = "delete",
-      mixinStandardHelpOptions = true,
-      description = "Deletes a key, if it exists, in one transaction.")
-  static final class Delete implements Callable<Integer> {
+  @Command(name = "delete", description = "Deletes a key, if it exists, in one transaction.")
+  static final class Delete extends CliCommand {
     @Mixin private final Flags flags = new Flags();
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
@@ -180,23 +159,16 @@ public final class TxnCommand extends CommandGroup {
   /// `cairn txn scan`.
   @Command(
       name = "scan",
-      mixinStandardHelpOptions = true,
       description = "Prints tab-separated keys and values of one snapshot in key order.")
-  static final class Scan implements Callable<Integer> {
-    private final Console console;
-
+  static final class Scan extends CliCommand {
     @Mixin private final ReadFlags reads = new ReadFlags();
     @Mixin private final ScanArguments arguments = new ScanArguments();
-
-    Scan(Console console) {
-      this.console = console;
-    }
 
     @Override
     public Integer call() {
       var text = reads.flags.text();
       var range = arguments.range(text);
-      return reads.with(snapshot -> arguments.print(snapshot.scan(range), text, console));
+      return reads.with(snapshot -> arguments.print(snapshot.scan(range), text, console()));
     }
   }
 }

@@ -1,6 +1,5 @@
 package dev.cairn.cli.server;
 
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.config.TikvDialect;
@@ -15,13 +14,13 @@ public final class ServerCommandLines {
 
   /// The configuration of a store that shares its process.
   public static StoreServerConfig store(List<String> flags) {
-    var command = parse(new StoreCommand(Console.system()), flags);
+    var command = parse(new StoreCommand(), flags);
     return TikvDialect.INSTANCE.bind(StoreServerConfig.DEFAULT, new TreeSet<>(), command.sources());
   }
 
   /// The configuration of a PD member.
   public static PdConfig pd(List<String> flags) {
-    return parse(new PdCommand(Console.system()), flags).bind(new TreeSet<>()).toConfig();
+    return parse(new PdCommand(), flags).bind(new TreeSet<>()).toConfig();
   }
 
   private static <T> T parse(T command, List<String> flags) {

@@ -1,0 +1,31 @@
+package dev.cairn.cli.ctl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.cairn.cli.terminal.CliCommand;
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.tools.io.PdHttpClient;
+import dev.cairn.tools.io.TextTable;
+import picocli.CommandLine.Mixin;
+
+/// Base of the commands that take the [CtlFlags].
+abstract class CtlSubcommand extends CliCommand {
+  @Mixin private final CtlFlags flags = new CtlFlags();
+
+  final CtlFlags flags() {
+    return flags;
+  }
+
+  final PdHttpClient http() {
+    return flags.http();
+  }
+
+  /// Prints the table, or the response with `--json`.
+  final int show(JsonNode response, TextTable table) {
+    if (flags.json()) {
+      say(PdHttpClient.pretty(response));
+    } else {
+      table.lines().forEach(this::say);
+    }
+    return Exit.OK;
+  }
+}
