@@ -39,14 +39,7 @@ final class FullBackupCommand extends CliCommand {
   private static final long RATE_MIN = 1 << 10;
 
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
-  @Mixin private final StorageFlags storage = new StorageFlags();
-
-  @Option(
-      names = "--storage",
-      paramLabel = "URL",
-      required = true,
-      description = StorageFlags.URL_HELP)
-  private String url = "";
+  @Mixin private final LocationFlags target = new LocationFlags();
 
   @Option(
       names = "--rate-limit",
@@ -138,6 +131,6 @@ final class FullBackupCommand extends CliCommand {
         "--concurrency must be from 1 to " + FullBackupWorker.THREADS);
     require(retrySeconds >= 1, "--retry-timeout must be at least 1");
     return new FullBackup.Options(
-        storage.config(url), bytesPerSecond, concurrency, Duration.ofSeconds(retrySeconds));
+        target.config(), bytesPerSecond, concurrency, Duration.ofSeconds(retrySeconds));
   }
 }

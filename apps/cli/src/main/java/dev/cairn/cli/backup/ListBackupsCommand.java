@@ -18,7 +18,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `cairn backup list`.
-@SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "list",
     description = {
@@ -26,21 +25,14 @@ import picocli.CommandLine.Option;
       "Exits with 1 if one is unreadable or lacks a file."
     })
 final class ListBackupsCommand extends CliCommand {
-  @Mixin private final StorageFlags storage = new StorageFlags();
-
-  @Option(
-      names = "--storage",
-      paramLabel = "URL",
-      required = true,
-      description = StorageFlags.URL_HELP)
-  private String url = "";
+  @Mixin private final LocationFlags storage = new LocationFlags();
 
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
   @Override
   public Integer call() {
-    var root = storage.config(url);
+    var root = storage.config();
     var env = SystemEnv.create();
     Storages.requireDirectoryExists(root, env);
     var entries = BackupCatalog.list(path -> Storages.open(below(root, path), env));

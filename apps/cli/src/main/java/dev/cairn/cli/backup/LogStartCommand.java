@@ -22,15 +22,8 @@ import picocli.CommandLine.Option;
     })
 final class LogStartCommand extends CliCommand {
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
-  @Mixin private final StorageFlags storageFlags = new StorageFlags();
+  @Mixin private final LocationFlags location = new LocationFlags();
   @Mixin private final LogOutput output = new LogOutput();
-
-  @Option(
-      names = "--storage",
-      required = true,
-      paramLabel = "URL",
-      description = StorageFlags.URL_HELP)
-  private String url = "";
 
   @Option(names = "--name", paramLabel = "NAME", description = "The task's name. Default: log.")
   private String name = "log";
@@ -45,7 +38,7 @@ final class LogStartCommand extends CliCommand {
   @Override
   public Integer call() {
     var env = SystemEnv.create();
-    var config = storageFlags.config(url);
+    var config = location.config();
     try (var storage = Storages.open(config, env);
         var connection = cluster.connect(1)) {
       var started =

@@ -19,15 +19,8 @@ import picocli.CommandLine.Option;
       "Afterwards a point-in-time restore needs a full backup from that time or later."
     })
 final class LogTruncateCommand extends CliCommand {
-  @Mixin private final StorageFlags storageFlags = new StorageFlags();
+  @Mixin private final LocationFlags location = new LocationFlags();
   @Mixin private final LogOutput output = new LogOutput();
-
-  @Option(
-      names = "--storage",
-      required = true,
-      paramLabel = "URL",
-      description = StorageFlags.URL_HELP)
-  private String url = "";
 
   @Option(
       names = "--until",
@@ -42,7 +35,7 @@ final class LogTruncateCommand extends CliCommand {
   @Override
   public Integer call() {
     var time = TimeArgument.parse(until, ZoneId.systemDefault());
-    try (var storage = Storages.open(storageFlags.config(url), SystemEnv.create())) {
+    try (var storage = Storages.open(location.config(), SystemEnv.create())) {
       var deleted =
           LogTruncation.truncate(storage, LogIndexReader.read(storage), time.tso(), dryRun);
       var result =

@@ -14,27 +14,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `cairn backup verify`.
-@SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(
     name = "verify",
     description =
         "Reads every file of a full backup, and checks it against the manifest. Needs no cluster.")
 final class VerifyBackupCommand extends CliCommand {
-  @Mixin private final StorageFlags storage = new StorageFlags();
-
-  @Option(
-      names = "--storage",
-      paramLabel = "URL",
-      required = true,
-      description = StorageFlags.URL_HELP)
-  private String url = "";
+  @Mixin private final LocationFlags location = new LocationFlags();
 
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
   @Override
   public Integer call() {
-    var config = storage.config(url);
+    var config = location.config();
     FullManifest manifest;
     List<String> problems;
     boolean hasDefinitions;
