@@ -21,6 +21,14 @@ public interface Engine extends AutoCloseable, Reads {
   /// A consistent view of all column families. Cheap to create; must be closed.
   Snapshot snapshot();
 
+  /// Reads all keys from one snapshot.
+  @Override
+  default byte[] @Nullable [] getAll(ColumnFamily family, List<byte[]> keys) {
+    try (var snapshot = snapshot()) {
+      return snapshot.getAll(family, keys);
+    }
+  }
+
   /// Reads that throw [CacheMissException] instead of waiting for the disk, as do their cursors.
   /// The default suits an in-memory engine.
   default Reads cached() {

@@ -10,7 +10,13 @@ public interface Reads {
   byte @Nullable [] get(ColumnFamily family, byte[] key);
 
   /// The values of `keys`, in their order; an element is null where there is no value.
-  byte[] @Nullable [] getAll(ColumnFamily family, List<byte[]> keys);
+  default byte[] @Nullable [] getAll(ColumnFamily family, List<byte[]> keys) {
+    var values = new byte[keys.size()] @Nullable [];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = get(family, keys.get(i));
+    }
+    return values;
+  }
 
   /// A cursor over the pairs of the range, not yet positioned. It sees the state as of this call.
   /// Must be closed.

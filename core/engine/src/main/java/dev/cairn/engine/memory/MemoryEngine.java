@@ -91,13 +91,6 @@ public final class MemoryEngine implements Engine {
   }
 
   @Override
-  public byte[] @Nullable [] getAll(ColumnFamily family, List<byte[]> keys) {
-    try (Snapshot now = snapshot()) {
-      return now.getAll(family, keys);
-    }
-  }
-
-  @Override
   public Cursor cursor(ColumnFamily family, KeyRange range) {
     checkOpen();
     openCursors.incrementAndGet();

@@ -39,15 +39,6 @@ final class MemorySnapshot implements Snapshot {
   }
 
   @Override
-  public byte[] @Nullable [] getAll(ColumnFamily family, List<byte[]> keys) {
-    var values = new byte[keys.size()] @Nullable [];
-    for (int i = 0; i < values.length; i++) {
-      values[i] = get(family, keys.get(i));
-    }
-    return values;
-  }
-
-  @Override
   public Cursor cursor(ColumnFamily family, KeyRange range) {
     Invariant.check(!closed, "the snapshot is closed");
     open.incrementAndGet();

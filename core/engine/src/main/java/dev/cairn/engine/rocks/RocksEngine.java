@@ -168,13 +168,6 @@ public final class RocksEngine implements Engine {
   }
 
   @Override
-  public byte[] @Nullable [] getAll(ColumnFamily family, List<byte[]> keys) {
-    try (Snapshot now = snapshot()) {
-      return now.getAll(family, keys);
-    }
-  }
-
-  @Override
   public Cursor cursor(ColumnFamily family, KeyRange range) {
     checkOpen();
     return reader.cursor(family, range);

@@ -5,7 +5,6 @@ import dev.cairn.engine.CacheMissException;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Reads;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -53,15 +52,6 @@ final class RocksReader implements Reads, AutoCloseable {
     } catch (RocksDBException e) {
       throw failure("read a value", e);
     }
-  }
-
-  @Override
-  public byte[] @Nullable [] getAll(ColumnFamily family, List<byte[]> keys) {
-    var values = new byte[keys.size()] @Nullable [];
-    for (int i = 0; i < values.length; i++) {
-      values[i] = get(family, keys.get(i));
-    }
-    return values;
   }
 
   @Override

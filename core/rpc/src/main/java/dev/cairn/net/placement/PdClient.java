@@ -296,6 +296,9 @@ public final class PdClient implements AutoCloseable {
   }
 
   /// The Region before the one that holds `key`.
+  ///
+  /// @deprecated Kept for programs written against earlier releases.
+  @Deprecated
   public CompletableFuture<Optional<Region>> previousRegion(ByteString key) {
     return region(PDGrpc.getGetPrevRegionMethod(), key);
   }
@@ -503,6 +506,9 @@ public final class PdClient implements AutoCloseable {
   }
 
   /// The cluster configuration.
+  ///
+  /// @deprecated Kept for programs written against earlier releases.
+  @Deprecated
   public CompletableFuture<Cluster> clusterConfig() {
     return caller
         .call(

@@ -48,12 +48,12 @@ public final class ExpiryClock {
 
   /// The Unix time for deciding whether a pair has expired, and what TTL it has left.
   public long earliestSeconds() {
-    return TimeUnit.MILLISECONDS.toSeconds(offsets().earliest() + monotonicMillis());
+    return TimeUnit.MILLISECONDS.toSeconds(offsets().earliest() + host.monotonicMillis());
   }
 
   /// The Unix time for turning a TTL into an expiry time.
   public long latestSeconds() {
-    return TimeUnit.MILLISECONDS.toSeconds(offsets().latest() + monotonicMillis());
+    return TimeUnit.MILLISECONDS.toSeconds(offsets().latest() + host.monotonicMillis());
   }
 
   private synchronized Offsets offsets() {
@@ -69,13 +69,13 @@ public final class ExpiryClock {
     if (time.isFromTimestamps()) {
       return compareWithTimestamps(millis);
     }
-    long offset = millis - monotonicMillis();
+    long offset = millis - host.monotonicMillis();
     return new Offsets(offset, offset);
   }
 
   private Offsets compareWithTimestamps(long pd) {
     long own = host.wallMillis();
-    long now = monotonicMillis();
+    long now = host.monotonicMillis();
     if (reader.agreesWithHost(pd)) {
       return new Offsets(own - now, own - now);
     }
@@ -83,9 +83,5 @@ public final class ExpiryClock {
         "this cluster does not tell its time, and this host's clock (%s) differs from PD's timestamps (%s); raw pairs may expire later than they should by that difference"
             .formatted(Instant.ofEpochMilli(own), Instant.ofEpochMilli(pd)));
     return new Offsets(Math.min(own, pd) - now, Math.max(own, pd) - now);
-  }
-
-  private long monotonicMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(host.monotonicNanos());
   }
 }

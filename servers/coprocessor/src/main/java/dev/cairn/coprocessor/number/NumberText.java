@@ -84,10 +84,6 @@ public final class NumberText {
     return value;
   }
 
-  public static Decimal toDecimal(byte[] bytes, EvalContext context) {
-    return toDecimal(bytes, context, false);
-  }
-
   /// @param rowByRow whether to word an error as TiDB's row code does
   public static Decimal toDecimal(byte[] bytes, EvalContext context, boolean rowByRow) {
     var text = trim(bytes);

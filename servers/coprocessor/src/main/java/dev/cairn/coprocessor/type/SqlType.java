@@ -20,7 +20,6 @@ public record SqlType(
   public static final int UNSPECIFIED = -1;
   public static final int NOT_NULL_FLAG = 1;
   public static final int UNSIGNED_FLAG = 1 << 5;
-  public static final int BINARY_FLAG = 1 << 7;
   public static final int PARSE_TO_JSON_FLAG = 1 << 18;
   public static final int BOOLEAN_FLAG = 1 << 19;
   public static final int BINARY_COLLATION = -63;

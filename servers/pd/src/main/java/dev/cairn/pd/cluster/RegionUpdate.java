@@ -6,10 +6,8 @@ import java.util.List;
 public sealed interface RegionUpdate {
   /// The report was accepted.
   ///
-  /// @param metaChanged whether the range, epoch or peers changed
   /// @param overlaps the overlapping Regions that were removed
-  record Accepted(boolean metaChanged, boolean leaderChanged, List<RegionInfo> overlaps)
-      implements RegionUpdate {}
+  record Accepted(List<RegionInfo> overlaps) implements RegionUpdate {}
 
   /// The report is older than the cached state and was rejected.
   record Stale(String reason) implements RegionUpdate {}

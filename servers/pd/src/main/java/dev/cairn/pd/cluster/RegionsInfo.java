@@ -184,8 +184,7 @@ public final class RegionsInfo {
     if (metaChanged) {
       unsaved.add(info.id());
     }
-    boolean leaderChanged = old == null || !Objects.equals(old.leader(), info.leader());
-    return new RegionUpdate.Accepted(metaChanged, leaderChanged, List.copyOf(overlaps));
+    return new RegionUpdate.Accepted(List.copyOf(overlaps));
   }
 
   /// Records a Region that unsafe recovery kept or created. Newer cached Regions in its range are

@@ -43,7 +43,7 @@ public final class ClusterClock implements Clock {
     if (known == null) {
       return own;
     }
-    long continued = known + monotonicMillis();
+    long continued = known + system.monotonicMillis();
     return Math.abs(own - continued) <= TOLERANCE_MILLIS ? own : continued;
   }
 
@@ -61,7 +61,7 @@ public final class ClusterClock implements Clock {
   /// only if it is the first and confirms the store's clock.
   synchronized void update(long clusterMillis, boolean provisional, long sentNanos) {
     long own = system.wallMillis();
-    long now = monotonicMillis();
+    long now = system.monotonicMillis();
     long roundTrip = now - TimeUnit.NANOSECONDS.toMillis(sentNanos);
     boolean ownFits = fits(own, clusterMillis, roundTrip);
     Long known = offset;
@@ -100,9 +100,5 @@ public final class ClusterClock implements Clock {
       log.atInfo().log("this store's clock agrees with the cluster's time again");
     }
     isSkewLogged = isSkewed;
-  }
-
-  private long monotonicMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(system.monotonicNanos());
   }
 }

@@ -6,14 +6,7 @@ import dev.cairn.engine.replicated.RegionError;
 public final class ReadRejectedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final transient RegionError error;
-
   ReadRejectedException(RegionError error) {
     super(error.message());
-    this.error = error;
-  }
-
-  public RegionError error() {
-    return error;
   }
 }

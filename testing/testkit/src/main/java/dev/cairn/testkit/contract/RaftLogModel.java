@@ -125,16 +125,6 @@ public final class RaftLogModel implements RaftLog.Batch {
     groups.forEach((id, group) -> check(log, id, group));
   }
 
-  /// Whether the log matches this model.
-  public boolean matches(RaftLog log) {
-    try {
-      check(log);
-      return true;
-    } catch (AssertionError _) {
-      return false;
-    }
-  }
-
   private static void check(RaftLog log, long id, Group group) {
     assertThat(log.hardState(id)).as("hard state of %d", id).isEqualTo(group.hardState);
     assertThat(log.truncatedIndex(id))

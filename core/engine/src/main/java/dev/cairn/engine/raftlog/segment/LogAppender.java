@@ -90,11 +90,7 @@ final class LogAppender {
             thrown));
   }
 
-  /// The oldest segment that is still needed.
-  int firstSegment() {
-    return firstSegment;
-  }
-
+  /// Sets the oldest segment that is still needed.
   void firstSegment(int segment) {
     firstSegment = segment;
   }

@@ -61,10 +61,4 @@ public record SegmentRaftLogConfig(
     return new SegmentRaftLogConfig(
         segmentBytes, bytes, cacheBytes, rewriteChunkBytes, liveFractionMax);
   }
-
-  /// A copy with another rewrite chunk size.
-  public SegmentRaftLogConfig withRewriteChunkBytes(int bytes) {
-    return new SegmentRaftLogConfig(
-        segmentBytes, prewriteBytes, cacheBytes, bytes, liveFractionMax);
-  }
 }

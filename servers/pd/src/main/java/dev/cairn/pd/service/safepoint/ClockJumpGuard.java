@@ -7,7 +7,6 @@ import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.metadata.kv.MetaView;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,13 +43,13 @@ final class ClockJumpGuard {
   /// `clock` is the one that the timestamps follow.
   ClockJumpGuard(MetaView meta, Clock clock) {
     this.clock = clock;
-    this.movedMillis = monotonicMillis();
+    this.movedMillis = clock.monotonicMillis();
     this.offset = MetaNumberCodec.read(meta, MetaKeys.GC_TIME, clock.wallMillis()) - movedMillis;
   }
 
   /// Sets and moves the barriers. Call it before a safe point may advance.
   void check(Collection<SafePoints> scopes) {
-    long now = monotonicMillis();
+    long now = clock.monotonicMillis();
     long current = clock.wallMillis() - now;
     if (now - movedMillis >= MOVE_INTERVAL.toMillis()) {
       scopes.forEach(points -> move(points.barriers(), now - movedMillis));
@@ -89,9 +88,5 @@ final class ClockJumpGuard {
             barrier.ttlSeconds() + 1);
       }
     }
-  }
-
-  private long monotonicMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
   }
 }

@@ -51,7 +51,7 @@ final class GcBarrierStore {
     this.clock = clock;
     this.keys = keys;
     this.isTimeStored = meta.get(keys.barrierTime()) != null;
-    this.savedMillis = monotonicMillis();
+    this.savedMillis = clock.monotonicMillis();
     // Earlier releases store no time with their barriers.
     long passed = MetaNumberCodec.read(meta, MetaKeys.GC_TIME, clock.wallMillis());
     long time = MetaNumberCodec.read(meta, keys.barrierTime(), passed);
@@ -99,7 +99,7 @@ final class GcBarrierStore {
         barriers.values().stream().filter(barrier -> remainingMillis(barrier) <= 0).toList();
     expired.forEach(barrier -> remove(barrier.id()));
     if (barriers.values().stream().anyMatch(Stored::expires)) {
-      if (!isTimeStored || monotonicMillis() - savedMillis >= SAVE_INTERVAL_MILLIS) {
+      if (!isTimeStored || clock.monotonicMillis() - savedMillis >= SAVE_INTERVAL_MILLIS) {
         saveTime(clock.wallMillis(), List.of());
       }
     } else if (isTimeStored) {
@@ -132,7 +132,7 @@ final class GcBarrierStore {
     meta.apply(batch);
     barriers.putAll(changed);
     isTimeStored = true;
-    savedMillis = monotonicMillis();
+    savedMillis = clock.monotonicMillis();
   }
 
   /// The barrier with the expiry time that follows from its remaining TTL.
@@ -147,15 +147,11 @@ final class GcBarrierStore {
 
   private Stored withDeadline(String id, long timestamp, long expiryMillis, long now) {
     // The sum may wrap for a distant expiry; the difference in remainingMillis undoes that.
-    return new Stored(id, timestamp, expiryMillis, expiryMillis - now + monotonicMillis());
+    return new Stored(id, timestamp, expiryMillis, expiryMillis - now + clock.monotonicMillis());
   }
 
   private long remainingMillis(Stored stored) {
-    return stored.deadlineMillis() - monotonicMillis();
-  }
-
-  private long monotonicMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
+    return stored.deadlineMillis() - clock.monotonicMillis();
   }
 
   private GcBarrier toBarrier(Stored stored) {

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the cluster's wall time, which the stores use for TTLs: the median of their clocks.
@@ -48,12 +47,12 @@ public final class ClockVotes {
   public ClockVotes(Clock clock, Clock tsoClock) {
     this.clock = clock;
     this.tsoClock = tsoClock;
-    this.startMillis = monotonicMillis();
+    this.startMillis = clock.monotonicMillis();
   }
 
   /// Whether some running stores may not have reported yet.
   public boolean isProvisional() {
-    return monotonicMillis() - startMillis < SETTLING_TIME.toMillis();
+    return clock.monotonicMillis() - startMillis < SETTLING_TIME.toMillis();
   }
 
   /// Records a store's clock and returns the cluster's time. All times are Unix ms.
@@ -62,7 +61,7 @@ public final class ClockVotes {
   /// @param continuedMillis the store's estimate of the cluster's time, or 0 if it has none
   public synchronized long vote(long store, long wallMillis, long continuedMillis) {
     long own = clock.wallMillis();
-    long now = monotonicMillis();
+    long now = clock.monotonicMillis();
     votes.values().removeIf(vote -> now - vote.receivedMillis() > VOTE_LIFE_TIME.toMillis());
     votes.put(store, new Vote(wallMillis, now));
     var times = new ArrayList<Long>();
@@ -87,7 +86,7 @@ public final class ClockVotes {
   public synchronized long clusterMillis() {
     return lastResult == null
         ? 0
-        : lastResult.wallMillis() + monotonicMillis() - lastResult.receivedMillis();
+        : lastResult.wallMillis() + clock.monotonicMillis() - lastResult.receivedMillis();
   }
 
   /// Whether the store's clock counts.
@@ -98,9 +97,5 @@ public final class ClockVotes {
   private long likelier(long ownMillis, long storeMillis) {
     long passed = tsoClock.wallMillis() - TsoClock.SKEW_MAX.toMillis();
     return ownMillis < passed && storeMillis >= passed ? storeMillis : ownMillis;
-  }
-
-  private long monotonicMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
   }
 }
