@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.cairn.client.CairnClient;
 import dev.cairn.embedded.CairnCluster;
 import dev.cairn.embedded.EmbeddedCluster;
+import dev.cairn.examples.BankTransfer;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
