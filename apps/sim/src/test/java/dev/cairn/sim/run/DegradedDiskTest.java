@@ -4,66 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.sim.node.ClusterTopology;
-import dev.cairn.sim.node.Mutant;
 import dev.cairn.sim.node.PdNode;
-import dev.cairn.sim.node.SimulatedCluster;
 import dev.cairn.sim.node.StoreNode;
-import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.SimDiskHealth;
-import dev.cairn.sim.runtime.World;
-import dev.cairn.sim.trace.Trace;
-import dev.cairn.store.Store;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests where the leaders of three simulated stores move when disks degrade.
-@ExtendWith(QuietLogsExtension.class)
-final class DegradedDiskTest {
+final class DegradedDiskTest extends ThreeStoresFixture {
   private static final long MILLISECOND = 1_000_000;
   private static final int REGIONS = 4;
 
-  private final World world = new World();
-  private final SimulatedCluster cluster =
-      new SimulatedCluster(
-          world,
-          new Trace(world::now, null),
-          new SeededRandom(1),
-          ClusterTopology.withDefaults(3, REGIONS),
-          Mutant.NONE,
-          1);
-  private final StoreNode busiest;
-  private final List<StoreNode> others;
-
   DegradedDiskTest() {
-    cluster.start();
-    run(30);
-    assertThat(cluster.monitor().convergenceProblem()).isEmpty();
-    var sorted =
-        cluster.stores().stream()
-            .sorted(Comparator.comparingInt(node -> store(node).leaderCount()))
-            .toList();
-    busiest = sorted.getLast();
-    others = sorted.subList(0, 2);
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.killAll();
-    assertThat(cluster.violation()).isNull();
-  }
-
-  private void run(int seconds) {
-    world.runUntil(world.now() + seconds * 1_000L * MILLISECOND);
-  }
-
-  private static Store store(StoreNode node) {
-    return Objects.requireNonNull(node.store());
+    super(ClusterTopology.withDefaults(3, REGIONS), (world, _) -> run(world, 30));
   }
 
   private static SimDiskHealth disk(StoreNode node) {

@@ -3,63 +3,28 @@ package dev.cairn.sim.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.sim.node.ClusterTopology;
-import dev.cairn.sim.node.Mutant;
-import dev.cairn.sim.node.SimulatedCluster;
 import dev.cairn.sim.node.StoreNode;
-import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.SimNetwork.Link;
 import dev.cairn.sim.runtime.SimProcess;
-import dev.cairn.sim.runtime.World;
-import dev.cairn.sim.trace.Trace;
-import dev.cairn.store.Store;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests after how many ticks of virtual time the leaders of a failed store are replaced. The lease
 /// lasts 4 ticks, the election timeout at least 10, and a store sends a message every 2.
-@ExtendWith(QuietLogsExtension.class)
-final class FailoverTest {
+final class FailoverTest extends ThreeStoresFixture {
   private static final int REGIONS = 8;
   private static final ClusterTopology TOPOLOGY = ClusterTopology.withDefaults(3, REGIONS);
 
-  private final World world = new World();
-  private final SimulatedCluster cluster =
-      new SimulatedCluster(
-          world, new Trace(world::now, null), new SeededRandom(1), TOPOLOGY, Mutant.NONE, 1);
-  private final StoreNode busiest;
-  private final List<StoreNode> others;
-
   FailoverTest() {
-    cluster.start();
-    runTicks(300);
-    assertThat(cluster.monitor().convergenceProblem()).isEmpty();
-    var sorted =
-        cluster.stores().stream()
-            .sorted(Comparator.comparingInt(node -> store(node).leaderCount()))
-            .toList();
-    busiest = sorted.getLast();
-    others = sorted.subList(0, 2);
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.killAll();
-    assertThat(cluster.violation()).isNull();
+    super(TOPOLOGY, (world, _) -> world.runUntil(world.now() + 300 * TOPOLOGY.tick().toNanos()));
   }
 
   private void runTicks(int ticks) {
     world.runUntil(world.now() + ticks * TOPOLOGY.tick().toNanos());
-  }
-
-  private static Store store(StoreNode node) {
-    return Objects.requireNonNull(node.store());
   }
 
   private int leadersOnOthers() {
