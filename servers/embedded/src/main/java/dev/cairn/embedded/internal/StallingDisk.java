@@ -1,20 +1,27 @@
 package dev.cairn.embedded.internal;
 
 import dev.cairn.base.env.Disk;
+import dev.cairn.base.env.ForwardingDisk;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
 
 /// A disk whose syncs can be delayed. RocksDB's own I/O does not pass through here.
-public record StallingDisk(Disk delegate, Stall beforeSync) implements Disk {
+public final class StallingDisk extends ForwardingDisk {
   /// Delays a sync.
   public interface Stall {
     /// Returns when the sync may proceed.
     void await() throws IOException, InterruptedException;
   }
 
-  private void stall() throws IOException {
+  private final Stall beforeSync;
+
+  public StallingDisk(Disk delegate, Stall beforeSync) {
+    super(delegate);
+    this.beforeSync = beforeSync;
+  }
+
+  @Override
+  protected void beforeFileSync() throws IOException {
     try {
       beforeSync.await();
     } catch (InterruptedException e) {
@@ -24,101 +31,8 @@ public record StallingDisk(Disk delegate, Stall beforeSync) implements Disk {
   }
 
   @Override
-  public Disk.File openForWrite(Path path) throws IOException {
-    return new StallingFile(delegate.openForWrite(path), this);
-  }
-
-  @Override
   public void syncDirectory(Path directory) throws IOException {
-    stall();
-    delegate.syncDirectory(directory);
-  }
-
-  @Override
-  public Disk.File openForRead(Path path) throws IOException {
-    return delegate.openForRead(path);
-  }
-
-  @Override
-  public void createDirectories(Path directory) throws IOException {
-    delegate.createDirectories(directory);
-  }
-
-  @Override
-  public List<String> list(Path directory) throws IOException {
-    return delegate.list(directory);
-  }
-
-  @Override
-  public boolean exists(Path path) {
-    return delegate.exists(path);
-  }
-
-  @Override
-  public void delete(Path path) throws IOException {
-    delegate.delete(path);
-  }
-
-  @Override
-  public void deleteRecursively(Path path) throws IOException {
-    delegate.deleteRecursively(path);
-  }
-
-  @Override
-  public void rename(Path from, Path to) throws IOException {
-    delegate.rename(from, to);
-  }
-
-  @Override
-  public long usableBytes(Path path) throws IOException {
-    return delegate.usableBytes(path);
-  }
-
-  @Override
-  public long totalBytes(Path path) throws IOException {
-    return delegate.totalBytes(path);
-  }
-
-  @Override
-  public Disk.Lock lock(Path directory) throws IOException {
-    return delegate.lock(directory);
-  }
-
-  @Override
-  public Disk.Syncs syncs() {
-    return delegate.syncs();
-  }
-
-  private record StallingFile(Disk.File delegate, StallingDisk disk) implements Disk.File {
-    @Override
-    public void sync() throws IOException {
-      disk.stall();
-      delegate.sync();
-    }
-
-    @Override
-    public int read(ByteBuffer buffer, long position) throws IOException {
-      return delegate.read(buffer, position);
-    }
-
-    @Override
-    public void write(ByteBuffer buffer, long position) throws IOException {
-      delegate.write(buffer, position);
-    }
-
-    @Override
-    public long size() throws IOException {
-      return delegate.size();
-    }
-
-    @Override
-    public void truncate(long size) throws IOException {
-      delegate.truncate(size);
-    }
-
-    @Override
-    public void close() throws IOException {
-      delegate.close();
-    }
+    beforeFileSync();
+    super.syncDirectory(directory);
   }
 }
