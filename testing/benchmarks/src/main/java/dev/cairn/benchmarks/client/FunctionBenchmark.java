@@ -1,8 +1,8 @@
 package dev.cairn.benchmarks.client;
 
-import dev.cairn.benchmarks.harness.Benchmark;
 import dev.cairn.benchmarks.harness.CairnCluster;
 import dev.cairn.benchmarks.harness.Workspace;
+import dev.cairn.benchmarks.harness.WorkspaceBenchmark;
 import dev.cairn.client.CairnClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "functions",
     description = "add against a compare-and-swap loop, and the first call of a function.")
-public final class FunctionBenchmark extends Benchmark {
+public final class FunctionBenchmark extends WorkspaceBenchmark {
   private static final int CLIENTS = 64;
   private static final String MODULE =
       """
@@ -32,27 +32,25 @@ public final class FunctionBenchmark extends Benchmark {
   private int seconds = 10;
 
   @Override
-  protected void run() throws IOException, InterruptedException {
-    try (var workspace = new Workspace()) {
-      var cluster = CairnCluster.start(workspace, "", "--set memory-usage-limit=1GiB");
-      try (var client = CairnClient.connect(cluster.pd())) {
-        for (int round = 0; round < 4; round++) {
-          double loop = rate(client, key -> swap(client, key));
-          double add = rate(client, key -> client.functions().add(key, 1));
-          System.out.printf(
-              "compare-and-swap %.0f/s, add %.0f/s, ratio %.1f%n", loop, add, add / loop);
-        }
-        var file = Files.writeString(workspace.directory().resolve("put.wat"), MODULE);
-        for (int i = 0; i < 5; i++) {
-          var name = "put" + i;
-          cluster.run("function deploy " + name + " " + file);
-          double first = millis(client, name);
-          double later =
-              DoubleStream.generate(() -> millis(client, name)).limit(201).sorted().toArray()[100];
-          System.out.printf(
-              "first call %.2f ms, median of the next %.2f ms, ratio %.1f%n",
-              first, later, first / later);
-        }
+  protected void measure(Workspace workspace) throws IOException, InterruptedException {
+    var cluster = CairnCluster.start(workspace, "", "--set memory-usage-limit=1GiB");
+    try (var client = CairnClient.connect(cluster.pd())) {
+      for (int round = 0; round < 4; round++) {
+        double loop = rate(client, key -> swap(client, key));
+        double add = rate(client, key -> client.functions().add(key, 1));
+        System.out.printf(
+            "compare-and-swap %.0f/s, add %.0f/s, ratio %.1f%n", loop, add, add / loop);
+      }
+      var file = Files.writeString(workspace.directory().resolve("put.wat"), MODULE);
+      for (int i = 0; i < 5; i++) {
+        var name = "put" + i;
+        cluster.run("function deploy " + name + " " + file);
+        double first = millis(client, name);
+        double later =
+            DoubleStream.generate(() -> millis(client, name)).limit(201).sorted().toArray()[100];
+        System.out.printf(
+            "first call %.2f ms, median of the next %.2f ms, ratio %.1f%n",
+            first, later, first / later);
       }
     }
   }

@@ -1,9 +1,9 @@
 package dev.cairn.benchmarks.operations;
 
-import dev.cairn.benchmarks.harness.Benchmark;
 import dev.cairn.benchmarks.harness.CairnCluster;
 import dev.cairn.benchmarks.harness.Program;
 import dev.cairn.benchmarks.harness.Workspace;
+import dev.cairn.benchmarks.harness.WorkspaceBenchmark;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 /// Counts the elections that no fault justifies: three PD members and three stores serve a load
 /// while busy loops compete for every core.
 @Command(name = "elections-under-load", description = "Elections on a machine with busy cores.")
-public final class ElectionBenchmark extends Benchmark {
+public final class ElectionBenchmark extends WorkspaceBenchmark {
   private static final int WARM_UP_SECONDS = 15;
 
   /// A planned leader transfer has another cause.
@@ -49,35 +49,32 @@ public final class ElectionBenchmark extends Benchmark {
   }
 
   @Override
-  protected void run() throws IOException, InterruptedException {
-    try (var workspace = new Workspace()) {
-      var cluster = new CairnCluster(workspace);
-      cluster.startPd(3, "");
-      cluster.startStores(3, "", Map.of());
-      var stores = cluster.stores().stream().map(CairnCluster.Store::process).toList();
-      var load =
-          cluster.runInBackground(
-              "bench raw --keys 1000 --gets 50 --duration %ds --warm-up %ds"
-                  .formatted(seconds, WARM_UP_SECONDS));
-      // Meanwhile the Region gets its replicas and the load connects.
-      sleepSeconds(WARM_UP_SECONDS);
-      var storesBefore = Counts.of(stores);
-      var pdBefore = Counts.of(cluster.pdMembers());
-      if (pdBefore.elections() == 0) {
-        throw new IOException(
-            "cannot count elections: not even PD's first one matches " + ELECTION);
-      }
-      int loops = loopsPerCore * Runtime.getRuntime().availableProcessors();
-      // The loops end with their shell, even if a signal reaches only that.
-      workspace.start(
-          List.of(
-              "bash",
-              "-c",
-              "for _ in {1..%d}; do while kill -0 $$; do :; done & done; wait".formatted(loops)));
-      workspace.finish(load);
-      System.out.printf("%d busy loops for %d s%n", loops, seconds);
-      System.out.printf("stores: %s%n", Counts.of(stores).since(storesBefore));
-      System.out.printf("PD: %s%n", Counts.of(cluster.pdMembers()).since(pdBefore));
+  protected void measure(Workspace workspace) throws IOException, InterruptedException {
+    var cluster = new CairnCluster(workspace);
+    cluster.startPd(3, "");
+    cluster.startStores(3, "", Map.of());
+    var stores = cluster.stores().stream().map(CairnCluster.Store::process).toList();
+    var load =
+        cluster.runInBackground(
+            "bench raw --keys 1000 --gets 50 --duration %ds --warm-up %ds"
+                .formatted(seconds, WARM_UP_SECONDS));
+    // Meanwhile the Region gets its replicas and the load connects.
+    sleepSeconds(WARM_UP_SECONDS);
+    var storesBefore = Counts.of(stores);
+    var pdBefore = Counts.of(cluster.pdMembers());
+    if (pdBefore.elections() == 0) {
+      throw new IOException("cannot count elections: not even PD's first one matches " + ELECTION);
     }
+    int loops = loopsPerCore * Runtime.getRuntime().availableProcessors();
+    // The loops end with their shell, even if a signal reaches only that.
+    workspace.start(
+        List.of(
+            "bash",
+            "-c",
+            "for _ in {1..%d}; do while kill -0 $$; do :; done & done; wait".formatted(loops)));
+    workspace.finish(load);
+    System.out.printf("%d busy loops for %d s%n", loops, seconds);
+    System.out.printf("stores: %s%n", Counts.of(stores).since(storesBefore));
+    System.out.printf("PD: %s%n", Counts.of(cluster.pdMembers()).since(pdBefore));
   }
 }

@@ -1,9 +1,9 @@
 package dev.cairn.benchmarks.operations;
 
-import dev.cairn.benchmarks.harness.Benchmark;
 import dev.cairn.benchmarks.harness.CairnCluster;
 import dev.cairn.benchmarks.harness.Usage;
 import dev.cairn.benchmarks.harness.Workspace;
+import dev.cairn.benchmarks.harness.WorkspaceBenchmark;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.ChangeSet;
 import dev.cairn.client.Range;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 /// Transactions that put one value of 256 bytes, with and without a watch of all their keys. Each
 /// value begins with the time just before its commit was sent.
 @Command(name = "feed", description = "Cost and latency of a change feed, and idle watchers.")
-public final class FeedBenchmark extends Benchmark {
+public final class FeedBenchmark extends WorkspaceBenchmark {
   private static final int WRITERS = 32;
   private static final int KEYS_PER_WRITER = 1_000;
   private static final int IDLE_WATCHERS = 1_000;
@@ -36,23 +36,21 @@ public final class FeedBenchmark extends Benchmark {
   private int seconds = 15;
 
   @Override
-  protected void run() throws IOException, InterruptedException {
-    try (var workspace = new Workspace()) {
-      var cluster = CairnCluster.start(workspace, "", "--set memory-usage-limit=1GiB");
-      try (var client = CairnClient.connect(cluster.pd())) {
-        for (int round = 0; round < 5; round++) {
-          watched("warm-up", client, 0);
-        }
-        double peak = 0;
-        for (int round = 0; round < 3; round++) {
-          double alone = write(client, 0);
-          peak = Math.max(peak, alone);
-          System.out.printf("no feed: %.0f/s%n", alone);
-          watched("one feed", client, 0);
-        }
-        watched("half of the peak", client, (long) (WRITERS * 1e9 / (peak / 2)));
-        idle(cluster, client);
+  protected void measure(Workspace workspace) throws IOException, InterruptedException {
+    var cluster = CairnCluster.start(workspace, "", "--set memory-usage-limit=1GiB");
+    try (var client = CairnClient.connect(cluster.pd())) {
+      for (int round = 0; round < 5; round++) {
+        watched("warm-up", client, 0);
       }
+      double peak = 0;
+      for (int round = 0; round < 3; round++) {
+        double alone = write(client, 0);
+        peak = Math.max(peak, alone);
+        System.out.printf("no feed: %.0f/s%n", alone);
+        watched("one feed", client, 0);
+      }
+      watched("half of the peak", client, (long) (WRITERS * 1e9 / (peak / 2)));
+      idle(cluster, client);
     }
   }
 

@@ -1,8 +1,8 @@
 package dev.cairn.benchmarks.operations;
 
-import dev.cairn.benchmarks.harness.Benchmark;
 import dev.cairn.benchmarks.harness.CairnCluster;
 import dev.cairn.benchmarks.harness.Workspace;
+import dev.cairn.benchmarks.harness.WorkspaceBenchmark;
 import dev.cairn.client.CairnClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 /// Two keyspaces put small values at fixed rates with the Java client, which retries a rejected put
 /// until its timeout. One has a quota, and offers first most of it and then ten times as much.
 @Command(name = "quota", description = "A tenant at ten times its quota, beside another.")
-public final class QuotaBenchmark extends Benchmark {
+public final class QuotaBenchmark extends WorkspaceBenchmark {
   private static final int FACTOR = 10;
   private static final int NEIGHBOUR_PUTS_PER_SECOND = 100;
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -32,22 +32,20 @@ public final class QuotaBenchmark extends Benchmark {
   private int seconds = 20;
 
   @Override
-  protected void run() throws IOException, InterruptedException {
-    try (var workspace = new Workspace()) {
-      var cluster =
-          CairnCluster.start(
-              workspace, "", "--set storage.api-version=2 --set storage.enable-ttl=true");
-      cluster.run("ctl keyspace create limited");
-      cluster.run("ctl keyspace create neighbour");
-      try (var limited = connect(cluster, "limited");
-          var neighbour = connect(cluster, "neighbour")) {
-        phase("warm-up without a quota", limited, neighbour, FACTOR);
-        cluster.run("ctl quota set --keyspace limited " + quota);
-        phase("warm-up", limited, neighbour, FACTOR);
-        for (int round = 0; round < 2; round++) {
-          phase("within the quota", limited, neighbour, 0.9);
-          phase("beyond the quota", limited, neighbour, FACTOR);
-        }
+  protected void measure(Workspace workspace) throws IOException, InterruptedException {
+    var cluster =
+        CairnCluster.start(
+            workspace, "", "--set storage.api-version=2 --set storage.enable-ttl=true");
+    cluster.run("ctl keyspace create limited");
+    cluster.run("ctl keyspace create neighbour");
+    try (var limited = connect(cluster, "limited");
+        var neighbour = connect(cluster, "neighbour")) {
+      phase("warm-up without a quota", limited, neighbour, FACTOR);
+      cluster.run("ctl quota set --keyspace limited " + quota);
+      phase("warm-up", limited, neighbour, FACTOR);
+      for (int round = 0; round < 2; round++) {
+        phase("within the quota", limited, neighbour, 0.9);
+        phase("beyond the quota", limited, neighbour, FACTOR);
       }
     }
   }

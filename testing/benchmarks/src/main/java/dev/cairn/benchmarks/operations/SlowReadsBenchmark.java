@@ -1,9 +1,9 @@
 package dev.cairn.benchmarks.operations;
 
-import dev.cairn.benchmarks.harness.Benchmark;
 import dev.cairn.benchmarks.harness.CairnCluster;
 import dev.cairn.benchmarks.harness.Commands;
 import dev.cairn.benchmarks.harness.Workspace;
+import dev.cairn.benchmarks.harness.WorkspaceBenchmark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /// Gets on one store whose SST reads take 2 ms longer, through `deploy/drill/stall.c`.
 @Command(name = "slow-reads", description = "Gets from a slow disk. Needs cc.")
-public final class SlowReadsBenchmark extends Benchmark {
+public final class SlowReadsBenchmark extends WorkspaceBenchmark {
   private static final String BENCH = "bench raw --batch --quiet --value-size 1000";
   private static final String CACHED =
       BENCH + " --keys 10 --gets 50 --callers 1 --no-load --duration 10s";
@@ -23,24 +23,22 @@ public final class SlowReadsBenchmark extends Benchmark {
   private int keys = 300_000;
 
   @Override
-  protected void run() throws IOException, InterruptedException {
-    try (var workspace = new Workspace()) {
-      var flag = workspace.directory().resolve("flag");
-      var cluster = start(workspace, flag);
-      var uncached = BENCH + " --gets 100 --keys " + keys;
-      System.out.printf("== %d MB behind a 16 MiB cache, no delay%n", keys / 1000);
-      System.out.print(cluster.run(uncached + " --callers 128 --warm-up 20s --duration 10s"));
-      System.out.println("== cached gets and puts, no other load");
-      System.out.print(cluster.run(CACHED));
-      Files.writeString(flag, "read 2\n");
-      System.out.println("== 2 ms per read");
-      System.out.print(
-          cluster.run(uncached + " --callers 128 --no-load --warm-up 20s --duration 15s"));
-      System.out.println("== cached gets and puts, while 4 other callers wait for the disk");
-      cluster.runInBackground(uncached + " --callers 4 --no-load --duration 1m");
-      sleepSeconds(15);
-      System.out.print(cluster.run(CACHED));
-    }
+  protected void measure(Workspace workspace) throws IOException, InterruptedException {
+    var flag = workspace.directory().resolve("flag");
+    var cluster = start(workspace, flag);
+    var uncached = BENCH + " --gets 100 --keys " + keys;
+    System.out.printf("== %d MB behind a 16 MiB cache, no delay%n", keys / 1000);
+    System.out.print(cluster.run(uncached + " --callers 128 --warm-up 20s --duration 10s"));
+    System.out.println("== cached gets and puts, no other load");
+    System.out.print(cluster.run(CACHED));
+    Files.writeString(flag, "read 2\n");
+    System.out.println("== 2 ms per read");
+    System.out.print(
+        cluster.run(uncached + " --callers 128 --no-load --warm-up 20s --duration 15s"));
+    System.out.println("== cached gets and puts, while 4 other callers wait for the disk");
+    cluster.runInBackground(uncached + " --callers 4 --no-load --duration 1m");
+    sleepSeconds(15);
+    System.out.print(cluster.run(CACHED));
   }
 
   private static CairnCluster start(Workspace workspace, Path flag) throws IOException {

@@ -1,17 +1,17 @@
 package dev.cairn.benchmarks.regions;
 
-import dev.cairn.benchmarks.harness.Benchmark;
 import dev.cairn.benchmarks.harness.CairnCluster;
 import dev.cairn.benchmarks.harness.LogTime;
 import dev.cairn.benchmarks.harness.Usage;
 import dev.cairn.benchmarks.harness.Workspace;
+import dev.cairn.benchmarks.harness.WorkspaceBenchmark;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Measures an idle cluster with one Region and with many, then the restart of a killed store.
 @Command(name = "many-regions", description = "CPU, memory and threads with idle Regions.")
-public final class ManyRegionsBenchmark extends Benchmark {
+public final class ManyRegionsBenchmark extends WorkspaceBenchmark {
   @Option(names = "--regions", converter = Positive.class, description = "Number of Regions.")
   private int regions = 10_000;
 
@@ -22,16 +22,14 @@ public final class ManyRegionsBenchmark extends Benchmark {
   private int seconds = 60;
 
   @Override
-  protected void run() throws IOException, InterruptedException {
-    try (var workspace = new Workspace()) {
-      var cluster = CairnCluster.start(workspace, "", "--set memory-usage-limit=1536MiB");
-      measureIdle(workspace, cluster);
-      long start = System.nanoTime();
-      System.out.print(cluster.run("ctl split --timeout 120 --scatter --parts " + regions));
-      System.out.printf("split in %.0f s%n", secondsSince(start));
-      measureIdle(workspace, cluster);
-      measureRestart(cluster);
-    }
+  protected void measure(Workspace workspace) throws IOException, InterruptedException {
+    var cluster = CairnCluster.start(workspace, "", "--set memory-usage-limit=1536MiB");
+    measureIdle(workspace, cluster);
+    long start = System.nanoTime();
+    System.out.print(cluster.run("ctl split --timeout 120 --scatter --parts " + regions));
+    System.out.printf("split in %.0f s%n", secondsSince(start));
+    measureIdle(workspace, cluster);
+    measureRestart(cluster);
   }
 
   private void measureIdle(Workspace workspace, CairnCluster cluster)

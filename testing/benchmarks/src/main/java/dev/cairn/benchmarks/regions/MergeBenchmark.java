@@ -1,10 +1,10 @@
 package dev.cairn.benchmarks.regions;
 
 import dev.cairn.benchmarks.harness.BenchKeys;
-import dev.cairn.benchmarks.harness.Benchmark;
 import dev.cairn.benchmarks.harness.CairnCluster;
 import dev.cairn.benchmarks.harness.LogTime;
 import dev.cairn.benchmarks.harness.Workspace;
+import dev.cairn.benchmarks.harness.WorkspaceBenchmark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 
 /// PD merges many Regions into one while 16 clients write to all of them.
 @Command(name = "merge-under-load", description = "How long merges block writes.")
-public final class MergeBenchmark extends Benchmark {
+public final class MergeBenchmark extends WorkspaceBenchmark {
   private static final int KEYS = 100_000;
   private static final Pattern PROPOSED =
       Pattern.compile("(?m)^.* prepare merge proposed region=(\\d+)");
@@ -49,27 +49,25 @@ public final class MergeBenchmark extends Benchmark {
   private int regions = 64;
 
   @Override
-  protected void run() throws IOException, InterruptedException {
-    try (var workspace = new Workspace()) {
-      var directory = workspace.directory();
-      Files.writeString(directory.resolve("pd.toml"), PD_CONFIG);
-      Files.writeString(directory.resolve("store.toml"), STORE_CONFIG);
-      var cluster =
-          CairnCluster.playground(
-              workspace, "--separate-processes --pd.config pd.toml --kv.config store.toml");
-      cluster.run(puts(10) + " --gets 1");
-      System.out.printf("without merges:%n%s", cluster.run(puts(seconds)));
+  protected void measure(Workspace workspace) throws IOException, InterruptedException {
+    var directory = workspace.directory();
+    Files.writeString(directory.resolve("pd.toml"), PD_CONFIG);
+    Files.writeString(directory.resolve("store.toml"), STORE_CONFIG);
+    var cluster =
+        CairnCluster.playground(
+            workspace, "--separate-processes --pd.config pd.toml --kv.config store.toml");
+    cluster.run(puts(10) + " --gets 1");
+    System.out.printf("without merges:%n%s", cluster.run(puts(seconds)));
 
-      cluster.run("ctl split " + BenchKeys.splitKeys(KEYS, regions));
-      int before = cluster.regionCount();
-      var output = cluster.run(puts(seconds));
-      System.out.printf("while %d Regions became %d:%n%s", before, cluster.regionCount(), output);
-      var logs = new StringBuilder();
-      for (int store = 1; store <= 3; store++) {
-        logs.append(Files.readString(directory.resolve("data/logs/store-" + store + ".log")));
-      }
-      System.out.println(describePauses(logs.toString()));
+    cluster.run("ctl split " + BenchKeys.splitKeys(KEYS, regions));
+    int before = cluster.regionCount();
+    var output = cluster.run(puts(seconds));
+    System.out.printf("while %d Regions became %d:%n%s", before, cluster.regionCount(), output);
+    var logs = new StringBuilder();
+    for (int store = 1; store <= 3; store++) {
+      logs.append(Files.readString(directory.resolve("data/logs/store-" + store + ".log")));
     }
+    System.out.println(describePauses(logs.toString()));
   }
 
   private static String puts(int seconds) {

@@ -2,9 +2,9 @@ package dev.cairn.benchmarks.sql;
 
 import static dev.cairn.benchmarks.harness.Commands.command;
 
-import dev.cairn.benchmarks.harness.Benchmark;
 import dev.cairn.benchmarks.harness.CairnCluster;
 import dev.cairn.benchmarks.harness.Workspace;
+import dev.cairn.benchmarks.harness.WorkspaceBenchmark;
 import dev.cairn.net.port.FreePorts;
 import dev.cairn.tools.tidb.TidbProcess;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 
 /// Compares TiDB on one Cairn store, limited to 1 GiB, with the same TiDB on unistore.
 @Command(name = "sql", description = "TiDB on Cairn against unistore. Needs mysql and sysbench.")
-public final class SqlBenchmark extends Benchmark {
+public final class SqlBenchmark extends WorkspaceBenchmark {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final String SUM =
       "SELECT COUNT(*), SUM(price * quantity) FROM bench.sales"
@@ -58,33 +58,28 @@ public final class SqlBenchmark extends Benchmark {
   private int seconds = 30;
 
   @Override
-  protected void run() throws IOException {
-    try (var workspace = new Workspace()) {
-      workspace.run(command("mysql", "--version"));
-      workspace.run(command("sysbench", "--version"));
-      var data = workspace.directory().resolve("data");
-      if (dataDir != null) {
-        data =
-            Files.createSymbolicLink(data, Files.createDirectories(dataDir).toAbsolutePath())
-                .toRealPath();
-      }
-      var cluster = new CairnCluster(workspace);
-      cluster.startPd(1, "--set replication.max-replicas=1");
-      cluster.startStores(1, "--set memory-usage-limit=1GiB", Map.of());
-      var unistoreFlags = List.of("--store=unistore", "--path=" + data.resolve("unistore/data"));
-      try (var cairn =
-              startTidb(data.resolve("cairn"), TidbProcess.onCairn(List.of(cluster.pd())));
-          var unistore = startTidb(data.resolve("unistore"), unistoreFlags)) {
-        cairn.awaitReady(TIMEOUT);
-        unistore.awaitReady(TIMEOUT);
-        compare(
-            new Database(workspace, cairn.config()), new Database(workspace, unistore.config()));
-        System.out.printf(
-            "peak memory of the store: %d MiB%n", cluster.peakResidentMib().getFirst());
-      }
-      // A clean stop, so that a second run does not begin with a recovery.
-      workspace.servers().reversed().forEach(server -> server.stop(TIMEOUT));
+  protected void measure(Workspace workspace) throws IOException {
+    workspace.run(command("mysql", "--version"));
+    workspace.run(command("sysbench", "--version"));
+    var data = workspace.directory().resolve("data");
+    if (dataDir != null) {
+      data =
+          Files.createSymbolicLink(data, Files.createDirectories(dataDir).toAbsolutePath())
+              .toRealPath();
     }
+    var cluster = new CairnCluster(workspace);
+    cluster.startPd(1, "--set replication.max-replicas=1");
+    cluster.startStores(1, "--set memory-usage-limit=1GiB", Map.of());
+    var unistoreFlags = List.of("--store=unistore", "--path=" + data.resolve("unistore/data"));
+    try (var cairn = startTidb(data.resolve("cairn"), TidbProcess.onCairn(List.of(cluster.pd())));
+        var unistore = startTidb(data.resolve("unistore"), unistoreFlags)) {
+      cairn.awaitReady(TIMEOUT);
+      unistore.awaitReady(TIMEOUT);
+      compare(new Database(workspace, cairn.config()), new Database(workspace, unistore.config()));
+      System.out.printf("peak memory of the store: %d MiB%n", cluster.peakResidentMib().getFirst());
+    }
+    // A clean stop, so that a second run does not begin with a recovery.
+    workspace.servers().reversed().forEach(server -> server.stop(TIMEOUT));
   }
 
   private TidbProcess startTidb(Path directory, List<String> flags) {

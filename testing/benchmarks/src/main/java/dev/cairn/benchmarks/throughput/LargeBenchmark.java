@@ -3,8 +3,8 @@ package dev.cairn.benchmarks.throughput;
 import static dev.cairn.benchmarks.harness.Commands.cairn;
 
 import dev.cairn.benchmarks.harness.BenchKeys;
-import dev.cairn.benchmarks.harness.Benchmark;
 import dev.cairn.benchmarks.harness.Workspace;
+import dev.cairn.benchmarks.harness.WorkspaceBenchmark;
 import java.io.IOException;
 import java.nio.file.Files;
 import picocli.CommandLine.Command;
@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 /// Batched puts of 1 KiB by 256 callers: first on little data, then on the same cluster filled to
 /// ten times a store's memory limit. The operating system's page cache is not limited.
 @Command(name = "large", description = "Puts on ten times as much data as memory.")
-public final class LargeBenchmark extends Benchmark {
+public final class LargeBenchmark extends WorkspaceBenchmark {
   /// The smallest limit with which a store starts.
   private static final int MEMORY_LIMIT_MIB = 544;
 
@@ -31,13 +31,7 @@ public final class LargeBenchmark extends Benchmark {
   private final Settings settings = new Settings(20, MEMORY_LIMIT_MIB, LargeBenchmark::keysFor);
 
   @Override
-  protected void run() throws IOException, InterruptedException {
-    try (var workspace = new Workspace()) {
-      measure(workspace);
-    }
-  }
-
-  private void measure(Workspace workspace) throws IOException, InterruptedException {
+  protected void measure(Workspace workspace) throws IOException, InterruptedException {
     long bytes = (long) settings.keys() * PAIR_BYTES;
     long needed = bytes * DISK_COPIES + DISK_RESERVE_BYTES;
     long free = Files.getFileStore(workspace.directory()).getUsableSpace();

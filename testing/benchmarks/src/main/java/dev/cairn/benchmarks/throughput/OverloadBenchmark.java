@@ -2,9 +2,9 @@ package dev.cairn.benchmarks.throughput;
 
 import static dev.cairn.benchmarks.harness.Commands.command;
 
-import dev.cairn.benchmarks.harness.Benchmark;
 import dev.cairn.benchmarks.harness.CairnCluster;
 import dev.cairn.benchmarks.harness.Workspace;
+import dev.cairn.benchmarks.harness.WorkspaceBenchmark;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -18,20 +18,14 @@ import picocli.CommandLine.Mixin;
 /// The servers are confined to half of the cores. Otherwise the load generator could not offer
 /// three times their capacity, and would take CPU from them at the higher rate.
 @Command(name = "overload", description = "Puts at three times the peak rate.")
-public final class OverloadBenchmark extends Benchmark {
+public final class OverloadBenchmark extends WorkspaceBenchmark {
   private static final int FACTOR = 3;
   private static final int TIMEOUT_SECONDS = 1;
 
   @Mixin private final Settings settings = new Settings();
 
   @Override
-  protected void run() throws IOException, InterruptedException {
-    try (var workspace = new Workspace()) {
-      measure(workspace);
-    }
-  }
-
-  private void measure(Workspace workspace) throws IOException, InterruptedException {
+  protected void measure(Workspace workspace) throws IOException, InterruptedException {
     var cluster = settings.startCluster(workspace, "");
     int cores = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     for (var server : workspace.servers()) {

@@ -1,7 +1,7 @@
 package dev.cairn.benchmarks.throughput;
 
-import dev.cairn.benchmarks.harness.Benchmark;
 import dev.cairn.benchmarks.harness.Workspace;
+import dev.cairn.benchmarks.harness.WorkspaceBenchmark;
 import java.io.IOException;
 import java.util.Arrays;
 import picocli.CommandLine.Command;
@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 /// Batched puts by 256 callers, for long enough to include flushes, compactions and splits. Then
 /// the latency at half of the median rate, in an open loop.
 @Command(name = "sustained", description = "Puts through flushes, compactions and splits.")
-public final class SustainedBenchmark extends Benchmark {
+public final class SustainedBenchmark extends WorkspaceBenchmark {
   private static final int OPEN_LOOP_SECONDS = 20;
 
   @Mixin private final Settings settings = new Settings(200, 2048, _ -> 2_300_000);
@@ -26,13 +26,7 @@ public final class SustainedBenchmark extends Benchmark {
   private boolean blobFiles;
 
   @Override
-  protected void run() throws IOException, InterruptedException {
-    try (var workspace = new Workspace()) {
-      measure(workspace);
-    }
-  }
-
-  private void measure(Workspace workspace) throws IOException, InterruptedException {
+  protected void measure(Workspace workspace) throws IOException, InterruptedException {
     var cluster =
         settings.startCluster(workspace, blobFiles ? "--set rocksdb.min-blob-size=16KiB" : "");
     var load =
