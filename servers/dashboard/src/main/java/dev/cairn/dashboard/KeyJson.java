@@ -18,10 +18,6 @@ public record KeyJson(String text, @Nullable String hex, boolean encoded, boolea
 
   private static final int BYTES_MAX = 256;
 
-  static KeyJson of(Key boundary) {
-    return of(boundary, true);
-  }
-
   static KeyJson of(Key boundary, boolean decodes) {
     byte[] stored = boundary.bytes();
     boolean encoded = decodes && MemComparable.isEncoded(stored);

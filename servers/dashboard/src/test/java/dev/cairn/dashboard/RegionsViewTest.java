@@ -69,14 +69,14 @@ final class RegionsViewTest {
   void theTextOfEveryByteCanBeSearched() {
     var bytes = new byte[256];
     IntStream.range(0, bytes.length).forEach(i -> bytes[i] = (byte) i);
-    assertThat(SearchKey.ofText(KeyJson.of(Key.of(bytes)).text()).bytes()).isEqualTo(bytes);
+    assertThat(SearchKey.ofText(KeyJson.of(Key.of(bytes), true).text()).bytes()).isEqualTo(bytes);
   }
 
   @Test
   void aBoundaryShowsItsUserKeyAndALongOneIsCut() {
-    assertThat(KeyJson.of(encoded("<b>")))
+    assertThat(KeyJson.of(encoded("<b>"), true))
         .isEqualTo(new KeyJson("<b>", "3C623E0000000000FA", true, false));
-    assertThat(KeyJson.of(Key.of("k".repeat(8000))))
+    assertThat(KeyJson.of(Key.of("k".repeat(8000)), true))
         .isEqualTo(new KeyJson("k".repeat(256), "6B".repeat(256), false, true));
   }
 

@@ -60,11 +60,6 @@ public final class WriteQueueLimit {
             REASON, Math.clamp(wait, WAIT_MILLIS_MAX, BACKOFF_MILLIS_MAX), wait);
   }
 
-  /// The same for the normal priority.
-  public @Nullable RegionError check(long region) {
-    return check(region, RequestPriority.NORMAL);
-  }
-
   /// Counts an admitted write until [#onFinished].
   public void onStarted(long region) {
     inFlight.incrementAndGet();

@@ -21,7 +21,7 @@ final class WriteQueueLimitTest {
   /// Starts writes until one is rejected, and returns their number.
   private int fill(long region) {
     int admitted = 0;
-    for (; admitted < OFFERED && limit.check(region) == null; admitted++) {
+    for (; admitted < OFFERED && limit.check(region, RequestPriority.NORMAL) == null; admitted++) {
       limit.onStarted(region);
     }
     return admitted;
@@ -61,7 +61,7 @@ final class WriteQueueLimitTest {
     clock.advance(Duration.ofHours(1));
     fill(REGION);
 
-    var busy = (RegionError.ServerBusy) limit.check(REGION);
+    var busy = (RegionError.ServerBusy) limit.check(REGION, RequestPriority.NORMAL);
     assertThat(busy.backoffMillis()).isEqualTo(WriteQueueLimit.WAIT_MILLIS_MAX);
   }
 
@@ -69,7 +69,7 @@ final class WriteQueueLimitTest {
   void aSlowStoreReportsItsWait() {
     completeIn100Millis(400);
     assertThat(fill(REGION)).isEqualTo(WRITES_MIN);
-    var busy = (RegionError.ServerBusy) limit.check(REGION);
+    var busy = (RegionError.ServerBusy) limit.check(REGION, RequestPriority.NORMAL);
     assertThat(busy.estimatedWaitMillis()).isEqualTo(WRITES_MIN / 4);
     assertThat(busy.backoffMillis()).isEqualTo(WRITES_MIN / 4);
   }
