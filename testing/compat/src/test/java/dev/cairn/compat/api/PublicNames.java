@@ -36,7 +36,11 @@ final class PublicNames {
   private static final Pattern ARTIFACT =
       Pattern.compile("(?s)<groupId>([^<]+)<.*?</parent>\\s*<artifactId>([^<]+)<");
   private static final List<String> LIBRARIES =
-      List.of("client", "client-shaded", "embedded", "spring-boot-starter");
+      List.of(
+          "clients/client",
+          "clients/client-shaded",
+          "servers/embedded",
+          "clients/spring-boot-starter");
 
   private final SortedSet<String> names = new TreeSet<>();
 
@@ -52,7 +56,7 @@ final class PublicNames {
     list.addProperties("spring " + prefixOf(properties), properties);
     list.addResource(checkout.resolve("deploy/operator/crd.yaml"));
     for (var library : LIBRARIES) {
-      var pom = Files.readString(checkout.resolve("clients", library, "pom.xml"));
+      var pom = Files.readString(checkout.resolve(library, "pom.xml"));
       var found = ARTIFACT.matcher(pom).results().findFirst().orElseThrow();
       list.names.add("maven " + found.group(1) + ":" + found.group(2));
     }
