@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.TextTable;
 import java.io.IOException;
@@ -18,12 +17,16 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /// `cairn ctl rule`.
 @Command(
     name = "rule",
+    mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description = {
       "Shows or changes placement rules, which set the number and location of replicas.",
@@ -46,12 +49,16 @@ import picocli.CommandLine.Parameters;
       "    \"label_constraints\": [{\"key\": \"disk\", \"op\": \"in\", \"values\": [\"hdd\"]}]}]"
     },
     subcommands = {RuleCtl.Show.class, RuleCtl.Set.class, RuleCtl.Remove.class})
-final class RuleCtl extends CliCommand {
+final class RuleCtl implements Runnable {
   private RuleCtl() {}
 
+  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
+  @Spec
+  private CommandSpec spec = CommandSpec.create();
+
   @Override
-  public Integer call() {
-    throw usageError("missing subcommand: show, set or remove");
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "missing subcommand: show, set or remove");
   }
 
   /// `cairn ctl rule show`.

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.BufferedReader;
@@ -16,8 +15,11 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /// `cairn ctl unsafe-recovery`.
 @Command(
@@ -61,13 +63,18 @@ class UnsafeRecoveryCtl extends CtlSubcommand {
   /// `cairn ctl unsafe`, the spelling of `pd-ctl`.
   @Command(
       name = "unsafe",
+      mixinStandardHelpOptions = true,
       subcommands = RemoveFailedStores.class,
       description = "Alias of unsafe-recovery: unsafe remove-failed-stores STORE[,...]")
-  static final class Unsafe extends CliCommand {
+  static final class Unsafe implements Runnable {
+
+    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Override
-    public Integer call() {
-      throw usageError("missing subcommand: remove-failed-stores");
+    public void run() {
+      throw new ParameterException(spec.commandLine(), "missing subcommand: remove-failed-stores");
     }
   }
 

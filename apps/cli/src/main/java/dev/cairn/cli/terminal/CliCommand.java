@@ -8,7 +8,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Base of all subcommands. It adds `--help` and `--version`. `call` returns an [Exit] code.
+/// Base of the commands that do more than ask for a subcommand. It adds `--help` and `--version`.
+/// `call` returns an [Exit] code.
 @Command(mixinStandardHelpOptions = true)
 public abstract class CliCommand implements Callable<Integer> {
   @Spec private @Nullable CommandSpec spec;
