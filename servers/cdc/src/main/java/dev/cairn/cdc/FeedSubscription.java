@@ -85,10 +85,6 @@ final class FeedSubscription {
     return range;
   }
 
-  State state() {
-    return state;
-  }
-
   boolean hasEnded() {
     return state == State.ENDED;
   }

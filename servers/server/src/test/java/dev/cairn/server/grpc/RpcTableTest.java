@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.access.Permission;
 import dev.cairn.server.grpc.access.StorePermissions;
-import dev.cairn.server.handler.RpcTable;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
@@ -24,7 +23,7 @@ import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Checks what a store derives from the rows of [RpcTable].
+/// Checks what a store derives from the rows of its RPC table.
 final class RpcTableTest {
   private final GrpcTestServer store = GrpcTestServer.withExtensions(RawFormat.V1);
 

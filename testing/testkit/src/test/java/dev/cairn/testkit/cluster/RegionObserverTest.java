@@ -11,7 +11,6 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.command.ChangePeers.Kind;
 import dev.cairn.store.command.ChangePeers.PeerChange;
-import dev.cairn.store.message.RegionObserver;
 import dev.cairn.store.message.RegionObserver.Event;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.pd.RegionScheduleCommand;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the events that running stores send to a [RegionObserver].
+/// Tests the events that running stores send to a `RegionObserver`.
 final class RegionObserverTest {
   @TempDir Path root;
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();

@@ -9,7 +9,6 @@ import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.access.Role;
 import dev.cairn.server.handler.KeyScope;
 import dev.cairn.server.handler.RpcTable;
-import dev.cairn.server.txn.StatusQueries;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import kvproto.errorpb.Error;
@@ -23,7 +22,7 @@ import kvproto.kvrpcpb.ResolveLockResponse;
 ///
 /// A reader that meets a lock must learn the transaction's status, but the requests for that can
 /// also end the transaction. For a caller that may only read the keys, CheckTxnStatus and
-/// CheckSecondaryLocks therefore become [StatusQueries], and ResolveLock is acknowledged without
+/// CheckSecondaryLocks therefore become `StatusQueries`, and ResolveLock is acknowledged without
 /// effect. The reader then retries until someone else removes the lock.
 ///
 /// @param format only API V2 has keyspaces; otherwise a role needs access to all data
@@ -41,7 +40,7 @@ public record RequestPolicy(
     /// Serve or forward this request, which may differ from the one received.
     record Serve(Message request) implements Verdict {}
 
-    /// Send this response instead, after [StatusQueries#RETRY_DELAY].
+    /// Send this response instead, after `StatusQueries.RETRY_DELAY`.
     record Respond(Message response) implements Verdict {}
 
     /// Send this Region error, so that the client retries with current routing.
