@@ -65,13 +65,18 @@ record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
 
   private List<JsonNode> stores() {
     try {
-      return pd.get("/stores?state=0&state=1&state=2").path("stores").valueStream().toList();
+      return readStores();
     } catch (CairnException e) {
-      if (e.code() == ErrorCode.REQUEST_FAILED && !isBootstrapped()) {
-        return List.of();
+      if (e.code() != ErrorCode.REQUEST_FAILED) {
+        throw e;
       }
-      throw e;
+      // PD refuses the request before the bootstrap, which may have happened since.
+      return isBootstrapped() ? readStores() : List.of();
     }
+  }
+
+  private List<JsonNode> readStores() {
+    return pd.get("/stores?state=0&state=1&state=2").path("stores").valueStream().toList();
   }
 
   /// Before the bootstrap, PD reports Go's zero time.
