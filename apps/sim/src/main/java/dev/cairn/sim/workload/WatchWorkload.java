@@ -10,7 +10,7 @@ import dev.cairn.client.error.UnavailableException;
 import dev.cairn.sim.check.CommitHistory;
 import dev.cairn.sim.node.SimBreaks;
 import dev.cairn.sim.trace.TraceEvent.Kind;
-import java.nio.BufferOverflowException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -83,7 +83,8 @@ final class WatchWorkload {
       } catch (UnavailableException e) {
         obstacle = String.valueOf(e.getMessage());
       } catch (RejectedException e) {
-        if (e.getCause() instanceof BufferOverflowException) {
+        // The buffer was too small, and the temporary files have failed.
+        if (e.getCause() instanceof IOException) {
           bufferBytes *= 2;
         } else {
           breakChecker.onFailure(

@@ -5,7 +5,6 @@ import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.internal.TempFiles;
 import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.routing.ScanCursor;
-import java.nio.BufferOverflowException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -114,7 +113,7 @@ public final class FeedReader {
       throw new RejectedException(
           "the transactions right after checkpoint %d fit neither in the watch's buffer of %d bytes nor in temporary files (%s); resume with a larger buffer, or make room in java.io.tmpdir"
               .formatted(checkpoint, bufferBytes, failure),
-          new BufferOverflowException().initCause(failure));
+          failure);
     }
     if (failure != null) {
       log.warn(
