@@ -84,8 +84,8 @@ final class FlushWriter {
     var header = JsonFile.read(storage, LogHeader.NAME, LogHeader.class);
     if (header == null) {
       throw new FatalTaskException(
-          "store %d cannot find %s in %s; all stores must share the storage, and it must not be deleted"
-              .formatted(store, LogHeader.NAME, storage.location()));
+          "cannot find %s in %s; all stores must share the storage, and it must not be deleted"
+              .formatted(LogHeader.NAME, storage.location()));
     }
     if (header.startTs() != task.startTs()) {
       throw new FatalTaskException(

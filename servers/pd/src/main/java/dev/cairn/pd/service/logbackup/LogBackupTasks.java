@@ -189,9 +189,7 @@ public final class LogBackupTasks {
       tick();
     }
     if (report.getFatal()) {
-      var store = "store " + report.getStoreId();
-      var error = TaskProgress.errorOf(report);
-      fail(error.startsWith(store + " ") ? error : store + ": " + error);
+      fail("store " + report.getStoreId() + ": " + TaskProgress.errorOf(report));
     }
   }
 
