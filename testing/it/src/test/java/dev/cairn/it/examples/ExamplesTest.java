@@ -65,6 +65,7 @@ final class ExamplesTest {
         .contains("```java\n" + source.substring(source.indexOf("import ")) + "```");
   }
 
+  @SuppressWarnings("SystemOut") // the examples print their results
   private static List<String> run(Consumer<String[]> main, EmbeddedCluster cluster) {
     var arguments = new String[] {cluster.pdAddresses()};
     var output = new ByteArrayOutputStream();
