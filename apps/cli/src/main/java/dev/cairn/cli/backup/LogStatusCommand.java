@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
     name = "status",
     description = {
       "Shows the task and each store's progress, or with --storage what a log contains.",
-      "Exits with 1 if the task is paused, stalled, failing or failed, or if the log has lost a file."
+      "Exits with 1 if the task is paused, stalled, failing or failed. With --storage, it exits with 1 if the log has ended or has lost a file."
     })
 final class LogStatusCommand extends CliCommand {
   @Mixin private final ClusterFlags cluster = new ClusterFlags();

@@ -1,6 +1,6 @@
 package dev.cairn.base.error;
 
-/// The only parts of Cairn's own messages that its programs match. Releases up to 0.3 send or store
+/// The parts of a server's messages that Cairn's programs match. Releases up to 0.3 send or store
 /// no typed cause with them and match them too, so they must not change. Give a new cause a type, a
 /// protobuf field or a trailer instead.
 public final class ReleasedMessages {
