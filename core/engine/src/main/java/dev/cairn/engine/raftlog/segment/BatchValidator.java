@@ -28,7 +28,7 @@ final class BatchValidator {
             batch
                 .encoder()
                 .setTruncateMode(
-                    truncate.offset(),
+                    truncate.modeHandle(),
                     projectedLog(truncate.group()).truncate(truncate.index(), truncate.term()));
         case LogChange.Delete delete ->
             projectedLogs.put(delete.group(), new ProjectedLog(delete.group(), null));

@@ -13,14 +13,17 @@ import org.jspecify.annotations.Nullable;
 /// Appends batches to the log, rolls and preallocates segments, and remembers the first failure.
 /// Requires the write lock, except to read or record a failure.
 ///
-/// Segments are preallocated with zeros because fdatasync of allocated blocks needs no journal
-/// commit. Measured with plain writes to one file on a 2-core virtual machine (virtio disk), with
-/// 400-byte batches: appends 5.2 k/s (184 us, 77 us of CPU); preallocating 256 KiB to 16 MiB 7.5 to
-/// 8.3 k/s (123 us, 45 us of CPU); a reused file 8.2 k/s. The append that preallocates takes 1 ms
-/// for 256 KiB, 3 ms for 1 MiB, 12 ms for 4 MiB and 23 ms for 16 MiB. With 20 KB batches: appends
-/// 4.4 k/s, 256 KiB to 1 MiB 5.6 k/s, a reused file 7.3 k/s. Hence steps of 512 KiB.
+/// Segments are preallocated with zeros, in steps that take about a millisecond, because fdatasync
+/// of allocated blocks needs no journal commit. That saves a third of the time of a small batch.
+/// While batches are large it saves nothing and would write every byte twice, so it is left out.
 final class LogAppender {
   private static final int WRITE_BUFFER_BYTES = 256 << 10;
+  private static final int PREALLOCATING_BATCH_BYTES_MAX = 32 << 10;
+
+  /// The number of batches over which their size is averaged.
+  private static final int RECENT_BATCHES = 16;
+
+  private static final byte[] ZEROS = new byte[4096];
 
   private final Disk disk;
   private final Path directory;
@@ -30,6 +33,7 @@ final class LogAppender {
   private long nextSequence;
   private int firstSegment;
   private boolean sealed;
+  private int recentBatchBytes;
   private volatile @Nullable CairnException failure;
 
   LogAppender(
@@ -130,17 +134,13 @@ final class LogAppender {
       segment = startSegment(segment.number() + 1);
     }
     long offset = segment.end();
-    int bodyLength = length - SegmentFormat.BATCH_HEADER;
-    var header =
-        new SegmentFormat.BatchHeader(
-            nextSequence,
-            bodyLength,
-            SegmentFormat.checksum(body.bytes(), SegmentFormat.BATCH_HEADER, bodyLength),
-            body.records());
-    SegmentFormat.putBatchHeader(body.bytes(), header, segment.number(), offset);
+    body.finish(nextSequence, segment.number(), offset);
+    recentBatchBytes += (length - recentBatchBytes) / RECENT_BATCHES;
     try {
-      write(segment.file(), body.bytes(), length, offset);
-      preallocate(segment, offset + length);
+      var out = new BufferedWrite(segment.file(), offset);
+      body.forEachPiece(out::add);
+      preallocate(segment, offset + length, out);
+      out.flush();
       segment.file().sync();
     } catch (IOException thrown) {
       throw fail(segment.path(), "writing", thrown);
@@ -150,38 +150,47 @@ final class LogAppender {
     return LogPosition.of(segment.number(), offset);
   }
 
-  private void write(Disk.File file, byte[] bytes, int length, long offset) throws IOException {
-    for (int done = 0; done < length; done += writeBuffer.capacity()) {
+  /// Writes consecutive bytes through [#writeBuffer].
+  private final class BufferedWrite {
+    private final Disk.File file;
+    private long offset;
+
+    BufferedWrite(Disk.File file, long offset) {
+      this.file = file;
+      this.offset = offset;
       writeBuffer.clear();
-      writeBuffer.put(bytes, done, Math.min(writeBuffer.capacity(), length - done));
-      writeBuffer.flip();
-      file.write(writeBuffer, offset + done);
+    }
+
+    void add(byte[] bytes, int from, int length) throws IOException {
+      for (int done = 0; done < length; ) {
+        if (!writeBuffer.hasRemaining()) {
+          flush();
+        }
+        int part = Math.min(writeBuffer.remaining(), length - done);
+        writeBuffer.put(bytes, from + done, part);
+        done += part;
+      }
+    }
+
+    void flush() throws IOException {
+      int length = writeBuffer.position();
+      file.write(writeBuffer.flip(), offset);
+      offset += length;
+      writeBuffer.clear();
     }
   }
 
-  /// Preallocates the next step once the batches reach the end of the file. The batch's sync also
-  /// makes the zeros durable.
-  private void preallocate(Segment segment, long end) throws IOException {
+  /// Adds the next step of zeros to `out` once the batches reach the end of the file. The batch's
+  /// sync also makes the zeros durable.
+  private void preallocate(Segment segment, long end, BufferedWrite out) throws IOException {
     if (end <= segment.fileBytes()) {
       return;
     }
-    long until = Math.min(end + config.prewriteBytes(), config.segmentBytes());
+    int step = recentBatchBytes > PREALLOCATING_BATCH_BYTES_MAX ? 0 : config.prewriteBytes();
+    long until = Math.min(end + step, config.segmentBytes());
     segment.fileBytes(Math.max(end, until));
-    fillZeros(segment.file(), end, until);
-  }
-
-  private void fillZeros(Disk.File file, long from, long until) throws IOException {
-    if (from >= until) {
-      return;
-    }
-    writeBuffer.clear();
-    while (writeBuffer.hasRemaining()) {
-      writeBuffer.put((byte) 0);
-    }
-    for (long offset = from; offset < until; offset += writeBuffer.capacity()) {
-      writeBuffer.position(0);
-      writeBuffer.limit((int) Math.min(writeBuffer.capacity(), until - offset));
-      file.write(writeBuffer, offset);
+    for (long offset = end; offset < until; offset += ZEROS.length) {
+      out.add(ZEROS, 0, (int) Math.min(ZEROS.length, until - offset));
     }
   }
 
@@ -203,8 +212,10 @@ final class LogAppender {
       byte[] bytes = SegmentFormat.fileHeader(header);
       var segment = new Segment(header, path, file, 0);
       try {
-        write(file, bytes, bytes.length, 0);
-        preallocate(segment, bytes.length);
+        var out = new BufferedWrite(file, 0);
+        out.add(bytes, 0, bytes.length);
+        preallocate(segment, bytes.length, out);
+        out.flush();
         file.sync();
         disk.rename(temporary, path);
         disk.syncDirectory(directory);

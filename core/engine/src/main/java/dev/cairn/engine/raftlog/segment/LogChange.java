@@ -13,7 +13,7 @@ sealed interface LogChange {
 
   record SetHardState(long group, HardStateRecord state) implements LogChange {}
 
-  record Truncate(long group, long index, long term, int offset) implements LogChange {}
+  record Truncate(long group, long index, long term, int modeHandle) implements LogChange {}
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record SetNote(long group, byte[] note) implements LogChange {}

@@ -63,7 +63,7 @@ final class LogIndex {
   /// Applies a batch that was written at `position`.
   void apply(SegmentBatch batch, long position) {
     int segment = LogPosition.segment(position);
-    byte[] bytes = batch.encoder().bytes();
+
     for (LogChange change : batch.changes()) {
       switch (change) {
         case LogChange.Append append ->
@@ -72,7 +72,7 @@ final class LogIndex {
         case LogChange.Truncate truncation ->
             truncate(
                 truncation.group(),
-                bytes[truncation.offset() + 9],
+                batch.encoder().truncateMode(truncation.modeHandle()),
                 truncation.index(),
                 truncation.term(),
                 segment);

@@ -53,8 +53,8 @@ final class SegmentBatch implements RaftLog.Batch {
 
   @Override
   public void truncate(long group, long index, long term) {
-    int offset = encoder.truncate(group, SegmentFormat.TRUNCATE_NOTHING, index, term);
-    changes.add(new LogChange.Truncate(group, index, term, offset));
+    int modeHandle = encoder.truncate(group, SegmentFormat.TRUNCATE_NOTHING, index, term);
+    changes.add(new LogChange.Truncate(group, index, term, modeHandle));
   }
 
   @Override

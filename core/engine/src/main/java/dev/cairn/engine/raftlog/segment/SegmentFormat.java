@@ -214,12 +214,25 @@ final class SegmentFormat {
 
   /// Checksum of the entry of `length` bytes of data that begins at `at` in `bytes`.
   static int entryChecksum(long group, long index, byte[] bytes, int at, int length) {
+    var crc = entryHeaderChecksum(group, index, bytes, at);
+    crc.update(bytes, at + ENTRY_HEADER, length);
+    return (int) crc.getValue();
+  }
+
+  /// The same for an entry whose data is apart from its header.
+  static int entryChecksum(long group, long index, byte[] header, int at, byte[] data) {
+    var crc = entryHeaderChecksum(group, index, header, at);
+    crc.update(data);
+    return (int) crc.getValue();
+  }
+
+  private static CRC32C entryHeaderChecksum(long group, long index, byte[] bytes, int at) {
     byte[] identity = new byte[16];
     putLong(identity, 0, group);
     putLong(identity, 8, index);
     var crc = new CRC32C();
     crc.update(identity, 0, identity.length);
-    crc.update(bytes, at + 8, ENTRY_HEADER - 8 + length);
-    return (int) crc.getValue();
+    crc.update(bytes, at + 8, ENTRY_HEADER - 8);
+    return crc;
   }
 }

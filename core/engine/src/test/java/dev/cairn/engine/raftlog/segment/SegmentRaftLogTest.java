@@ -9,12 +9,18 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.raftlog.HardStateRecord;
 import dev.cairn.engine.raftlog.LogEntry;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +69,68 @@ class SegmentRaftLogTest {
           .hasSize(8);
       assertThat(log.note(2)).containsExactly(1, 2);
     }
+  }
+
+  private static List<ByteBuffer> dataOf(List<LogEntry> entries) {
+    return entries.stream().map(entry -> ByteBuffer.wrap(entry.data())).toList();
+  }
+
+  private static LogEntry randomEntry(long index, int length) {
+    byte[] data = new byte[length];
+    new SplittableRandom(index).nextBytes(data);
+    return new LogEntry(index, 1, (byte) 1, data);
+  }
+
+  @Test
+  void recordsBetweenLargeEntriesAreReadFromTheRightOffsets() {
+    var config = SegmentRaftLogConfig.defaults().withCacheBytes(0);
+    int[] lengths = {5000, 0, 1023, 1024, 1024, 7, 600_000, 256 << 10, 3};
+    var entries =
+        IntStream.range(0, lengths.length).mapToObj(i -> randomEntry(i + 1, lengths[i])).toList();
+    Consumer<SegmentRaftLog> check =
+        log -> {
+          assertThat(log.truncatedIndex(1)).isEqualTo(2);
+          assertThat(log.hardState(1)).isEqualTo(new HardStateRecord(1, 2, 3));
+          assertThat(dataOf(log.entries(1, 3, 10, Long.MAX_VALUE)))
+              .isEqualTo(dataOf(entries.subList(2, 9)));
+          assertThat(dataOf(log.entries(2, 1, 10, Long.MAX_VALUE))).isEqualTo(dataOf(entries));
+        };
+    try (var log = open(config)) {
+      var batch = log.batch();
+      batch.append(1, entries);
+      batch.truncate(1, 2, 1);
+      batch.append(2, entries);
+      batch.hardState(1, new HardStateRecord(1, 2, 3));
+      log.write(batch);
+      check.accept(log);
+    }
+    try (var log = open(config)) {
+      check.accept(log);
+    }
+  }
+
+  @Test
+  void spaceIsPreallocatedOnlyWhileBatchesAreSmall() throws IOException {
+    var file = directory.resolve("log").resolve(SegmentFormat.fileName(1));
+    try (var log = open(SegmentRaftLogConfig.defaults())) {
+      assertThat(growthsOf(file, log, 100_000).subList(20, 60))
+          .allMatch(bytes -> bytes > 100_000 && bytes < 101_000);
+      assertThat(growthsOf(file, log, 100)).anyMatch(bytes -> bytes >= 512 << 10).endsWith(0L);
+    }
+  }
+
+  /// Writes 60 batches of one entry, and returns how much the file grows with each.
+  private static List<Long> growthsOf(Path file, SegmentRaftLog log, int entryBytes)
+      throws IOException {
+    var growths = new ArrayList<Long>();
+    for (int i = 0; i < 60; i++) {
+      long before = Files.size(file);
+      var batch = log.batch();
+      batch.append(1, List.of(randomEntry(log.lastIndex(1) + 1, entryBytes)));
+      log.write(batch);
+      growths.add(Files.size(file) - before);
+    }
+    return growths;
   }
 
   @Test
