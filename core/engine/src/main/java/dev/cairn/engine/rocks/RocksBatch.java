@@ -7,10 +7,12 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListeners;
 import dev.cairn.engine.WriteBatch;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /// A native RocksDB write batch. One JNI call per change is cheaper than encoding the batch in
@@ -19,12 +21,15 @@ import org.rocksdb.RocksDBException;
 /// Range deletions are held back and joined, because overlapping ones are expensive (see
 /// [RangeDeletionBudget]). Only a later put into such a range depends on the order.
 final class RocksBatch implements WriteBatch {
+  private static final int TRANSFER_BYTES = 256 << 10;
+
   private final ColumnFamilyHandles families;
   private final RocksErrorMapper failures;
   private final PutListeners.Told putListeners;
   private final org.rocksdb.WriteBatch batch = new org.rocksdb.WriteBatch();
   private final Map<ColumnFamily, DeferredRanges> deferred = new EnumMap<>(ColumnFamily.class);
   private final List<RangeDeletionBudget.Deletion> rangeDeletions = new ArrayList<>();
+  private @Nullable ByteBuffer transfer;
   private long deferredBytes;
   private int count;
 
@@ -36,6 +41,38 @@ final class RocksBatch implements WriteBatch {
 
   @Override
   public void put(ColumnFamily family, byte[] key, byte[] value) {
+    beforePut(family, key);
+    try {
+      batch.put(families.of(family), key, value);
+    } catch (RocksDBException e) {
+      throw failures.of("add a value to a batch", e);
+    }
+    count++;
+  }
+
+  /// Passes the pair in direct memory. JNI would allocate a native copy of an array.
+  @Override
+  public void put(ColumnFamily family, byte[] key, ByteBuffer value) {
+    int length = value.remaining();
+    if (length > TRANSFER_BYTES - key.length) {
+      WriteBatch.super.put(family, key, value);
+      return;
+    }
+    beforePut(family, key);
+    if (transfer == null) {
+      transfer = ByteBuffer.allocateDirect(TRANSFER_BYTES);
+    }
+    transfer.put(0, key).put(key.length, value, value.position(), length);
+    try {
+      batch.put(
+          families.of(family), transfer.slice(0, key.length), transfer.slice(key.length, length));
+    } catch (RocksDBException e) {
+      throw failures.of("add a value to a batch", e);
+    }
+    count++;
+  }
+
+  private void beforePut(ColumnFamily family, byte[] key) {
     checkKey(key);
     putListeners.tell(family, key);
     var ranges = deferred.get(family);
@@ -43,12 +80,6 @@ final class RocksBatch implements WriteBatch {
     if (around != null) {
       addRangeDeletion(family, around);
     }
-    try {
-      batch.put(families.of(family), key, value);
-    } catch (RocksDBException e) {
-      throw failures.of("add a value to a batch", e);
-    }
-    count++;
   }
 
   @Override

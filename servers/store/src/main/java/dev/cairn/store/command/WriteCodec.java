@@ -388,7 +388,7 @@ public final class WriteCodec {
       byte kind = in.readByte();
       var family = readFamily(in);
       switch (kind) {
-        case PUT -> batch.put(family, readKey(in), in.readBytes());
+        case PUT -> batch.put(family, readKey(in), in.readSlice());
         case DELETE -> batch.delete(family, readKey(in));
         case DELETE_RANGE -> {
           var start = Key.of(readKey(in));

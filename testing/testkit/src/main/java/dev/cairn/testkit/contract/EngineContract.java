@@ -16,9 +16,11 @@ import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.WriteBatch;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -43,6 +45,25 @@ public abstract class EngineContract extends EngineDurabilityContract {
     write(batch -> batch.delete(DEFAULT, bytes("a")));
     assertThat(get(DEFAULT, "a")).isNull();
     assertThat(get(DEFAULT, "never")).isNull();
+  }
+
+  @Test
+  void aValueMayBeAPartOfABuffer() {
+    int[] lengths = {0, 1, 5000, (256 << 10) - 2, (256 << 10) - 1, 256 << 10, 1 << 20};
+    byte[] source = new byte[2 << 20];
+    new SplittableRandom(1).nextBytes(source);
+    write(batch -> {
+      batch.deleteRange(DEFAULT, KeyRange.ALL);
+      for (int i = 0; i < lengths.length; i++) {
+        var value = ByteBuffer.wrap(source, i, lengths[i]);
+        batch.put(DEFAULT, new byte[] {(byte) i}, value);
+        assertThat(value.position()).isEqualTo(i);
+      }
+    });
+    for (int i = 0; i < lengths.length; i++) {
+      assertThat(engine.get(DEFAULT, new byte[] {(byte) i}))
+          .isEqualTo(Arrays.copyOfRange(source, i, i + lengths[i]));
+    }
   }
 
   @Test

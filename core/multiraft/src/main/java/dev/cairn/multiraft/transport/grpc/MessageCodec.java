@@ -10,6 +10,7 @@ import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.multiraft.transport.StoreStatus;
 import dev.cairn.multiraft.transport.StoreStatus.PdConnection;
+import dev.cairn.net.channel.WireBytes;
 import dev.cairn.raft.Message;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
@@ -407,7 +408,7 @@ final class MessageCodec {
       var kind =
           entry.getEntryType() == EntryType.EntryNormal ? EntryKind.NORMAL : EntryKind.CHANGE;
       entries.add(
-          new Entry(entry.getTerm(), entry.getIndex(), kind, entry.getData().toByteArray()));
+          new Entry(entry.getTerm(), entry.getIndex(), kind, WireBytes.of(entry.getData())));
     }
     return entries;
   }

@@ -1,4 +1,4 @@
-package dev.cairn.server.handler;
+package dev.cairn.net.channel;
 
 import com.google.protobuf.ByteOutput;
 import com.google.protobuf.ByteString;
@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /// Converts between `ByteString` and arrays without copying where that is safe: an array taken from
-/// a request belongs to that request alone and is never modified.
+/// a message belongs to that message alone and is never modified.
 public final class WireBytes {
   private WireBytes() {}
 
