@@ -22,7 +22,6 @@ public record MachineDefaults(int cores, MemoryPlan memory, long descriptorsMax)
   private static final int OPEN_FILES_MIN = 32;
   private static final int OPEN_FILES_MAX = 40_960;
 
-  private static final long MEMTABLES_MIB_PER_CORE = 32;
   private static final long MEMTABLES_MIB_MIN = 64;
   private static final long MEMTABLES_MIB_MAX = 256;
   private static final int MEMTABLES_CACHE_DIVISOR = 4;
@@ -56,11 +55,10 @@ public record MachineDefaults(int cores, MemoryPlan memory, long descriptorsMax)
   }
 
   /// Larger memtables reduce write amplification. But snapshots and some splits wait until they are
-  /// flushed, which takes long if the flush competes for few cores.
+  /// flushed, which limits their size.
   private long memtableMib() {
     long affordable = (memory.blockCache() >> 20) / MEMTABLES_CACHE_DIVISOR;
-    return Math.clamp(
-        Math.min(cores * MEMTABLES_MIB_PER_CORE, affordable), MEMTABLES_MIB_MIN, MEMTABLES_MIB_MAX);
+    return Math.clamp(affordable, MEMTABLES_MIB_MIN, MEMTABLES_MIB_MAX);
   }
 
   /// Half of the descriptors remain for connections, the Raft log and snapshots.

@@ -26,8 +26,8 @@ final class MachineDefaultsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 600", "2, 2048", "2, 262144"})
-  void twoCoresKeepTheSmallDefaults(int cores, long limitMib) {
+  @CsvSource({"1, 600", "2, 1024"})
+  void aSmallMachineKeepsTheSmallDefaults(int cores, long limitMib) {
     assertThat(config(cores, limitMib, 1024)).isEqualTo(StoreServerConfig.DEFAULT);
   }
 
@@ -39,11 +39,13 @@ final class MachineDefaultsTest {
           8   | 16384  | [4, 2, 2, 4, 4, 2]     | 256
           32  | 65536  | [16, 4, 8, 16, 12, 4]  | 256
           256 | 262144 | [16, 4, 8, 16, 12, 4]  | 256
-          4   | 16384  | [2, 1, 1, 2, 2, 1]     | 128
+          4   | 16384  | [2, 1, 1, 2, 2, 1]     | 256
+          2   | 262144 | [2, 1, 1, 2, 2, 1]     | 256
+          2   | 2048   | [2, 1, 1, 2, 2, 1]     | 160
           64  | 2048   | [4, 2, 2, 4, 4, 2]     | 160
           64  | 600    | [2, 1, 1, 2, 2, 1]     | 64
           """)
-  void threadsAndMemtablesGrowWithCoresAsFarAsMemoryAllows(
+  void threadsGrowWithCoresAndMemtablesWithMemory(
       int cores, long limitMib, String threads, long memtableMib) {
     var config = config(cores, limitMib, MANY_DESCRIPTORS);
     assertThat(
