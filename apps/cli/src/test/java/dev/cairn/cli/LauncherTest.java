@@ -331,6 +331,38 @@ final class LauncherTest {
         .endsWith("Main\nstore\n--config\nstore.toml\n");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "512MiB, CAIRN_JAVA_OPTS, '', Serial",
+    "2GiB, CAIRN_JAVA_OPTS, '', Serial",
+    "3GiB, CAIRN_JAVA_OPTS, '', G1",
+    "1TiB, CAIRN_JAVA_OPTS, -Dkey=value, G1",
+    "6GiB, CAIRN_JAVA_OPTS, -Xmx100m, Serial",
+    "6GiB, _JAVA_OPTIONS, -XX:MaxHeapSize=100m, Serial",
+    "6GiB, CAIRN_JAVA_OPTS, -XX:+UseParallelGC -Xmx100m, Parallel",
+    "6GiB, JAVA_TOOL_OPTIONS, -XX:+UseSerialGC, Serial"
+  })
+  void aStoresCollectorFollowsItsHeapAndTheUsersOptions(
+      String limit, String variable, String options, String collector)
+      throws IOException, InterruptedException {
+    javaHome("25");
+    // The real Java takes the options up to the class path, and reports its collector.
+    box.script(
+        "25/bin/java",
+        RUN_STORE_JVM_OPTIONS
+            + """
+            options=()
+            while [[ $1 != -cp ]]; do options+=("$1"); shift; done
+            exec '%s/bin/java' "${options[@]}" -Xlog:gc --version 2>&1
+            """
+                .formatted(System.getProperty("java.home")));
+    box.set("CAIRN_AOT", "off");
+    box.set(variable, options);
+    assertThat(box.succeeds("cairn", "store", "--set", "memory-usage-limit=" + limit))
+        .contains("Using " + collector)
+        .doesNotContainPattern("\\[warning\\]\\[gc");
+  }
+
   @Test
   void aReleaseRunsWithoutACompiler() throws IOException, InterruptedException {
     unpackRelease();

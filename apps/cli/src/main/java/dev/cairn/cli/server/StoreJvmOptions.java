@@ -22,15 +22,18 @@ public final class StoreJvmOptions {
 
   private StoreJvmOptions() {}
 
-  /// Prints the options for the arguments of `cairn store` on one line.
+  /// Prints two lines for the arguments of `cairn store`: the memory limits, then the collector.
   public static void main(String[] arguments) {
+    var memory = of(List.of(arguments), Path.of("/"));
     var console = Console.system();
-    console.say(String.join(" ", of(List.of(arguments), Path.of("/"))));
+    console.say(String.join(" ", memory.options()));
+    console.say(
+        String.join(" ", memory.collectorOptions(Runtime.getRuntime().availableProcessors())));
     console.checkOutput();
   }
 
   /// `root` holds `proc` and `sys`.
-  static List<String> of(List<String> arguments, Path root) {
+  static JvmMemory of(List<String> arguments, Path root) {
     ByteSize limit;
     try {
       limit = configuredLimit(arguments);
@@ -38,10 +41,10 @@ public final class StoreJvmOptions {
       limit = UNSET;
     }
     if (!limit.equals(UNSET)) {
-      return JvmMemory.of(limit).options();
+      return JvmMemory.of(limit);
     }
     long totalBytes = Math.min(SystemMemory.read().totalBytes(), CgroupMemory.limit(root));
-    return JvmMemory.ofMachine(totalBytes).options();
+    return JvmMemory.ofMachine(totalBytes);
   }
 
   private static ByteSize configuredLimit(List<String> arguments) {

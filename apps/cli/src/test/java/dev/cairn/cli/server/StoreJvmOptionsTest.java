@@ -19,7 +19,7 @@ final class StoreJvmOptionsTest {
   @TempDir private Path root;
 
   private List<String> options(String... arguments) {
-    return StoreJvmOptions.of(List.of(arguments), root);
+    return StoreJvmOptions.of(List.of(arguments), root).options();
   }
 
   private String write(String name, String text) throws IOException {

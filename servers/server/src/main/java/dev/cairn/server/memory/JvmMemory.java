@@ -13,6 +13,18 @@ public record JvmMemory(long heapMib, long directMib) {
   private static final long HEAP_MIB_MAX = 8192;
   private static final long DIRECT_MIB_MAX = 2048;
 
+  /// The serial collector takes less CPU, but its pauses grow with the heap.
+  private static final long G1_HEAP_MIB_MIN = 1024;
+
+  private static final long YOUNG_MIB_MIN = 32;
+  private static final long SERIAL_YOUNG_MIB_MAX = 64;
+  private static final long G1_YOUNG_MIB_MIN = 64;
+  private static final long G1_YOUNG_MIB_PER_CORE = 32;
+  private static final int YOUNG_DIVISOR = 4;
+
+  /// What outlives its request would otherwise be copied by 15 collections.
+  private static final String EARLY_PROMOTION = "-XX:MaxTenuringThreshold=2";
+
   /// Three eighths of `limit` for the heap and one eighth for direct buffers, within their bounds.
   public static JvmMemory of(ByteSize limit) {
     long mib = limit.bytes() >> 20;
@@ -31,5 +43,30 @@ public record JvmMemory(long heapMib, long directMib) {
         "-Xms" + HEAP_MIB_MIN + "m",
         "-Xmx" + heapMib + "m",
         "-XX:MaxDirectMemorySize=" + directMib + "m");
+  }
+
+  /// The garbage collector and its sizes, to follow [#options]. They hold only for this heap size.
+  ///
+  /// The young generation has a fixed size: large enough that requests end before they are
+  /// promoted, and small enough that copying them is a short pause.
+  public List<String> collectorOptions(int cores) {
+    long youngMibMax = heapMib / YOUNG_DIVISOR;
+    if (heapMib < G1_HEAP_MIB_MIN) {
+      long young = Math.clamp(youngMibMax, YOUNG_MIB_MIN, SERIAL_YOUNG_MIB_MAX);
+      return List.of(
+          "-XX:+UseSerialGC",
+          "-Xms" + Math.max(HEAP_MIB_MIN, 2 * young) + "m",
+          "-Xmn" + young + "m",
+          "-XX:SurvivorRatio=4",
+          EARLY_PROMOTION);
+    }
+    long young = Math.clamp(cores * G1_YOUNG_MIB_PER_CORE, G1_YOUNG_MIB_MIN, youngMibMax);
+    return List.of(
+        "-XX:+UseG1GC",
+        "-Xms" + young * YOUNG_DIVISOR + "m",
+        "-Xmn" + young + "m",
+        EARLY_PROMOTION,
+        // G1 does not copy objects of half a region or more, such as full Raft entries.
+        "-XX:G1HeapRegionSize=1m");
   }
 }

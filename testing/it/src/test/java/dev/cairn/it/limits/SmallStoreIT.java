@@ -35,7 +35,9 @@ final class SmallStoreIT {
     assumeTrue(Files.isDirectory(PROC), "no /proc to read a process's peak memory from");
     try (var pd = new StandalonePd()) {
       // The JVM options that the launcher derives from this limit.
-      var options = new ArrayList<>(JvmMemory.of(ByteSize.ofGib(1)).options());
+      var memory = JvmMemory.of(ByteSize.ofGib(1));
+      var options = new ArrayList<>(memory.options());
+      options.addAll(memory.collectorOptions(2));
       options.add("-XX:+UseTransparentHugePages");
       var store =
           Member.store(home, "store", pd.address(), List.of("--set", "memory-usage-limit=1GiB"))
