@@ -4,6 +4,7 @@ import dev.cairn.base.config.ConfigDialect;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.log.LogSetup;
+import dev.cairn.cli.server.BackgroundThreads;
 import dev.cairn.cli.server.ServerLifecycle;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
@@ -184,6 +185,7 @@ public final class PlaygroundCommand extends CliCommand {
     }
     var tidbConfig = tidbOptions.toConfig(config);
     printReady(config, tidbConfig == null ? null : tidb.start(tidbConfig, console()));
+    BackgroundThreads.lowerPriority();
     var cause = awaitFailure(cluster);
     throw new CairnException(
         ErrorCode.REQUEST_FAILED, "the playground stopped: " + ErrorLine.of(cause), cause);
