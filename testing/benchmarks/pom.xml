@@ -20,6 +20,10 @@
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-rpc</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-engine</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-base</artifactId></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-proto</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>

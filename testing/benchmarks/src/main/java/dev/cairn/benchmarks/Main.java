@@ -3,10 +3,10 @@ package dev.cairn.benchmarks;
 import dev.cairn.benchmarks.client.ClientBenchmark;
 import dev.cairn.benchmarks.client.FunctionBenchmark;
 import dev.cairn.benchmarks.engine.DeletesBenchmark;
-import dev.cairn.benchmarks.operations.BackupBenchmark;
 import dev.cairn.benchmarks.operations.ElectionBenchmark;
 import dev.cairn.benchmarks.operations.FeedBenchmark;
 import dev.cairn.benchmarks.operations.HealthyDisksBenchmark;
+import dev.cairn.benchmarks.operations.LogBackupBenchmark;
 import dev.cairn.benchmarks.operations.PdBenchmark;
 import dev.cairn.benchmarks.operations.QuotaBenchmark;
 import dev.cairn.benchmarks.operations.SlowReadsBenchmark;
@@ -15,10 +15,13 @@ import dev.cairn.benchmarks.regions.ManyRegionsBenchmark;
 import dev.cairn.benchmarks.regions.MergeBenchmark;
 import dev.cairn.benchmarks.regions.SplitBenchmark;
 import dev.cairn.benchmarks.sql.SqlBenchmark;
+import dev.cairn.benchmarks.throughput.BulkBenchmark;
 import dev.cairn.benchmarks.throughput.LargeBenchmark;
 import dev.cairn.benchmarks.throughput.OverloadBenchmark;
+import dev.cairn.benchmarks.throughput.PauseBenchmark;
 import dev.cairn.benchmarks.throughput.RawBenchmark;
 import dev.cairn.benchmarks.throughput.SustainedBenchmark;
+import dev.cairn.benchmarks.throughput.SustainedYcsbBenchmark;
 import dev.cairn.benchmarks.throughput.YcsbBenchmark;
 import java.util.Locale;
 import picocli.CommandLine;
@@ -31,8 +34,11 @@ import picocli.CommandLine.Option;
     description = "Runs one benchmark. Needs Linux and an idle machine.",
     subcommands = {
       YcsbBenchmark.class,
+      SustainedYcsbBenchmark.class,
       RawBenchmark.class,
       SustainedBenchmark.class,
+      BulkBenchmark.class,
+      PauseBenchmark.class,
       LargeBenchmark.class,
       OverloadBenchmark.class,
       QuotaBenchmark.class,
@@ -43,7 +49,7 @@ import picocli.CommandLine.Option;
       ManyRegionsBenchmark.class,
       SplitBenchmark.class,
       MergeBenchmark.class,
-      BackupBenchmark.class,
+      LogBackupBenchmark.class,
       PdBenchmark.class,
       ElectionBenchmark.class,
       SlowReadsBenchmark.class,

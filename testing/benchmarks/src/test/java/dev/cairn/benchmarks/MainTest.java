@@ -37,14 +37,14 @@ final class MainTest {
   @Test
   void theCommandsBesideThePublishedFiguresParse() throws IOException {
     assertThat(commandsIn("../../docs/reference/performance.md").stream().map(MainTest::parse))
-        .contains("ycsb", "backup");
+        .contains("ycsb", "bulk");
   }
 
   @ParameterizedTest
   @CsvSource({
     "raw, --etcd",
     "raw --etcd pom.xml, pom.xml is not an executable file",
-    "backup --seconds 0, 0 is not a number from 1",
+    "log-backup --seconds 0, 0 is not a number from 1",
     "large --keys 999, must be at least 1000"
   })
   void aBadOptionIsRejectedWithItsCause(String line, String cause) {

@@ -49,8 +49,16 @@ public final class Program extends ChildProcess {
     return status("Threads");
   }
 
+  long writtenBytes() throws IOException {
+    return procField("io", "write_bytes");
+  }
+
   private long status(String field) throws IOException {
-    for (var line : Files.readAllLines(Path.of("/proc/" + pid(), "status"))) {
+    return procField("status", field);
+  }
+
+  private long procField(String file, String field) throws IOException {
+    for (var line : Files.readAllLines(Path.of("/proc/" + pid(), file))) {
       if (line.startsWith(field + ":")) {
         return Long.parseLong(line.replaceAll("\\D", ""));
       }

@@ -22,6 +22,15 @@ public final class Usage {
     return servers.stream().map(Program::cpu).reduce(Duration.ZERO, Duration::plus);
   }
 
+  /// The bytes that the servers have written to files so far, as the kernel counts them.
+  public static long writtenBytes(List<Program> servers) throws IOException {
+    long bytes = 0;
+    for (var server : servers) {
+      bytes += server.writtenBytes();
+    }
+    return bytes;
+  }
+
   /// Waits for `seconds`, then prints each server's CPU usage in that time, memory and threads.
   public static void printOver(int seconds, List<Program> servers)
       throws IOException, InterruptedException {

@@ -1,10 +1,12 @@
 package dev.cairn.benchmarks.throughput;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 
 /// Draws the median rates as bars, with a line from the lowest to the highest. Each workload has
-/// its own scale. A baseline build is left out, as the chart is for the manual.
+/// its own scale. A baseline build and the null server are left out, as the chart is for the
+/// manual.
 final class BarChart {
   private static final int WIDTH = 720;
   private static final int LEFT = 90;
@@ -25,7 +27,7 @@ final class BarChart {
               y - 6,
               workload.getKey()));
       var systems = new LinkedHashMap<>(workload.getValue());
-      systems.remove(Results.BASELINE);
+      systems.keySet().removeAll(List.of(Results.BASELINE, Results.NULL_SERVER));
       double highest =
           systems.values().stream().mapToDouble(Results.Series::highestRate).max().orElse(0);
       for (var system : systems.entrySet()) {

@@ -1,15 +1,10 @@
 package dev.cairn.benchmarks.throughput;
 
-import static dev.cairn.benchmarks.harness.Commands.command;
-
 import dev.cairn.benchmarks.harness.Benchmark;
 import dev.cairn.benchmarks.harness.Workspace;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -18,27 +13,20 @@ import picocli.CommandLine.Option;
 abstract class Comparison extends Benchmark {
   final Results results = new Results();
 
-  @Mixin final Settings settings = new Settings();
-
-  @Option(
-      names = "--etcd",
-      required = true,
-      showDefaultValue = CommandLine.Help.Visibility.NEVER,
-      converter = Executable.class,
-      description = "The etcd server.")
-  String etcd = "";
+  @Mixin final Settings settings;
 
   @Option(names = "--rounds", converter = Positive.class, description = "Number of rounds.")
   private int rounds = 3;
-
-  @Option(names = "--svg", description = "Where to draw the results.")
-  private Path svg = Path.of("compare.svg");
 
   @Option(
       names = "--baseline",
       converter = Executable.class,
       description = "The launcher of another build, whose servers take turns with the others.")
   private @Nullable String baseline;
+
+  Comparison(Settings settings) {
+    this.settings = settings;
+  }
 
   /// A build of Cairn's servers, and its name in the results.
   record Build(String name, String launcher) {}
@@ -64,21 +52,16 @@ abstract class Comparison extends Benchmark {
         }
       }
     } finally {
-      printResults();
+      if (!results.byWorkload().isEmpty()) {
+        report();
+      }
     }
   }
 
-  private void printResults() throws IOException {
-    if (results.byWorkload().isEmpty()) {
-      return;
-    }
-    System.out.println("\n" + results.table());
-    try (var workspace = new Workspace()) {
-      var version = workspace.run(command(etcd, "--version")).lines().findFirst();
-      System.out.printf(
-          "%s; %d cores; medians of %d rounds%n",
-          version.orElse("etcd"), Runtime.getRuntime().availableProcessors(), rounds);
-    }
-    Files.writeString(svg, BarChart.svg(results));
+  /// Prints the results, of which there is at least one.
+  void report() throws IOException {
+    System.out.printf(
+        "%n%s%n%d cores; medians of %d rounds%n",
+        results.table(), Runtime.getRuntime().availableProcessors(), rounds);
   }
 }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 /// Single-key puts and gets by 256 callers in a closed loop: keys of 16 bytes, values of 256 bytes.
 /// `cairn bench raw` is the load for Cairn and etcd, and RheaKV's batching client for RheaKV.
 @Command(name = "raw", description = "Puts and gets against etcd and RheaKV.")
-public final class RawBenchmark extends Comparison {
+public final class RawBenchmark extends EtcdComparison {
   private static final int REGIONS = 100;
   private static final int CALLERS = 256;
   private static final int MANY_CALLERS = 2560;
@@ -29,6 +29,10 @@ public final class RawBenchmark extends Comparison {
   /// etcd and RheaKV have one Raft group, so the gets must not make Cairn split its Region.
   private static final String NO_LOAD_SPLIT =
       "--set split.qps-threshold=1000000000 --set split.byte-threshold=1024GiB";
+
+  public RawBenchmark() {
+    super(new Settings());
+  }
 
   @Override
   protected void run() throws IOException, InterruptedException {

@@ -6,11 +6,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 
 /// The measurements of all rounds, by workload and system.
 final class Results {
   static final String CAIRN = "Cairn";
   static final String BASELINE = "baseline";
+  static final String NULL_SERVER = "null server";
+  static final String BARE_ENGINES = "bare RocksDB";
 
   private final Map<String, Map<String, Series>> workloads = new LinkedHashMap<>();
   private final Map<String, String> baselines = new LinkedHashMap<>();
@@ -18,7 +21,18 @@ final class Results {
   /// One run.
   ///
   /// @param serverMicros the CPU time of all servers per operation
-  record Sample(double perSecond, double serverMicros, long errors) {}
+  /// @param figures further results, by their name and unit
+  record Sample(double perSecond, double serverMicros, long errors, Map<String, Double> figures) {
+    Sample(double perSecond, double serverMicros, long errors) {
+      this(perSecond, serverMicros, errors, Map.of());
+    }
+
+    Sample with(String name, double value) {
+      var more = new LinkedHashMap<>(figures);
+      more.put(name, value);
+      return new Sample(perSecond, serverMicros, errors, more);
+    }
+  }
 
   /// The runs of one workload on one system, one per round.
   record Series(List<Sample> samples) {
@@ -34,6 +48,16 @@ final class Results {
       return samples.stream().mapToDouble(Sample::perSecond).max().orElseThrow();
     }
 
+    /// The medians of the further results.
+    String figures() {
+      return samples.getFirst().figures().keySet().stream()
+          .map(name -> {
+            double median = median(sample -> sample.figures().getOrDefault(name, Double.NaN));
+            return String.format(Locale.ROOT, "%s: %,.1f", name, median);
+          })
+          .collect(Collectors.joining("; "));
+    }
+
     double median(ToDoubleFunction<Sample> figure) {
       var sorted = samples.stream().mapToDouble(figure).sorted().toArray();
       return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
@@ -43,12 +67,13 @@ final class Results {
   void add(String workload, String system, Sample sample) {
     System.err.printf(
         Locale.ROOT,
-        "%-32s %-8s %,9.0f/s %6.1f µs of server CPU, %d errors%n",
+        "%-32s %-12s %,9.0f/s %6.1f µs of server CPU, %d errors  %s%n",
         workload,
         system,
         sample.perSecond(),
         sample.serverMicros(),
-        sample.errors());
+        sample.errors(),
+        new Series(List.of(sample)).figures());
     workloads
         .computeIfAbsent(workload, _ -> new LinkedHashMap<>())
         .computeIfAbsent(system, _ -> new Series(new ArrayList<>()))
@@ -70,15 +95,15 @@ final class Results {
     var out =
         new StringBuilder(
             """
-            | workload | system | per second | range | server CPU per operation | errors | Cairn's ratio |
-            |---|---|---|---|---|---|---|
+            | workload | system | per second | range | server CPU per operation | errors | Cairn's ratio | other results |
+            |---|---|---|---|---|---|---|---|
             """);
     workloads.forEach((workload, systems) ->
         systems.forEach((system, series) -> {
           out.append(
               String.format(
                   Locale.ROOT,
-                  "| %s | %s | %,.0f | %,.0f to %,.0f | %.1f µs | %d | %s |\n",
+                  "| %s | %s | %,.0f | %,.0f to %,.0f | %.1f µs | %d | %s | %s |\n",
                   workload,
                   system,
                   series.rate(),
@@ -86,7 +111,8 @@ final class Results {
                   series.highestRate(),
                   series.median(Sample::serverMicros),
                   series.samples().stream().mapToLong(Sample::errors).sum(),
-                  ratio(workload, system, series)));
+                  ratio(workload, system, series),
+                  series.figures()));
         }));
     return out.toString();
   }

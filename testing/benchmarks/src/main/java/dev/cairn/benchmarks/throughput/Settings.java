@@ -20,20 +20,20 @@ final class Settings {
   @Option(
       names = "--keys",
       description =
-          "Default: 2,300,000 in sustained, ten times the memory limit in large, else 100,000.",
+          "Default: 2,300,000 in sustained, 300,000 in ycsb-sustained, 2 GiB of pairs in bulk, ten times the memory limit in large, else 100,000.",
       converter = KeyCount.class)
   private @Nullable Integer keys;
 
   @Option(
       names = "--seconds",
       converter = Benchmark.Positive.class,
-      description = "Length of a measurement, except in ycsb.")
+      description = "Length of a measurement, except where the keys decide it.")
   private int seconds;
 
   @Option(
       names = "--warm-up",
       converter = Benchmark.Positive.class,
-      description = "Seconds before a measurement, except in ycsb; twice that on a new cluster.")
+      description = "Seconds before a timed measurement; twice that on a new cluster.")
   private int warmUpSeconds = 5;
 
   @Option(
@@ -97,7 +97,7 @@ final class Settings {
     cluster.startStores(
         3,
         "--set memory-usage-limit=%dMiB %s".formatted(memoryLimitMib, storeFlags),
-        Map.of("CAIRN_JAVA_OPTS", GcLog.JVM_OPTION));
+        Map.of("CAIRN_JAVA_OPTS", PauseLog.JVM_OPTION));
     cluster.awaitSettled();
     return cluster;
   }

@@ -51,8 +51,8 @@ public final class SustainedBenchmark extends WorkspaceBenchmark {
     System.out.printf("  server CPU per put: %.1f µs%n", full.sample().serverMicros());
     System.out.printf("  p99.9 %.1f ms; errors %s%n", full.millis("p999"), full.errors());
     System.out.printf(
-        "  longest GC pause of a store: %.1f ms%n",
-        GcLog.longestPauseMillis(workspace, cluster, full.startMillis()));
+        "  longest JVM pause of a store: %.1f ms%n",
+        PauseLog.longestMillis(workspace, cluster, full.startMillis()));
 
     int seconds = Math.min(OPEN_LOOP_SECONDS, settings.seconds());
     var half =

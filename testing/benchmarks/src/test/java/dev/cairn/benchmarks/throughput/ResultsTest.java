@@ -20,6 +20,32 @@ final class ResultsTest {
   }
 
   @Test
+  void furtherResultsAreMediansToo() {
+    var results = new Results();
+    for (int pause : new int[] {70, 10, 20}) {
+      results.add(
+          "put", Results.CAIRN, new Results.Sample(1, 1, 0).with("pause", pause).with("dips", 1));
+    }
+    assertThat(results.table()).contains("| pause: 20.0; dips: 1.0 |");
+  }
+
+  @Test
+  void ycsbIntervalsGiveTheSlowSecondsAndAreNotCountedTwice() throws IOException {
+    var output =
+        """
+        TOTAL  - Takes(s): 1.0, Count: 10, OPS: 10.0
+        TOTAL  - Takes(s): 2.0, Count: 110, OPS: 55.0
+        TOTAL  - Takes(s): 3.0, Count: 110, OPS: 36.7
+        TOTAL  - Takes(s): 4.0, Count: 210, OPS: 52.5
+        TOTAL  - Takes(s): 5.0, Count: 310, OPS: 62.0
+        Run finished, takes 5.5s
+        TOTAL  - Takes(s): 5.5, Count: 330, OPS: 60.0
+        """;
+    assertThat(SustainedYcsbBenchmark.slowSeconds(output)).isEqualTo(2);
+    assertThat(GoYcsb.parse(output, 660)).isEqualTo(new Results.Sample(60, 2, 0));
+  }
+
+  @Test
   void ycsbScansThatEtcdAnsweredCountAsSuccesses() throws IOException {
     var output =
         """
@@ -28,6 +54,6 @@ final class ResultsTest {
         SCAN_ERROR - Takes(s): 100.0, Count: 3, OPS: 0.0
         TOTAL  - Takes(s): 100.0, Count: 199, OPS: 2.0
         """;
-    assertThat(YcsbBenchmark.parse(output, 1000)).isEqualTo(new Results.Sample(2, 5, 2));
+    assertThat(GoYcsb.parse(output, 1000)).isEqualTo(new Results.Sample(2, 5, 2));
   }
 }

@@ -28,7 +28,8 @@ final class LibraryBoundaryTest {
                   "backup.cluster",
                   "client",
                   "tools",
-                  "cli")),
+                  "cli",
+                  "benchmarks.limits")),
           new Library(
               resideInAnyPackage("kvproto..", "com.google.protobuf.."),
               Exemptions.of(

@@ -1,0 +1,79 @@
+package dev.cairn.benchmarks.limits;
+
+import dev.cairn.base.env.SystemProcess;
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.rocks.RocksEngine;
+import dev.cairn.engine.rocks.RocksOptions;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/// Writes the same incompressible pairs to three RocksDB instances in the working directory, each
+/// on its own thread. Each batch is synced to the write-ahead log. There is no network and no Raft.
+public final class BareEngines {
+  /// Finds the elapsed time and the CPU time in the output.
+  public static final Pattern RESULT = Pattern.compile("took (\\d+) ns and (\\d+) ns of CPU");
+
+  private static final int REPLICAS = 3;
+  private static final int KEY_BYTES = 16;
+
+  /// The sizes of a store with 1 GiB of memory.
+  private static final RocksOptions OPTIONS = new RocksOptions(true, 230 << 20, 64 << 20, 512, 2);
+
+  /// What to write.
+  ///
+  /// @param runs the number of ascending runs of keys that take turns; 0 for random keys
+  public record Load(int keys, int valueBytes, int batchPairs, int runs) {
+    public String arguments() {
+      return "%d %d %d %d".formatted(keys, valueBytes, batchPairs, runs);
+    }
+  }
+
+  private BareEngines() {}
+
+  /// Takes [Load#arguments].
+  public static void main(String[] arguments) {
+    int[] numbers = Arrays.stream(arguments).mapToInt(Integer::parseInt).toArray();
+    var load = new Load(numbers[0], numbers[1], numbers[2], numbers[3]);
+    var engines =
+        IntStream.range(0, REPLICAS)
+            .mapToObj(i -> RocksEngine.open(Path.of("engine" + i), OPTIONS))
+            .toList();
+    long startNanos = System.nanoTime();
+    long startCpuNanos = SystemProcess.cpuNanos();
+    try (var threads = Executors.newFixedThreadPool(REPLICAS)) {
+      engines.stream()
+          .map(engine -> CompletableFuture.runAsync(() -> write(engine, load), threads))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
+    System.out.printf(
+        "took %d ns and %d ns of CPU%n",
+        System.nanoTime() - startNanos, SystemProcess.cpuNanos() - startCpuNanos);
+    engines.forEach(RocksEngine::close);
+  }
+
+  private static void write(RocksEngine engine, Load load) {
+    var random = new SplittableRandom(1);
+    var key = ByteBuffer.allocate(KEY_BYTES);
+    // Values are slices of this, since generating each would cost as much as writing it.
+    var noise = new byte[load.valueBytes() + (1 << 20)];
+    random.nextBytes(noise);
+    try (var batch = engine.batch()) {
+      for (int number = 0; number < load.keys(); number++) {
+        long run = load.runs() == 0 ? random.nextLong() : number / load.batchPairs() % load.runs();
+        var value = ByteBuffer.wrap(noise, random.nextInt(1 << 20), load.valueBytes());
+        batch.put(ColumnFamily.DEFAULT, key.clear().putLong(run).putLong(number).array(), value);
+        if (batch.count() == load.batchPairs() || number == load.keys() - 1) {
+          engine.write(batch);
+          batch.clear();
+        }
+      }
+    }
+  }
+}
