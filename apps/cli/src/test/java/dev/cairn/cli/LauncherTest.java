@@ -335,7 +335,8 @@ final class LauncherTest {
   @CsvSource({
     "512MiB, CAIRN_JAVA_OPTS, '', Serial",
     "2GiB, CAIRN_JAVA_OPTS, '', Serial",
-    "3GiB, CAIRN_JAVA_OPTS, '', G1",
+    "6GiB, CAIRN_JAVA_OPTS, '', G1",
+    "6GiB, CAIRN_JAVA_OPTS, @options.txt, Serial",
     "1TiB, CAIRN_JAVA_OPTS, -Dkey=value, G1",
     "6GiB, CAIRN_JAVA_OPTS, -Xmx100m, Serial",
     "6GiB, _JAVA_OPTIONS, -XX:MaxHeapSize=100m, Serial",
@@ -356,6 +357,7 @@ final class LauncherTest {
             exec '%s/bin/java' "${options[@]}" -Xlog:gc --version 2>&1
             """
                 .formatted(System.getProperty("java.home")));
+    box.write("options.txt", "-XX:+UseSerialGC -Xmx100m");
     box.set("CAIRN_AOT", "off");
     box.set(variable, options);
     assertThat(box.succeeds("cairn", "store", "--set", "memory-usage-limit=" + limit))

@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Each of these threads computes for seconds at a time, while a request passes through several
 /// threads that each have to wait for a core. At equal priority, the rate of requests drops to a
-/// fraction meanwhile. If compactions fall behind, flow control delays writes evenly instead.
+/// fraction meanwhile. If compactions fall behind, flow control, unless it is turned off, delays
+/// writes evenly instead.
 @SuppressWarnings("restricted") // the launcher enables native access
 public final class BackgroundThreads {
   private static final Logger log = LoggerFactory.getLogger(BackgroundThreads.class);

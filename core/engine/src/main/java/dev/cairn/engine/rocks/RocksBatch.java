@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /// A native RocksDB write batch. One JNI call per change is cheaper than encoding the batch in
@@ -22,6 +21,8 @@ import org.rocksdb.RocksDBException;
 /// [RangeDeletionBudget]). Only a later put into such a range depends on the order.
 final class RocksBatch implements WriteBatch {
   private static final int TRANSFER_BYTES = 256 << 10;
+  private static final ThreadLocal<ByteBuffer> TRANSFER =
+      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(TRANSFER_BYTES));
 
   private final ColumnFamilyHandles families;
   private final RocksErrorMapper failures;
@@ -29,7 +30,7 @@ final class RocksBatch implements WriteBatch {
   private final org.rocksdb.WriteBatch batch = new org.rocksdb.WriteBatch();
   private final Map<ColumnFamily, DeferredRanges> deferred = new EnumMap<>(ColumnFamily.class);
   private final List<RangeDeletionBudget.Deletion> rangeDeletions = new ArrayList<>();
-  private @Nullable ByteBuffer transfer;
+
   private long deferredBytes;
   private int count;
 
@@ -59,9 +60,7 @@ final class RocksBatch implements WriteBatch {
       return;
     }
     beforePut(family, key);
-    if (transfer == null) {
-      transfer = ByteBuffer.allocateDirect(TRANSFER_BYTES);
-    }
+    var transfer = TRANSFER.get();
     transfer.put(0, key).put(key.length, value, value.position(), length);
     try {
       batch.put(

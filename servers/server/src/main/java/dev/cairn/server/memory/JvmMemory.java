@@ -14,7 +14,7 @@ public record JvmMemory(long heapMib, long directMib) {
   private static final long DIRECT_MIB_MAX = 2048;
 
   /// The serial collector takes less CPU, but its pauses grow with the heap.
-  private static final long G1_HEAP_MIB_MIN = 1024;
+  private static final long G1_HEAP_MIB_MIN = 2048;
 
   private static final long YOUNG_MIB_MIN = 32;
   private static final long SERIAL_YOUNG_MIB_MAX = 64;
@@ -22,7 +22,11 @@ public record JvmMemory(long heapMib, long directMib) {
   private static final long G1_YOUNG_MIB_PER_CORE = 32;
   private static final int YOUNG_DIVISOR = 4;
 
-  /// What outlives its request would otherwise be copied by 15 collections.
+  /// G1 gives whole regions to an array of half a region or more. With smaller regions, large
+  /// values could take twice the memory that the quotas count.
+  private static final int G1_REGION_MIB = 16;
+
+  /// Long-lived objects would otherwise be copied up to 15 times.
   private static final String EARLY_PROMOTION = "-XX:MaxTenuringThreshold=2";
 
   /// Three eighths of `limit` for the heap and one eighth for direct buffers, within their bounds.
@@ -63,10 +67,9 @@ public record JvmMemory(long heapMib, long directMib) {
     long young = Math.clamp(cores * G1_YOUNG_MIB_PER_CORE, G1_YOUNG_MIB_MIN, youngMibMax);
     return List.of(
         "-XX:+UseG1GC",
-        "-Xms" + young * YOUNG_DIVISOR + "m",
+        "-Xms" + YOUNG_DIVISOR * young + "m",
         "-Xmn" + young + "m",
         EARLY_PROMOTION,
-        // G1 does not copy objects of half a region or more, such as full Raft entries.
-        "-XX:G1HeapRegionSize=1m");
+        "-XX:G1HeapRegionSize=" + G1_REGION_MIB + "m");
   }
 }

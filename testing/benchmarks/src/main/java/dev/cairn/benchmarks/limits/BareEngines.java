@@ -1,9 +1,17 @@
 package dev.cairn.benchmarks.limits;
 
+import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.env.SystemLimits;
+import dev.cairn.base.env.SystemMemory;
 import dev.cairn.base.env.SystemProcess;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.RocksOptions;
+import dev.cairn.server.config.ComponentConfigs;
+import dev.cairn.server.config.MachineDefaults;
+import dev.cairn.server.config.StoreServerConfig;
+import dev.cairn.server.memory.JvmMemory;
+import dev.cairn.server.memory.MemoryPlan;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -22,15 +30,13 @@ public final class BareEngines {
   private static final int REPLICAS = 3;
   private static final int KEY_BYTES = 16;
 
-  /// The sizes of a store with 1 GiB of memory.
-  private static final RocksOptions OPTIONS = new RocksOptions(true, 230 << 20, 64 << 20, 512, 2);
-
   /// What to write.
   ///
   /// @param runs the number of ascending runs of keys that take turns; 0 for random keys
-  public record Load(int keys, int valueBytes, int batchPairs, int runs) {
+  /// @param memoryLimitMib each engine gets the cache and memtables of a store with this limit
+  public record Load(int keys, int valueBytes, int batchPairs, int runs, int memoryLimitMib) {
     public String arguments() {
-      return "%d %d %d %d".formatted(keys, valueBytes, batchPairs, runs);
+      return "%d %d %d %d %d".formatted(keys, valueBytes, batchPairs, runs, memoryLimitMib);
     }
   }
 
@@ -39,10 +45,11 @@ public final class BareEngines {
   /// Takes [Load#arguments].
   public static void main(String[] arguments) {
     int[] numbers = Arrays.stream(arguments).mapToInt(Integer::parseInt).toArray();
-    var load = new Load(numbers[0], numbers[1], numbers[2], numbers[3]);
+    var load = new Load(numbers[0], numbers[1], numbers[2], numbers[3], numbers[4]);
+    var options = options(ByteSize.ofMib(load.memoryLimitMib()));
     var engines =
         IntStream.range(0, REPLICAS)
-            .mapToObj(i -> RocksEngine.open(Path.of("engine" + i), OPTIONS))
+            .mapToObj(i -> RocksEngine.open(Path.of("engine" + i), options))
             .toList();
     long startNanos = System.nanoTime();
     long startCpuNanos = SystemProcess.cpuNanos();
@@ -56,6 +63,22 @@ public final class BareEngines {
         "took %d ns and %d ns of CPU%n",
         System.nanoTime() - startNanos, SystemProcess.cpuNanos() - startCpuNanos);
     engines.forEach(RocksEngine::close);
+  }
+
+  private static RocksOptions options(ByteSize limit) {
+    var jvm = JvmMemory.of(limit);
+    var plan =
+        MemoryPlan.of(
+            limit, new SystemMemory(limit.bytes(), jvm.heapMib() << 20, jvm.directMib() << 20));
+    var machine = SystemLimits.read();
+    var defaults = new MachineDefaults(machine.cores(), plan, machine.descriptorsMax());
+    var store = ComponentConfigs.engine(defaults.applyTo(StoreServerConfig.DEFAULT), plan);
+    return new RocksOptions(
+        true,
+        store.blockCacheBytes(),
+        store.memtableBytes(),
+        store.openFilesMax(),
+        store.backgroundJobsMax());
   }
 
   private static void write(RocksEngine engine, Load load) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 
 /// Batch puts of incompressible raw pairs of 1 KiB, a full backup to a directory directly
 /// afterwards, and its restore into a new cluster. An operation is one pair, and the times include
-/// each command's startup.
+/// each command's startup. The commands retry by themselves, and a failure ends the benchmark.
 @Command(name = "bulk", description = "Batch puts, full backup and restore.")
 public final class BulkBenchmark extends Comparison {
   private static final String BATCH_PUTS = "batch puts";
@@ -57,7 +57,9 @@ public final class BulkBenchmark extends Comparison {
   }
 
   private void runBareEngines(Workspace workspace) throws IOException {
-    var load = new BareEngines.Load(settings.keys(), VALUE_BYTES, BATCH_PAIRS, CALLERS);
+    var load =
+        new BareEngines.Load(
+            settings.keys(), VALUE_BYTES, BATCH_PAIRS, CALLERS, settings.memoryLimitMib());
     results.add(BATCH_PUTS, Results.BARE_ENGINES, withMib(Limits.runBareEngines(workspace, load)));
   }
 

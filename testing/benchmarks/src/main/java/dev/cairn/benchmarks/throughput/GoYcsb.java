@@ -14,6 +14,8 @@ import picocli.CommandLine.Option;
 
 /// Runs go-ycsb with 64 threads, records of one field and uniform requests.
 final class GoYcsb {
+  static final int THREADS = 64;
+
   private static final Pattern SUMMARY =
       Pattern.compile("(?m)^(\\w+) +- Takes\\(s\\): [\\d.]+, Count: (\\d+),");
   private static final Pattern ELAPSED =
@@ -50,7 +52,9 @@ final class GoYcsb {
         command(
             program,
             arguments
-                + " --threads 64 -p fieldcount=1 -p requestdistribution=uniform"
+                + " --threads "
+                + THREADS
+                + " -p fieldcount=1 -p requestdistribution=uniform"
                 // It prints errors only if not silent, and by default listens on all interfaces.
                 + " -p silence=false -p debug.pprof=127.0.0.1:"
                 + FreePorts.next());

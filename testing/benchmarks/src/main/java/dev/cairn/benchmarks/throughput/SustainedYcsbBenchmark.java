@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 public final class SustainedYcsbBenchmark extends EtcdComparison {
   private static final String WORKLOAD = "inserts of 4 KiB";
   private static final int VALUE_BYTES = 4096;
-  private static final int THREADS = 64;
+
   private static final int REPLICAS = 3;
   private static final Pattern TOTAL = Pattern.compile("(?m)^TOTAL .*?Count: (\\d+),");
 
@@ -54,7 +54,9 @@ public final class SustainedYcsbBenchmark extends EtcdComparison {
 
   /// A batch has one pair of each thread, which is the most that a server could write together.
   private void runBareEngines(Workspace workspace) throws IOException {
-    var load = new BareEngines.Load(settings.keys(), VALUE_BYTES, THREADS, 0);
+    var load =
+        new BareEngines.Load(
+            settings.keys(), VALUE_BYTES, GoYcsb.THREADS, 0, settings.memoryLimitMib());
     results.add(WORKLOAD, Results.BARE_ENGINES, Limits.runBareEngines(workspace, load));
   }
 
@@ -71,6 +73,7 @@ public final class SustainedYcsbBenchmark extends EtcdComparison {
         system,
         run.sample()
             .with("p99.9 in ms", Long.parseLong(p999.group(1)) / 1e3)
+            .with("seconds", settings.keys() / run.sample().perSecond())
             .with("seconds below half the median", (double) slowSeconds(run.output()))
             .with("bytes written per byte", written / REPLICAS / VALUE_BYTES / settings.keys()));
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Segments are preallocated with zeros, in steps that take about a millisecond, because fdatasync
 /// of allocated blocks needs no journal commit. That saves a third of the time of a small batch.
-/// While batches are large it saves nothing and would write every byte twice, so it is left out.
+/// While batches are large it saves nothing and would write every byte twice, so it is skipped.
 final class LogAppender {
   private static final int WRITE_BUFFER_BYTES = 256 << 10;
   private static final int PREALLOCATING_BATCH_BYTES_MAX = 32 << 10;

@@ -5,8 +5,8 @@ import dev.cairn.base.error.Invariant;
 /// Sizes of a [SegmentRaftLog], in bytes.
 ///
 /// @param segmentBytes the size at which a new segment is started; a single batch may be larger
-/// @param prewriteBytes how far ahead a segment is preallocated with zeros, which halves the cost
-///   of a sync; 0 disables it
+/// @param prewriteBytes how far ahead a segment is preallocated with zeros while batches are small,
+///   which makes a sync cheaper; 0 disables it
 /// @param cacheBytes the limit of the entry cache, over all groups
 /// @param rewriteChunkBytes how much GC rewrites at a time while writers wait
 /// @param liveFractionMax the oldest segment is collected once at most this fraction of it is live
