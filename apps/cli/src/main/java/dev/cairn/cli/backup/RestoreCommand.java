@@ -7,6 +7,8 @@ import dev.cairn.backup.restore.RestoreSource;
 import dev.cairn.backup.restore.RestoreWindow;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
@@ -99,6 +101,12 @@ public final class RestoreCommand extends CommandGroup {
                 + " system's temporary directory.")
     private Path tempDir = Path.of(System.getProperty("java.io.tmpdir"));
 
+    @Option(
+        names = "--allow-incomplete",
+        description =
+            "Restore although commits may be missing in a range that was destroyed soon after that time.")
+    private boolean allowIncomplete;
+
     @Mixin private final RestoreFlags flags = new RestoreFlags();
 
     @Override
@@ -118,10 +126,21 @@ public final class RestoreCommand extends CommandGroup {
               var index = LogIndexReader.read(log);
               var time = given == null ? new TimeArgument(latest(job, full, index), zone) : given;
               note("Reading the log up to " + time.describe());
-              return RestoreSource.point(
-                  full, log, index, time.tso(), scratch.engine(), LogIndexReader::fetchAll);
+              return checked(
+                  RestoreSource.point(
+                      full, log, index, time.tso(), scratch.engine(), LogIndexReader::fetchAll));
             });
       }
+    }
+
+    private RestoreSource checked(RestoreSource source) {
+      var loss = source.possibleLoss();
+      if (loss != null && !allowIncomplete) {
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED,
+            loss + "; restore to that time or earlier, or add --allow-incomplete");
+      }
+      return source;
     }
 
     /// A rerun keeps the time of the first run, although the checkpoint may have advanced since.

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A full backup with a log backup folded over it. Thread-safe once built.
 ///
@@ -36,6 +37,7 @@ final class LogFold {
 
   private final List<String> warnings = new ArrayList<>();
   private boolean hasRaw;
+  private @Nullable String possibleLoss;
 
   private LogFold(FullBackupReader full, long ts, Engine scratch) {
     this.full = full;
@@ -91,17 +93,22 @@ final class LogFold {
       log.destroyedRanges(index, ts, Timestamps.MAX).stream()
           .flatMapToLong(destroyed -> index.scanAfterDestruction(destroyed, ts).stream())
           .min()
-          .ifPresent(fold::warnOfDestroyedCommits);
+          .ifPresent(fold::noteDestroyedCommits);
     }
     index.undetectableLoss(manifest.backupTs(), ts).ifPresent(fold.warnings::add);
     window.describeBreak().ifPresent(fold.warnings::add);
     return fold;
   }
 
-  private void warnOfDestroyedCommits(long since) {
-    warnings.add(
+  private void noteDestroyedCommits(long since) {
+    possibleLoss =
         "a range that UnsafeDestroyRange removed soon afterwards is complete only up to %s, because its Region had to be scanned again; this matters only if it was written to until then"
-            .formatted(RestoreWindow.describe(since)));
+            .formatted(RestoreWindow.describe(since));
+    warnings.add(possibleLoss);
+  }
+
+  @Nullable String possibleLoss() {
+    return possibleLoss;
   }
 
   private void warnOfRawGap(long start, long ts) {

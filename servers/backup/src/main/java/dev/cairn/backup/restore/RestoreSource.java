@@ -144,6 +144,11 @@ public final class RestoreSource {
         : Stream.concat(fold.warnings().stream(), definitions.warnings().stream()).toList();
   }
 
+  /// Why committed transactions may be missing; null if none can be. It is among the [#warnings].
+  public @Nullable String possibleLoss() {
+    return fold == null ? null : fold.possibleLoss();
+  }
+
   /// Disjoint parts in key order that cover the key space.
   public List<Part> parts() {
     return parts;

@@ -36,6 +36,8 @@ final class Backups {
   void restore(long ts, String prefix) {
     var line =
         new ArrayList<>(List.of("restore", "point", "--full", full, "--log", log, "--to", "" + ts));
+    // The load destroys ranges while Regions are scanned again. The caller checks the contents.
+    line.add("--allow-incomplete");
     if (!prefix.isEmpty()) {
       line.addAll(List.of("--prefix", prefix));
     }
