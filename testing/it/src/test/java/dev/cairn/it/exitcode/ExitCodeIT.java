@@ -110,6 +110,7 @@ final class ExitCodeIT {
   @Test
   void withTheConnectionToPdCutBeforeAResponse() {
     try (var cluster = new ObservedCluster(inputs)) {
+      cluster.awaitHealthy(true);
       var sweep =
           new Sweep(ANY_ERROR).observing(cluster, row -> loseResponse(cluster.target(), row));
       sweep.assertNoViolation();
