@@ -14,6 +14,8 @@ import kvproto.pdpb.GetStoreResponse;
 import kvproto.pdpb.Member;
 import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.ResponseHeader;
+import kvproto.pdpb.ScanRegionsRequest;
+import kvproto.pdpb.ScanRegionsResponse;
 
 /// Tells raw clients of one Region and one store, both at the address of this PD.
 final class NullPd extends PDGrpc.PDImplBase {
@@ -55,6 +57,12 @@ final class NullPd extends PDGrpc.PDImplBase {
     respond(
         call,
         GetRegionResponse.newBuilder().setHeader(HEADER).setRegion(REGION).setLeader(PEER).build());
+  }
+
+  @Override
+  public void scanRegions(ScanRegionsRequest request, StreamObserver<ScanRegionsResponse> call) {
+    var region = kvproto.pdpb.Region.newBuilder().setRegion(REGION).setLeader(PEER);
+    respond(call, ScanRegionsResponse.newBuilder().setHeader(HEADER).addRegions(region).build());
   }
 
   @Override
