@@ -335,15 +335,14 @@ final class LauncherTest {
   @CsvSource({
     "512MiB, CAIRN_JAVA_OPTS, '', Serial",
     "2GiB, CAIRN_JAVA_OPTS, '', Serial",
-    "6GiB, CAIRN_JAVA_OPTS, '', G1",
-    "6GiB, CAIRN_JAVA_OPTS, @options.txt, Serial",
-    "1TiB, CAIRN_JAVA_OPTS, -Dkey=value, G1",
-    "6GiB, CAIRN_JAVA_OPTS, -Xmx100m, Serial",
-    "6GiB, _JAVA_OPTIONS, -XX:MaxHeapSize=100m, Serial",
-    "6GiB, CAIRN_JAVA_OPTS, -XX:+UseParallelGC -Xmx100m, Parallel",
-    "6GiB, JAVA_TOOL_OPTIONS, -XX:+UseSerialGC, Serial"
+    "1TiB, CAIRN_JAVA_OPTS, -Dkey=value, Serial",
+    "2GiB, CAIRN_JAVA_OPTS, @options.txt, Serial",
+    "2GiB, CAIRN_JAVA_OPTS, -Xmx100m, Serial",
+    "2GiB, _JAVA_OPTIONS, -XX:MaxHeapSize=100m, Serial",
+    "2GiB, CAIRN_JAVA_OPTS, -XX:+UseParallelGC -Xmx100m, Parallel",
+    "6GiB, JAVA_TOOL_OPTIONS, -XX:+UseG1GC, G1"
   })
-  void aStoresCollectorFollowsItsHeapAndTheUsersOptions(
+  void aStoresCollectorOptionsNeverConflictWithTheUsers(
       String limit, String variable, String options, String collector)
       throws IOException, InterruptedException {
     javaHome("25");

@@ -27,8 +27,7 @@ public final class StoreJvmOptions {
     var memory = of(List.of(arguments), Path.of("/"));
     var console = Console.system();
     console.say(String.join(" ", memory.options()));
-    console.say(
-        String.join(" ", memory.collectorOptions(Runtime.getRuntime().availableProcessors())));
+    console.say(String.join(" ", memory.collectorOptions()));
     console.checkOutput();
   }
 

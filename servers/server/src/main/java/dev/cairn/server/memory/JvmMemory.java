@@ -13,21 +13,12 @@ public record JvmMemory(long heapMib, long directMib) {
   private static final long HEAP_MIB_MAX = 8192;
   private static final long DIRECT_MIB_MAX = 2048;
 
-  /// The serial collector takes less CPU, but its pauses grow with the heap.
-  private static final long G1_HEAP_MIB_MIN = 2048;
+  /// From this size on, the JVM sizes the generations itself.
+  private static final long LARGE_HEAP_MIB = 2048;
 
   private static final long YOUNG_MIB_MIN = 32;
-  private static final long SERIAL_YOUNG_MIB_MAX = 64;
-  private static final long G1_YOUNG_MIB_MIN = 64;
-  private static final long G1_YOUNG_MIB_PER_CORE = 32;
+  private static final long YOUNG_MIB_MAX = 64;
   private static final int YOUNG_DIVISOR = 4;
-
-  /// G1 gives whole regions to an array of half a region or more. With smaller regions, large
-  /// values could take twice the memory that the quotas count.
-  private static final int G1_REGION_MIB = 16;
-
-  /// Long-lived objects would otherwise be copied up to 15 times.
-  private static final String EARLY_PROMOTION = "-XX:MaxTenuringThreshold=2";
 
   /// Three eighths of `limit` for the heap and one eighth for direct buffers, within their bounds.
   public static JvmMemory of(ByteSize limit) {
@@ -51,25 +42,19 @@ public record JvmMemory(long heapMib, long directMib) {
 
   /// The garbage collector and its sizes, to follow [#options]. They hold only for this heap size.
   ///
-  /// The young generation has a fixed size: large enough that requests end before they are
-  /// promoted, and small enough that copying them is a short pause.
-  public List<String> collectorOptions(int cores) {
-    long youngMibMax = heapMib / YOUNG_DIVISOR;
-    if (heapMib < G1_HEAP_MIB_MIN) {
-      long young = Math.clamp(youngMibMax, YOUNG_MIB_MIN, SERIAL_YOUNG_MIB_MAX);
-      return List.of(
-          "-XX:+UseSerialGC",
-          "-Xms" + Math.max(HEAP_MIB_MIN, 2 * young) + "m",
-          "-Xmn" + young + "m",
-          "-XX:SurvivorRatio=4",
-          EARLY_PROMOTION);
+  /// The young generation of a small heap has a fixed size: large enough that requests end before
+  /// they are promoted, and small enough that copying them is a short pause.
+  public List<String> collectorOptions() {
+    if (heapMib >= LARGE_HEAP_MIB) {
+      return List.of("-XX:+UseSerialGC");
     }
-    long young = Math.clamp(cores * G1_YOUNG_MIB_PER_CORE, G1_YOUNG_MIB_MIN, youngMibMax);
+    long young = Math.clamp(heapMib / YOUNG_DIVISOR, YOUNG_MIB_MIN, YOUNG_MIB_MAX);
     return List.of(
-        "-XX:+UseG1GC",
-        "-Xms" + YOUNG_DIVISOR * young + "m",
+        "-XX:+UseSerialGC",
+        "-Xms" + Math.max(HEAP_MIB_MIN, 2 * young) + "m",
         "-Xmn" + young + "m",
-        EARLY_PROMOTION,
-        "-XX:G1HeapRegionSize=" + G1_REGION_MIB + "m");
+        "-XX:SurvivorRatio=4",
+        // Long-lived objects would otherwise be copied up to 15 times.
+        "-XX:MaxTenuringThreshold=2");
   }
 }
