@@ -93,11 +93,14 @@ final class CoprocessorRun {
   }
 
   /// Runs one slice, then responds or queues the next.
+  @SuppressWarnings("ThreadPriorityCheck") // no result depends on the yield
   void run() {
     long start = executor.clock().monotonicNanos();
     var response = runSliceOrFail();
     processNanos += executor.clock().monotonicNanos() - start;
     if (response == null) {
+      // Point reads run on the event loops, which would otherwise wait for this thread's core.
+      Thread.yield();
       var busy = executor.resume(query.request().getContext(), this::run);
       if (busy == null) {
         return;
