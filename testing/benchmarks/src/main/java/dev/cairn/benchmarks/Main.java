@@ -20,6 +20,7 @@ import dev.cairn.benchmarks.throughput.LargeBenchmark;
 import dev.cairn.benchmarks.throughput.OverloadBenchmark;
 import dev.cairn.benchmarks.throughput.PauseBenchmark;
 import dev.cairn.benchmarks.throughput.RawBenchmark;
+import dev.cairn.benchmarks.throughput.ScanBenchmark;
 import dev.cairn.benchmarks.throughput.SustainedBenchmark;
 import dev.cairn.benchmarks.throughput.SustainedYcsbBenchmark;
 import dev.cairn.benchmarks.throughput.YcsbBenchmark;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Option;
       SustainedBenchmark.class,
       BulkBenchmark.class,
       PauseBenchmark.class,
+      ScanBenchmark.class,
       LargeBenchmark.class,
       OverloadBenchmark.class,
       QuotaBenchmark.class,

@@ -1,16 +1,14 @@
 package dev.cairn.benchmarks.operations;
 
 import dev.cairn.benchmarks.harness.CairnCluster;
+import dev.cairn.benchmarks.harness.FixedRate;
 import dev.cairn.benchmarks.harness.Workspace;
 import dev.cairn.benchmarks.harness.WorkspaceBenchmark;
 import dev.cairn.client.CairnClient;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
-import org.HdrHistogram.Recorder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -69,24 +67,7 @@ public final class QuotaBenchmark extends WorkspaceBenchmark {
         (long) NEIGHBOUR_PUTS_PER_SECOND * seconds - latencies.getTotalCount());
   }
 
-  /// Returns the latencies of the successful puts, each from the time at which it was due.
   private Histogram offer(CairnClient client, double perSecond) {
-    var latencies = new Recorder(3);
-    var puts = new ArrayList<CompletableFuture<?>>();
-    long start = System.nanoTime();
-    for (int i = 0; i < perSecond * seconds; i++) {
-      long due = start + (long) (i * 1e9 / perSecond);
-      while (System.nanoTime() - due < 0) {
-        LockSupport.parkNanos(due - System.nanoTime());
-      }
-      puts.add(
-          client
-              .raw()
-              .async()
-              .put("key" + i, "value")
-              .thenRun(() -> latencies.recordValue(System.nanoTime() - due)));
-    }
-    puts.forEach(put -> put.handle((_, _) -> true).join());
-    return latencies.getIntervalHistogram();
+    return FixedRate.offer(perSecond, seconds, i -> client.raw().async().put("key" + i, "value"));
   }
 }
