@@ -22,7 +22,7 @@ import org.rocksdb.RocksDBException;
 final class RocksBatch implements WriteBatch {
   private static final int TRANSFER_BYTES = 256 << 10;
   private static final ThreadLocal<ByteBuffer> TRANSFER =
-      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(TRANSFER_BYTES));
+      ThreadLocal.withInitial(RocksBatch::allocateTransfer);
 
   private final ColumnFamilyHandles families;
   private final RocksErrorMapper failures;
@@ -55,12 +55,12 @@ final class RocksBatch implements WriteBatch {
   @Override
   public void put(ColumnFamily family, byte[] key, ByteBuffer value) {
     int length = value.remaining();
-    if (length > TRANSFER_BYTES - key.length) {
+    var transfer = TRANSFER.get();
+    if (length >= transfer.capacity() - key.length) {
       WriteBatch.super.put(family, key, value);
       return;
     }
     beforePut(family, key);
-    var transfer = TRANSFER.get();
     transfer.put(0, key).put(key.length, value, value.position(), length);
     try {
       batch.put(
@@ -69,6 +69,15 @@ final class RocksBatch implements WriteBatch {
       throw failures.of("add a value to a batch", e);
     }
     count++;
+  }
+
+  /// An overloaded store can run out of direct memory. The thread then passes arrays instead.
+  private static ByteBuffer allocateTransfer() {
+    try {
+      return ByteBuffer.allocateDirect(TRANSFER_BYTES);
+    } catch (OutOfMemoryError _) {
+      return ByteBuffer.allocate(0);
+    }
   }
 
   private void beforePut(ColumnFamily family, byte[] key) {

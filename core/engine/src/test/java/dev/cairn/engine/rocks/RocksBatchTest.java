@@ -1,0 +1,42 @@
+package dev.cairn.engine.rocks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.engine.ColumnFamily;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class RocksBatchTest {
+  @Test
+  void aPutSucceedsWhenNoDirectMemoryIsLeft(@TempDir Path directory) throws Exception {
+    var process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:MaxDirectMemorySize=128k",
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                PutAndGet.class.getName(),
+                directory.toString())
+            .redirectErrorStream(true)
+            .start();
+    var output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    assertThat(output.lines()).contains("read: stored");
+  }
+
+  static final class PutAndGet {
+    static void main(String[] arguments) {
+      var key = new byte[] {1};
+      try (var engine = RocksEngine.open(Path.of(arguments[0]), RocksOptions.withoutWal());
+          var batch = engine.batch()) {
+        batch.put(ColumnFamily.DEFAULT, key, ByteBuffer.wrap("stored".getBytes(UTF_8)));
+        engine.write(batch);
+        System.out.println("read: " + new String(engine.get(ColumnFamily.DEFAULT, key), UTF_8));
+      }
+    }
+  }
+}
