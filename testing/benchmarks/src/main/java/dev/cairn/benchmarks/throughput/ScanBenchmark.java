@@ -71,12 +71,12 @@ public final class ScanBenchmark extends Comparison {
     var alone = read(client, GETS_PER_SECOND, settings.seconds());
     long startMillis = System.currentTimeMillis();
     var cpuBefore = Usage.cpu(workspace.servers());
+    long start = System.nanoTime();
     var during = scans.beside(() -> read(client, GETS_PER_SECOND, settings.seconds()));
     double micros = Usage.cpu(workspace.servers()).minus(cpuBefore).toNanos() / 1e3;
-    double rows = during.rowsPerSecond() * settings.seconds();
     long answered = alone.getTotalCount() + during.result().getTotalCount();
     long errors = 2L * GETS_PER_SECOND * settings.seconds() - answered;
-    return new Results.Sample(during.rowsPerSecond(), micros / rows, errors)
+    return new Results.Sample(during.rows() / secondsSince(start), micros / during.rows(), errors)
         .with("p50 alone in ms", millis(alone, 50))
         .with("p50 during scans", millis(during.result(), 50))
         .with("p99 alone", millis(alone, 99))

@@ -32,8 +32,8 @@ final class ScanLoad implements AutoCloseable {
   private final TikvGrpc.TikvBlockingStub store;
   private final List<Request> requests = new ArrayList<>();
 
-  /// The result of other work, and the rate of the scans beside it.
-  record Beside<T>(T result, double rowsPerSecond) {}
+  /// The result of other work, and the rows that were scanned beside it.
+  record Beside<T>(T result, long rows) {}
 
   /// Each two adjacent `bounds` are the range of one request.
   ScanLoad(CairnCluster cluster, List<String> bounds, long timestamp) throws IOException {
@@ -72,7 +72,6 @@ final class ScanLoad implements AutoCloseable {
   /// Repeats every request for as long as `work` runs.
   <T> Beside<T> beside(Supplier<T> work) {
     var isDone = new AtomicBoolean();
-    long start = System.nanoTime();
     try (var threads = Executors.newFixedThreadPool(requests.size())) {
       var scans =
           requests.stream()
@@ -84,8 +83,7 @@ final class ScanLoad implements AutoCloseable {
       } finally {
         isDone.set(true);
       }
-      long rows = scans.stream().mapToLong(CompletableFuture::join).sum();
-      return new Beside<>(result, rows * 1e9 / (System.nanoTime() - start));
+      return new Beside<>(result, scans.stream().mapToLong(CompletableFuture::join).sum());
     }
   }
 
