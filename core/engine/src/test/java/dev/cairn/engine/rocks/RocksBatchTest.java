@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.engine.ColumnFamily;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class RocksBatchTest {
   @Test
-  void aPutSucceedsWhenNoDirectMemoryIsLeft(@TempDir Path directory) throws Exception {
+  void aPutSucceedsWhenNoDirectMemoryIsLeft(@TempDir Path directory)
+      throws IOException, InterruptedException {
     var process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -25,7 +27,6 @@ final class RocksBatchTest {
             .start();
     var output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor()).as(output).isZero();
-    assertThat(output.lines()).contains("read: stored");
   }
 
   static final class PutAndGet {
@@ -35,7 +36,7 @@ final class RocksBatchTest {
           var batch = engine.batch()) {
         batch.put(ColumnFamily.DEFAULT, key, ByteBuffer.wrap("stored".getBytes(UTF_8)));
         engine.write(batch);
-        System.out.println("read: " + new String(engine.get(ColumnFamily.DEFAULT, key), UTF_8));
+        assertThat(engine.get(ColumnFamily.DEFAULT, key)).asString(UTF_8).isEqualTo("stored");
       }
     }
   }
