@@ -11,11 +11,13 @@ import dev.cairn.net.channel.Deadline;
 import dev.cairn.net.channel.StatusText;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import kvproto.pdpb.ErrorType;
 import kvproto.pdpb.RequestHeader;
 import kvproto.pdpb.ResponseHeader;
@@ -23,10 +25,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Retries a unary call until the PD leader responds or the call times out.
 ///
-/// It retries when no leader is reachable, an attempt times out, the member is not the leader, or
-/// PD is rate limiting; every PD call is safe to repeat. Any other failure ends the call, unless
-/// its [PdRetries] list it.
+/// It retries when no leader is reachable, an attempt times out, the member is not the leader or
+/// was replaced while the attempt waited, or PD is rate limiting; every PD call is safe to repeat.
+/// Any other failure ends the call, unless its [PdRetries] list it.
 final class PdCaller {
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
   private static final String RATE_LIMITED = "rate limit exceeded";
   private static final List<String> NOT_LEADER =
       List.of("not leader", "no leader", "not served", "not primary", "server not started");
@@ -39,6 +42,7 @@ final class PdCaller {
   private final PdLeaderDiscovery discovery;
   private final Set<PendingCall<?, ?>> inFlight = new LinkedHashSet<>();
   private volatile boolean closed;
+  private boolean isCheckScheduled;
 
   PdCaller(
       Loop loop,
@@ -79,6 +83,41 @@ final class PdCaller {
     });
   }
 
+  /// Runs periodically while calls are in progress, and retries those that wait for a former
+  /// leader.
+  private void scheduleLeaderCheck() {
+    if (isCheckScheduled || inFlight.isEmpty()) {
+      return;
+    }
+    isCheckScheduled = true;
+    loop.schedule(
+        CHECK_INTERVAL,
+        () -> {
+          isCheckScheduled = false;
+          overdueAttempts()
+              .map(SentAttempt::address)
+              .distinct()
+              .forEach(silent -> discovery.checkReplaced(silent, () -> retryOverdueCalls(silent)));
+          scheduleLeaderCheck();
+        });
+  }
+
+  private Stream<SentAttempt> overdueAttempts() {
+    return inFlight.stream()
+        .flatMap(call -> Stream.ofNullable(call.sent))
+        .filter(sent -> sent.overdue().expired());
+  }
+
+  private void retryOverdueCalls(String formerLeader) {
+    overdueAttempts()
+        .filter(sent -> sent.address().equals(formerLeader))
+        .toList()
+        .forEach(sent -> sent.retry().run());
+  }
+
+  /// An attempt that waits for its response.
+  private record SentAttempt(String address, Deadline overdue, Runnable retry) {}
+
   static CairnException closedError() {
     return new CairnException(ErrorCode.REQUEST_FAILED, "the PD client is closed");
   }
@@ -117,8 +156,10 @@ final class PdCaller {
     private final CompletableFuture<R> future = new CompletableFuture<>();
     private final PdRetries retries;
     private final Deadline deadline;
-    private final Backoff backoff = new Backoff(config.backoffFirst(), config.backoffMax(), random);
+    private final Backoff backoff =
+        Backoff.gradual(config.backoffFirst(), config.backoffMax(), random);
     private String lastFailure = "no response yet";
+    private @Nullable SentAttempt sent;
 
     PendingCall(PdCall<Q, R> call, PdRetries retries) {
       this.call = call;
@@ -128,6 +169,7 @@ final class PdCaller {
 
     void start() {
       inFlight.add(this);
+      scheduleLeaderCheck();
       attempt();
     }
 
@@ -174,13 +216,23 @@ final class PdCaller {
 
     private void send(String address) {
       var header = RequestHeader.newBuilder().setClusterId(discovery.clusterId()).build();
+      var attempt =
+          new SentAttempt(
+              address,
+              Deadline.in(PdLeaderDiscovery.FAILOVER_MIN, clock),
+              () -> scheduleRetry(address + ": another PD member is the leader"));
+      sent = attempt;
       UnaryAttempt.start(
           channels.channel(address),
           call.method(),
           call.request().apply(header),
           deadline.remainingAtMost(retries.attemptTimeout()),
           (status, trailers, response) ->
-              loop.execute(() -> onResponse(address, status, trailers, response)));
+              loop.execute(() -> {
+                if (attempt.equals(sent)) {
+                  onResponse(address, status, trailers, response);
+                }
+              }));
     }
 
     private void onResponse(
@@ -208,6 +260,7 @@ final class PdCaller {
     }
 
     private void scheduleRetry(String reason) {
+      sent = null;
       lastFailure = reason;
       discovery.recordFailure(reason);
       var wait = deadline.remainingAtMost(backoff.next());

@@ -34,7 +34,7 @@ public record PdClientConfig(
         0,
         Duration.ofSeconds(10),
         Duration.ofSeconds(3),
-        Duration.ofMillis(50),
+        Duration.ofMillis(20),
         Duration.ofSeconds(1),
         Duration.ofSeconds(10));
   }

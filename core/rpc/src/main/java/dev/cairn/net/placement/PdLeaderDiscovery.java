@@ -9,6 +9,7 @@ import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.channel.StatusText;
 import dev.cairn.net.tls.TlsAlerts;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Confined to the client's loop, except for [#lastFailure] and [#deniesAccess].
 final class PdLeaderDiscovery {
+  /// PD's members need at least this long to replace a silent leader.
+  static final Duration FAILOVER_MIN = Duration.ofMillis(750);
+
   /// The result of a search.
   sealed interface Result {
     /// PD's leader, as `host:port`.

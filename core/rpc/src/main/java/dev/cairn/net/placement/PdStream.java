@@ -53,7 +53,7 @@ final class PdStream<Q, R> {
     this.discovery = discovery;
     this.method = method;
     this.listener = listener;
-    this.backoff = new Backoff(config.backoffFirst(), config.backoffMax(), random);
+    this.backoff = Backoff.gradual(config.backoffFirst(), config.backoffMax(), random);
   }
 
   void open() {

@@ -25,10 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class TsoStream implements PdStream.Listener<TsoResponse> {
   private static final int IN_FLIGHT_MAX = 1;
   private static final int BATCH_MAX = 10_000;
-  private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
-
-  /// PD's members need at least this long to replace a silent leader.
-  private static final Duration FAILOVER_MIN = Duration.ofMillis(750);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
   private record Waiter(CompletableFuture<Long> future, Deadline deadline) {}
 
@@ -100,7 +97,7 @@ final class TsoStream implements PdStream.Listener<TsoResponse> {
       inFlight.add(
           new Batch(
               batch,
-              Deadline.in(FAILOVER_MIN, clock),
+              Deadline.in(PdLeaderDiscovery.FAILOVER_MIN, clock),
               Deadline.in(config.attemptTimeout(), clock)));
       stream.send(
           TsoRequest.newBuilder()

@@ -125,24 +125,42 @@ final class PdClientTest {
   void timestampsComeFromANewLeaderWithoutWaitingForAFrozenOne() {
     var first = pd();
     var second = pd();
-    second.leaderAddress = first.address();
-    var usual = PdClientConfig.of(List.of(first.address(), second.address()));
-    var never = Duration.ofHours(1);
-    var client =
-        client(
-            new PdClientConfig(
-                usual.endpoints(),
-                0,
-                never,
-                never,
-                usual.backoffFirst(),
-                usual.backoffMax(),
-                usual.learnEvery()));
+    var client = clientWithoutTimeouts(first, second);
     PdClient.await(client.timestamp());
     first.frozen = true;
     second.leaderAddress = second.address();
     assertThat(client.timestamp()).succeedsWithin(WAIT_TIMEOUT);
     assertThat(second.callsServed).hasValue(1);
+  }
+
+  @Test
+  void aCallIsRepeatedAtANewLeaderWithoutWaitingForAFrozenOne() {
+    var first = pd();
+    var second = pd();
+    first.setStore(1, "store:1");
+    second.setStore(1, "store:1");
+    var client = clientWithoutTimeouts(first, second);
+    PdClient.await(client.store(1));
+    first.gate = new CompletableFuture<>();
+    first.frozen = true;
+    second.leaderAddress = second.address();
+    assertThat(client.store(1)).succeedsWithin(WAIT_TIMEOUT);
+    assertThat(second.storeLookups).hasValue(1);
+  }
+
+  private PdClient clientWithoutTimeouts(FakePd leader, FakePd follower) {
+    follower.leaderAddress = leader.address();
+    var usual = PdClientConfig.of(List.of(leader.address(), follower.address()));
+    var never = Duration.ofHours(1);
+    return client(
+        new PdClientConfig(
+            usual.endpoints(),
+            0,
+            never,
+            never,
+            usual.backoffFirst(),
+            usual.backoffMax(),
+            usual.learnEvery()));
   }
 
   @Test
