@@ -49,7 +49,8 @@ record StoreJson(
     var stats = info.stats();
     var reasons = reasons(store, readiness);
     boolean hasDisk = stats.capacity() > 0;
-    boolean failed = store.isDead() || store.checks() == StoreHealthStatus.OFFLINE;
+    boolean failed =
+        (store.isDead() && !info.isInPlannedStop()) || store.checks() == StoreHealthStatus.OFFLINE;
     var healthIfResponding = reasons.isEmpty() ? HEALTHY : SUSPECT;
     return new StoreJson(
         Long.toUnsignedString(info.id()),
@@ -92,6 +93,9 @@ record StoreJson(
     if (info.condition() == StoreInfo.Condition.TOMBSTONE) {
       return List.of("it was removed from the cluster");
     }
+    if (info.isInPlannedStop()) {
+      return List.of("it announced its shutdown, and has not started again yet");
+    }
     if (store.isDead()) {
       return List.of(
           "it has sent no heartbeat for "
@@ -113,9 +117,7 @@ record StoreJson(
       reasons.add(
           "it has corrupt data in " + Wording.count(stats.damagedRegions().size(), "Region"));
     }
-    if (stats.stopping()) {
-      reasons.add("it is shutting down");
-    }
+
     readiness.failures().forEach(check -> reasons.add("it is not ready (" + check + ")"));
     readiness.warnings().forEach(check -> reasons.add("it fails a check (" + check + ")"));
     return reasons;

@@ -40,7 +40,10 @@ import java.util.Optional;
 /// Opens before the Raft store, because PD must be given the bound address first. Until then
 /// [StartupGate] rejects requests.
 final class GrpcComponent implements AutoCloseable {
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
+
   private final GrpcServer server;
+  private final TikvService service;
   private final GrpcMetrics metrics;
   private final ActivityReporter activity;
 
@@ -79,7 +82,8 @@ final class GrpcComponent implements AutoCloseable {
       var relay =
           new ForwardingProxy(
               cluster.channels(), dependencies.addresses()::contains, reads.quota());
-      var tikv = relay.wrap(tikvService(context, dependencies, metrics));
+      service = tikvService(context, dependencies, metrics);
+      var tikv = relay.wrap(service);
       var compactions =
           new CompactHandler(
               dependencies.engine(), env.loops().pool("compact", 1, 1, context.onFatal()));
@@ -200,6 +204,12 @@ final class GrpcComponent implements AutoCloseable {
   /// Sets the status that the gRPC health service reports.
   void setServing(boolean serving) {
     server.setServing(serving);
+  }
+
+  /// Refuses new calls, and ends the clients' streams without leaving a request undetermined.
+  void drain() {
+    server.refuseNewCalls();
+    service.drainStreams(DRAIN_TIMEOUT);
   }
 
   /// Closes the port after giving calls in flight `grace` to finish. The rest stays open.

@@ -390,6 +390,7 @@ public final class StoreServer implements AutoCloseable {
     recheckReadiness();
     if (!fatal.isDone() || fatal.join() instanceof ReopenRequiredException) {
       started.extensions().aroundLeaderTransfer(() -> transferLeaders(started.store()));
+      started.grpc().drain();
     }
     started.extensions().endStreams();
     started.grpc().closePort(CALLS_GRACE);

@@ -29,6 +29,7 @@ import dev.cairn.store.flow.FollowerFlowControl;
 import dev.cairn.store.flow.WritePacer;
 import dev.cairn.store.fsm.RaftMessageRouter;
 import dev.cairn.store.fsm.StoreOperations;
+import dev.cairn.store.health.CatchUpMonitor;
 import dev.cairn.store.health.RemoteStoreTracker;
 import dev.cairn.store.health.StoreHealth;
 import dev.cairn.store.heartbeat.StoreHeartbeatReporter;
@@ -244,6 +245,8 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     var heartbeats =
         new StoreHeartbeatReporter(
             services, config.storeHeartbeat(), snapshots::sending, snapshots::installing, damaged);
+    var catchUp = new CatchUpMonitor(health, () -> condition().isCaughtUp());
+    health.onSample(_ -> catchUp.onSample());
     health.onSample(heartbeats::onSample);
     var loadSplitter = new LoadSplitter(deps.env(), regions, multiRaft, config.load());
     var tasks =
@@ -510,7 +513,14 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     return multiRaft.size();
   }
 
-  /// Starts transferring every leadership to another voter; [#leaderCount] shows the progress.
+  /// Tells the other stores and PD that this store will stop, so that it gets no more leaders.
+  public void announceShutdown() {
+    health.markStopping();
+    liveness.announceStatus();
+  }
+
+  /// Starts transferring every leadership to another voter; [#leaderCount] shows the progress. A
+  /// transfer that is already running continues.
   public void transferAllLeaders() {
     for (var delegate : regions.leaders()) {
       long region = delegate.region().id();

@@ -101,7 +101,7 @@ final class SimPdClient implements PdGateway {
                 report.sendingSnapshots(), report.receivingSnapshots(), report.applyingSnapshots()),
             report.busy(),
             report.slowScore(),
-            false,
+            report.stopping(),
             StoreLoad.UNKNOWN,
             Set.copyOf(report.damagedRegions()));
     callAsync(

@@ -488,6 +488,7 @@ public final class StoreNode implements RaftEndpoint {
     current.process.spawn(
         "stop",
         () -> {
+          store.announceShutdown();
           store.transferAllLeaders();
           machine.world().fiber().await(() -> store.leaderCount() == 0, LEADER_TRANSFER_NANOS);
           var backup = current.backup;

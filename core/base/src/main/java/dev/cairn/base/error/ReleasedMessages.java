@@ -27,6 +27,9 @@ public final class ReleasedMessages {
   public static final String CREDENTIALS_MISSING =
       "saved metadata has no storage credentials; give them with `cairn log resume --storage URL`";
 
+  /// Starts the Region error of a write that Raft did not accept, as during a leader transfer.
+  public static final String PROPOSAL_DROPPED = "Raft ProposalDropped";
+
   /// The message by which a search of the log files finds slow requests.
   public static final String SLOW_REQUEST = "slow request";
 

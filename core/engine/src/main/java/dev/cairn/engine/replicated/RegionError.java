@@ -1,6 +1,7 @@
 package dev.cairn.engine.replicated;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.CorruptDataException;
 import java.util.List;
@@ -136,7 +137,7 @@ public sealed interface RegionError {
   record ProposalDropped(String reason) implements RegionError {
     @Override
     public String message() {
-      return "Raft ProposalDropped: " + reason;
+      return ReleasedMessages.PROPOSAL_DROPPED + ": " + reason;
     }
   }
 

@@ -17,7 +17,19 @@ public record StoreStatus(
     String zone,
     DiskUsage diskUsage,
     PdConnection pd,
-    int debtPercent) {
+    int debtPercent,
+    Phase phase) {
+
+  /// Where a store is between its start and its shutdown. Leaders prefer the earlier constants.
+  public enum Phase {
+    /// Also of a store whose release reports no phase.
+    SERVING,
+    /// The store has started, and its peers lag or know no leader yet.
+    CATCHING_UP,
+    /// The store is shutting down, or has done so.
+    STOPPING
+  }
+
   /// The state of a store's connection to PD.
   public enum PdConnection {
     /// Recently changed, or not reported by the store's release.
@@ -36,19 +48,24 @@ public record StoreStatus(
 
   /// Of a store that says nothing about PD.
   public StoreStatus(long diskLatencyMillis, boolean diskHung, String zone, DiskUsage diskUsage) {
-    this(diskLatencyMillis, diskHung, zone, diskUsage, PdConnection.UNKNOWN, 0);
+    this(diskLatencyMillis, diskHung, zone, diskUsage, PdConnection.UNKNOWN, 0, Phase.SERVING);
   }
 
   public StoreStatus with(DiskUsage usage) {
-    return new StoreStatus(diskLatencyMillis, diskHung, zone, usage, pd, debtPercent);
+    return new StoreStatus(diskLatencyMillis, diskHung, zone, usage, pd, debtPercent, phase);
   }
 
   public StoreStatus with(PdConnection connection) {
-    return new StoreStatus(diskLatencyMillis, diskHung, zone, diskUsage, connection, debtPercent);
+    return new StoreStatus(
+        diskLatencyMillis, diskHung, zone, diskUsage, connection, debtPercent, phase);
   }
 
   public StoreStatus withDebt(int percent) {
-    return new StoreStatus(diskLatencyMillis, diskHung, zone, diskUsage, pd, percent);
+    return new StoreStatus(diskLatencyMillis, diskHung, zone, diskUsage, pd, percent, phase);
+  }
+
+  public StoreStatus with(Phase other) {
+    return new StoreStatus(diskLatencyMillis, diskHung, zone, diskUsage, pd, debtPercent, other);
   }
 
   /// Whether the store has reported its disks.

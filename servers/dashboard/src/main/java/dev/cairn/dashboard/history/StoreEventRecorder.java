@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Compares each store with its state at the previous check, and records the differences as events.
-/// A store has failed when it is offline by its health checks or its heartbeats are overdue.
+/// A store has failed when it is offline by its health checks or its heartbeats are overdue, unless
+/// it was shut down a short time ago.
 ///
 /// Thread: the history loop.
 final class StoreEventRecorder {
@@ -104,10 +105,13 @@ final class StoreEventRecorder {
       // A quick restart ends before PD declares a failure, but its Regions still need elections.
       known.restartTime = now;
       long lastHeartbeat = previousCheck - before.millisSinceHeartbeat();
-      boolean unnoticed = !known.failed && before.heartbeatSeen();
+      boolean unnoticed = !known.failed && before.heartbeatSeen() && !before.isInPlannedStop();
       int omitted =
           unnoticed ? recoveries.start(store.id(), Cause.STORE_FAILURE, lastHeartbeat) : 0;
       add(store, Kind.STORE_STATE, Severity.INFO, "restarted", omitted);
+    }
+    if (store.stats().stopping() && !before.stats().stopping()) {
+      add(store, Kind.STORE_STATE, Severity.INFO, "is shutting down", 0);
     }
     if (store.condition() != before.condition()) {
       onConditionChanged(store, before.condition());
@@ -132,7 +136,8 @@ final class StoreEventRecorder {
   private void checkFailure(StoreInfo store, Known known) {
     long silentMillis = store.millisSinceHeartbeat();
     boolean offline = driver.health(store.id()) == StoreHealthStatus.OFFLINE;
-    boolean failed = offline || silentMillis >= StoresInfo.DISCONNECTED_AFTER.toMillis();
+    boolean isSilent = silentMillis >= StoresInfo.DISCONNECTED_AFTER.toMillis();
+    boolean failed = offline || (isSilent && !store.isInPlannedStop());
     if (failed && !known.failed) {
       known.failed = true;
       int omitted = recoveries.start(store.id(), Cause.STORE_FAILURE, now - silentMillis);
@@ -166,7 +171,8 @@ final class StoreEventRecorder {
     int omitted =
         cause == EvictionCause.FAILED ? 0 : recoveries.start(store, Cause.EVICTION, previousCheck);
     var text = "Evicting the leaders of store %d: %s".formatted(store, cause.reason());
-    put(Kind.EVICTION_STARTED, Severity.WARNING, store, cause.name(), text, omitted);
+    var severity = cause == EvictionCause.STOPPING ? Severity.INFO : Severity.WARNING;
+    put(Kind.EVICTION_STARTED, severity, store, cause.name(), text, omitted);
   }
 
   private void add(StoreInfo store, Kind kind, Severity severity, String what, int omitted) {

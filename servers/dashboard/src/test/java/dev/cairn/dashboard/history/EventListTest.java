@@ -123,6 +123,29 @@ final class EventListTest {
   }
 
   @Test
+  void aPlannedRestartIsNoFailure() {
+    cluster.shutDown(1);
+    cluster.lead(left, 2, 7);
+    cluster.run(60);
+    cluster.driver.putStore(RecordedCluster.store(1, 2));
+    cluster.alive.add(1L);
+    cluster.run(40);
+    assertThat(kinds()).doesNotContain(Kind.STORE_FAILED, Kind.EVICTION_STARTED);
+    assertThat(texts())
+        .contains("Store 1 (h1:20160) is shutting down", "Store 1 (h1:20160) restarted");
+    assertThat(recoveries()).isEmpty();
+  }
+
+  @Test
+  void aStoreThatStaysShutDownFailsAfterFiveMinutes() {
+    cluster.shutDown(1);
+    cluster.run(299);
+    assertThat(kinds()).doesNotContain(Kind.STORE_FAILED);
+    cluster.run(2);
+    assertThat(kinds()).contains(Kind.STORE_FAILED);
+  }
+
+  @Test
   void anEvictionListsItsMovesAndForgetsTheLeadersThatStayed() {
     evictStoreOne(true);
     cluster.run(1);

@@ -10,6 +10,7 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.net.placement.RequestTotals;
 import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.cluster.StoreLoad;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.ReplicationConfig;
@@ -116,6 +117,25 @@ public final class RecordedCluster {
       }
       recorder.tick();
     }
+  }
+
+  /// The last heartbeat of a store that shuts down.
+  void shutDown(long store) {
+    alive.remove(store);
+    driver.storeHeartbeat(
+        store,
+        new StoreStats(
+            0,
+            0,
+            0,
+            0,
+            0,
+            StoreStats.NONE.snapshots(),
+            false,
+            0,
+            true,
+            StoreLoad.UNKNOWN,
+            Set.of()));
   }
 
   /// A store heartbeat from store 1 that names one busy Region.

@@ -1,5 +1,6 @@
 package dev.cairn.pd.cluster;
 
+import java.time.Duration;
 import java.util.List;
 
 /// An immutable view of a store's state.
@@ -20,6 +21,8 @@ public record StoreInfo(
     StoreTuning tuning,
     boolean withinLimit,
     boolean formatMatches) {
+
+  private static final Duration PLANNED_STOP_MAX = Duration.ofMinutes(5);
 
   /// Creates a store with the default weights and limits.
   public StoreInfo(
@@ -103,12 +106,20 @@ public record StoreInfo(
     };
   }
 
+  /// Whether the store has announced its shutdown, and may still be expected to restart.
+  public boolean isInPlannedStop() {
+    return stats.stopping()
+        && condition != Condition.TOMBSTONE
+        && millisSinceHeartbeat < PLANNED_STOP_MAX.toMillis();
+  }
+
   /// Whether the store may receive another replica.
   public boolean acceptsReplicas() {
     return condition == Condition.UP
         && heartbeatSeen
         && formatMatches
         && !stats.busy()
+        && !stats.stopping()
         && !stats.isLowOnSpace();
   }
 }

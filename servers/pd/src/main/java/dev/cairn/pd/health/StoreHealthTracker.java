@@ -25,6 +25,8 @@ import org.slf4j.LoggerFactory;
 /// paused, and the failures are ignored. One of two stores is therefore never marked offline; the
 /// other could not take over anyway.
 ///
+/// A store that was shut down on purpose stays suspect instead of becoming offline.
+///
 /// An overloaded store (see [Trigger]) is suspect too, but never offline, because moving its
 /// leaders would overload the others. If at least half of the stores are overloaded, the whole
 /// cluster is busy; this is reported but does not affect scheduling.
@@ -37,6 +39,7 @@ public final class StoreHealthTracker {
   private final OverloadDetector overloadDetector = new OverloadDetector();
   private Set<Long> checkedStores = Set.of();
   private Set<Long> overloaded = Set.of();
+  private Set<Long> plannedStops = Set.of();
   private long checkedMillis;
   private HealthConfig config = HealthConfig.DEFAULT;
 
@@ -44,6 +47,11 @@ public final class StoreHealthTracker {
   ///   offline (if offline)
   private record CheckState(StoreHealthStatus health, int streak) {
     private static final CheckState HEALTHY = new CheckState(StoreHealthStatus.HEALTHY, 0);
+  }
+
+  /// Sets the stores that have announced their shutdown.
+  public void setPlannedStops(Set<Long> stores) {
+    plannedStops = Set.copyOf(stores);
   }
 
   /// Records one round of health checks.
@@ -94,6 +102,10 @@ public final class StoreHealthTracker {
       states.put(store, new CheckState(StoreHealthStatus.OFFLINE, 0));
       return;
     }
+    if (plannedStops.contains(store)) {
+      states.put(store, new CheckState(StoreHealthStatus.SUSPECT, 0));
+      return;
+    }
     int consecutive = before.streak + 1;
     boolean thresholdReached = consecutive >= config.threshold();
     states.put(
@@ -126,7 +138,10 @@ public final class StoreHealthTracker {
     if (state.health == StoreHealthStatus.OFFLINE) {
       out.add("it does not respond to health checks, or sends no heartbeats");
     } else if (state.health == StoreHealthStatus.SUSPECT) {
-      out.add("it has failed %d health checks in a row".formatted(state.streak));
+      out.add(
+          state.streak == 0
+              ? "it was shut down"
+              : "it has failed %d health checks in a row".formatted(state.streak));
     }
     out.addAll(overloadDetector.reasons(store, config, checkedMillis));
     return out;

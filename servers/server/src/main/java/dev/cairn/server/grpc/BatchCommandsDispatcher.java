@@ -9,6 +9,9 @@ import io.netty.util.internal.ThreadExecutorMap;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import kvproto.tikvpb.BatchCommandsEmptyResponse;
 import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.BatchCommandsRequest.Request.CmdCase;
@@ -25,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class BatchCommandsDispatcher {
   private final Map<CmdCase, Command<?, ?>> commands = new EnumMap<>(CmdCase.class);
   private final TikvService.LoadTracking load;
+  private final Set<BatchCommandsStream> streams = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<@Nullable Void> drained = new CompletableFuture<>();
+  private volatile boolean draining;
 
   BatchCommandsDispatcher(Collection<RpcEndpoint<?, ?>> endpoints, TikvService.LoadTracking load) {
     this.load = load;
@@ -55,8 +61,31 @@ final class BatchCommandsDispatcher {
     var eventLoop = ThreadExecutorMap.currentExecutor();
     Invariant.check(eventLoop != null, "BatchCommands was opened outside of an event loop");
     var stream = new BatchCommandsStream(this, out, eventLoop);
+    streams.add(stream);
     stream.begin();
+    if (draining) {
+      stream.drain();
+    }
     return stream;
+  }
+
+  /// Drains all streams, also later ones. Completes when none is open. Any thread.
+  CompletableFuture<@Nullable Void> drain() {
+    draining = true;
+    streams.forEach(BatchCommandsStream::drain);
+    checkDrained();
+    return drained;
+  }
+
+  void onEnd(BatchCommandsStream stream) {
+    streams.remove(stream);
+    checkDrained();
+  }
+
+  private void checkDrained() {
+    if (draining && streams.isEmpty()) {
+      drained.complete(null);
+    }
   }
 
   /// Runs a command, which responds on `stream` now or later. Returns a status if the stream must

@@ -1,5 +1,6 @@
 package dev.cairn.server.grpc;
 
+import dev.cairn.net.channel.StreamDrain;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// [#QUEUED_RESPONSE_BYTES_MAX] bytes of responses queued, the stream stops reading, and HTTP/2
 /// flow control holds the client back.
 ///
-/// Runs on its event loop, except [#respond], [#fail] and [#hasEnded].
+/// Runs on its event loop, except [#respond], [#fail], [#drain] and [#hasEnded].
 final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> {
   static final int COMMANDS_IN_FLIGHT_MAX = 8192;
   static final long QUEUED_RESPONSE_BYTES_MAX = 64L << 20;
@@ -44,6 +45,7 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
   private long heldInTransit;
   private boolean readPaused;
   private boolean halfClosed;
+  private boolean draining;
   private volatile boolean ended;
 
   BatchCommandsStream(
@@ -65,7 +67,7 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
 
   @Override
   public void onNext(BatchCommandsRequest message) {
-    if (ended) {
+    if (ended || draining) {
       return;
     }
     // Immediate responses are flushed at the end of this method and schedule no flush of their own.
@@ -105,8 +107,17 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
     return ended;
   }
 
+  /// Starts no more commands, and ends the stream once the started ones are answered. Any thread.
+  void drain() {
+    eventLoop.execute(() -> {
+      draining = true;
+      flush();
+    });
+  }
+
   private void end() {
     ended = true;
+    dispatcher.onEnd(this);
     dropQueued();
     flushScheduled.set(false);
   }
@@ -184,8 +195,14 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
     if (readPaused) {
       requestNext();
     }
-    if (halfClosed && inFlight == 0 && !ended) {
-      ended = true;
+    if (inFlight > 0 || ended) {
+      return;
+    }
+    if (draining) {
+      end();
+      out.onError(StreamDrain.end());
+    } else if (halfClosed) {
+      end();
       out.onCompleted();
     }
   }

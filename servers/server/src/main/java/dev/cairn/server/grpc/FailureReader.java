@@ -3,6 +3,7 @@ package dev.cairn.server.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.net.status.RequestFailures.Kind;
 import dev.cairn.server.error.Refusals;
 import java.util.List;
@@ -95,7 +96,7 @@ final class FailureReader {
     var reason =
         reason(
             error,
-            error.getMessage().startsWith("Raft ProposalDropped")
+            error.getMessage().startsWith(ReleasedMessages.PROPOSAL_DROPPED)
                 ? "proposal_dropped"
                 : "region_error");
     return new Failure(

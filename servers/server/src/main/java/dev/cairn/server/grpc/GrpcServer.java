@@ -243,6 +243,11 @@ public final class GrpcServer implements AutoCloseable {
         serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
   }
 
+  /// Stops listening, and tells the clients to start no more calls. Open calls continue.
+  public void refuseNewCalls() {
+    server.shutdown();
+  }
+
   /// Reports NOT_SERVING, rejects new calls and gives those in flight `grace` to finish.
   /// Idempotent.
   public void close(Duration grace) {

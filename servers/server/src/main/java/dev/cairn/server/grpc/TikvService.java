@@ -2,6 +2,7 @@ package dev.cairn.server.grpc;
 
 import com.google.protobuf.Message;
 import dev.cairn.base.env.Clock;
+import dev.cairn.net.channel.StreamDrain;
 import dev.cairn.server.grpc.access.ErrorResponses;
 import dev.cairn.server.handler.RequestLimiter;
 import dev.cairn.server.handler.Rpc;
@@ -13,9 +14,11 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import kvproto.raft_serverpb.Done;
@@ -122,6 +125,12 @@ public final class TikvService implements TikvGrpc.AsyncService, BindableService
   public StreamObserver<BatchCommandsRequest> batchCommands(
       StreamObserver<BatchCommandsResponse> observer) {
     return batchCommands.open((ServerCallStreamObserver<BatchCommandsResponse>) observer);
+  }
+
+  /// Ends each BatchCommands stream once its commands are answered; see [StreamDrain]. Blocks until
+  /// all have ended, for at most `timeout`.
+  public void drainStreams(Duration timeout) {
+    batchCommands.drain().completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS).join();
   }
 
   @Override

@@ -130,6 +130,7 @@ public final class StorePdClient implements PdGateway {
             .setApplyingSnapCount(report.applyingSnapshots())
             .setStartTime((int) (report.startedWallMillis() / 1000))
             .setIsBusy(report.busy())
+            .setIsStopping(report.stopping())
             .setSlowScore(report.slowScore())
             .addAllDamagedRegionsId(report.damagedRegions())
             .addAllPeerStats(report.flow().busiest().stream().map(StorePdClient::toProto).toList())

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.net.channel.StreamDrain;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,7 @@ final class BatchCommandsDispatcherTest {
   private static final class ResponseCollector implements StreamObserver<BatchCommandsResponse> {
     private final BlockingQueue<BatchCommandsResponse> messages = new LinkedBlockingQueue<>();
     private final BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
+    private volatile boolean isDrained;
 
     @Override
     public void onNext(BatchCommandsResponse message) {
@@ -59,6 +62,7 @@ final class BatchCommandsDispatcherTest {
 
     @Override
     public void onError(Throwable thrown) {
+      isDrained = StreamDrain.isDrained(Status.trailersFromThrowable(thrown));
       ends.add(Status.fromThrowable(thrown));
     }
 
@@ -155,6 +159,33 @@ final class BatchCommandsDispatcherTest {
     assertThat(responses.take(1)).containsOnlyKeys(3L);
     store.kv.releaseLast();
     assertThat(responses.take(1)).containsOnlyKeys(1L);
+  }
+
+  @Test
+  void aDrainedStreamAnswersWhatItStartedAndStartsNothingElse() throws InterruptedException {
+    store.kv.holdWrites(true);
+    requests.onNext(
+        BatchCommandsRequest.newBuilder()
+            .addRequests(put("k", "started"))
+            .addRequestIds(1)
+            .addRequests(get(context(), "k"))
+            .addRequestIds(2)
+            .build());
+    assertThat(responses.take(1)).containsOnlyKeys(2L);
+    store.kv.holdWrites(false);
+    store.service.drainStreams(Duration.ZERO);
+    requests.onNext(
+        BatchCommandsRequest.newBuilder().addRequests(put("late", "v")).addRequestIds(3).build());
+    // The connection is ordered, so the late command has arrived once this returns.
+    var late = RawGetRequest.newBuilder().setContext(context()).setKey(bytes("late")).build();
+    assertThat(store.client().rawGet(late).getNotFound()).isTrue();
+    assertThat(responses.ends).isEmpty();
+
+    store.kv.releaseLast();
+    assertThat(responses.take(1)).containsOnlyKeys(1L);
+    assertThat(responses.end().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+    assertThat(responses.isDrained).isTrue();
+    assertThat(store.client().rawGet(late).getNotFound()).isTrue();
   }
 
   @Test

@@ -144,6 +144,8 @@ public final class GrpcTestServer implements AutoCloseable {
   private final Loops.Pool readPool;
   private final ChannelPool channels;
 
+  final TikvService service;
+
   GrpcTestServer() {
     this(RawFormat.V1);
   }
@@ -183,7 +185,7 @@ public final class GrpcTestServer implements AutoCloseable {
             new TxnRpcs(paths.reads(), txn, context.txnRules()),
             new RegionRpcs(splitting, paths.destroyer(), format, () -> safeTimestamp, feedback));
     rpcs = new RpcTable(bound.stream().map(Rpc.Bound::rpc).toList());
-    var service =
+    service =
         new TikvService(
             CLUSTER,
             bound,

@@ -8,10 +8,13 @@ import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.transport.StoreStatus.PdConnection;
+import dev.cairn.multiraft.transport.StoreStatus.Phase;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,6 +41,7 @@ public final class StoreHealth implements AutoCloseable {
   private final LongAdder confChangeEvictions = new LongAdder();
   private final PdConnectionMonitor pd = new PdConnectionMonitor();
   private volatile DiskState state = DiskState.HEALTHY;
+  private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.CATCHING_UP);
   private long samples;
 
   /// Takes no samples before [#start].
@@ -104,6 +108,26 @@ public final class StoreHealth implements AutoCloseable {
     return dataDisk.state();
   }
 
+  /// Where this store is between its start and its shutdown.
+  public Phase phase() {
+    return Objects.requireNonNull(phase.get());
+  }
+
+  /// Has no effect on a store that is stopping.
+  public void markCaughtUp() {
+    phase.compareAndSet(Phase.CATCHING_UP, Phase.SERVING);
+  }
+
+  public void markStopping() {
+    phase.set(Phase.STOPPING);
+  }
+
+  /// The phase that another store last reported. So one that has shut down stays `STOPPING`.
+  public Phase phaseOf(long other) {
+    var status = remotes.last(other);
+    return status == null ? Phase.SERVING : status.phase();
+  }
+
   /// The statuses that other stores report.
   public RemoteStoreTracker remotes() {
     return remotes;
@@ -132,7 +156,7 @@ public final class StoreHealth implements AutoCloseable {
 
   private boolean isFaster(long other) {
     var status = remotes.current(other);
-    if (status == null || status.diskHung()) {
+    if (status == null || status.diskHung() || status.phase() == Phase.STOPPING) {
       return false;
     }
     // A store of an older release may be just as slow, but cannot be worse than hung.
@@ -173,6 +197,7 @@ public final class StoreHealth implements AutoCloseable {
     var status = remotes.current(peer.store());
     return isOtherVoter(peer)
         && status != null
+        && status.phase() == Phase.SERVING
         && status.pd() == PdConnection.STABLE
         && status.diskUsage() == DiskUsage.NORMAL
         && !status.diskHung()

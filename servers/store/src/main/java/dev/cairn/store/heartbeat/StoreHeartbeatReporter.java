@@ -2,8 +2,10 @@ package dev.cairn.store.heartbeat;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.multiraft.MultiRaft;
+import dev.cairn.multiraft.transport.StoreStatus.Phase;
 import dev.cairn.store.corruption.DamagedRegions;
 import dev.cairn.store.health.DiskState;
+import dev.cairn.store.health.StoreHealth;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
 import dev.cairn.store.pd.PdGateway;
@@ -16,8 +18,8 @@ import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
 /// Sends the store's heartbeats to PD: periodically, and at once when the slow score crosses a
-/// level that PD acts on or a corrupt file is found or removed. It never touches the disk, and
-/// reports the space last measured.
+/// level that PD acts on, a corrupt file is found or removed, or the store's phase changes. It
+/// never touches the disk, and reports the space last measured.
 ///
 /// Thread: the health loop; [#onSpace] and [#report] from any.
 public final class StoreHeartbeatReporter {
@@ -35,12 +37,14 @@ public final class StoreHeartbeatReporter {
   private final IntSupplier applyingSnapshots;
   private final DamagedRegions damaged;
   private final RegionMap regions;
+  private final StoreHealth health;
   private final StoreFlowTracker flowTracker = new StoreFlowTracker();
   private final long startedMillis;
   private volatile Space space = new Space(0, 0, 0, false);
   private volatile int slowScore = 1;
   private long dueNanos;
   private int corruptFiles;
+  private Phase phase = Phase.CATCHING_UP;
 
   public StoreHeartbeatReporter(
       PeerServices services,
@@ -53,6 +57,7 @@ public final class StoreHeartbeatReporter {
     this.clock = services.clock();
     this.pd = services.pd();
     this.regions = services.regions();
+    this.health = services.health();
     this.interval = interval;
     this.multiRaft = services.multiRaft();
     this.sendingSnapshots = sendingSnapshots;
@@ -67,7 +72,10 @@ public final class StoreHeartbeatReporter {
 
   public void onSample(DiskState disk) {
     boolean changed =
-        level(disk.score()) != level(slowScore) || damaged.fileCount() != corruptFiles;
+        level(disk.score()) != level(slowScore)
+            || damaged.fileCount() != corruptFiles
+            || health.phase() != phase;
+    phase = health.phase();
     corruptFiles = damaged.fileCount();
     slowScore = disk.score();
     long now = clock.monotonicNanos();
@@ -96,7 +104,8 @@ public final class StoreHeartbeatReporter {
         0,
         applyingSnapshots.getAsInt(),
         startedMillis,
-        last.low() || damaged.fileCount() > 0,
+        last.low() || damaged.fileCount() > 0 || health.phase() == Phase.CATCHING_UP,
+        health.phase() == Phase.STOPPING,
         multiRaft.metrics().takeMeanCommitDuration(),
         slowScore,
         damaged.ids(),

@@ -87,6 +87,11 @@ public final class StoreLiveness implements AutoCloseable {
     services.health().onSample(monitor::onSample);
   }
 
+  /// Sends this store's status to the others ahead of the next round.
+  public void announceStatus() {
+    monitor.sendStatusSoon();
+  }
+
   /// Records that a message has arrived from `store`. Returns false if the connection to that store
   /// is broken. It then counts as silent, and the caller must not pass on its Raft heartbeats.
   public boolean onMessage(long store) {
@@ -186,7 +191,8 @@ public final class StoreLiveness implements AutoCloseable {
           services.semiSync().config().zone(),
           services.disk().localUsage(),
           services.health().pdConnection(),
-          debtPercent.getAsInt());
+          debtPercent.getAsInt(),
+          services.health().phase());
     }
 
     @Override

@@ -185,6 +185,11 @@ final class StoreLivenessMonitor implements AutoCloseable {
     }
   }
 
+  /// Sends all stores a liveness message ahead of the next round. Any thread.
+  void sendStatusSoon() {
+    loop.execute(this::sendStatus);
+  }
+
   private void sendStatus() {
     sendStatus(monitored);
   }
@@ -202,7 +207,7 @@ final class StoreLivenessMonitor implements AutoCloseable {
   /// on an outdated comparison. Any thread.
   void onSample(DiskState disk) {
     if (disk.score() > 1) {
-      loop.execute(this::sendStatus);
+      sendStatusSoon();
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.List;
 /// @param availableBytes the free space on that disk
 /// @param usedBytes the size of the store's data
 /// @param busy whether the store should get no more replicas or leaders
+/// @param stopping whether the store is shutting down
 /// @param writeLatency the mean time for a write to reach a quorum since the last report; zero if
 ///   there was none
 /// @param slowScore the score of the worse disk, 1 to 100
@@ -25,6 +26,7 @@ public record StoreReport(
     int applyingSnapshots,
     long startedWallMillis,
     boolean busy,
+    boolean stopping,
     Duration writeLatency,
     int slowScore,
     List<Long> damagedRegions,

@@ -6,6 +6,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.Lease;
+import dev.cairn.multiraft.transport.StoreStatus.Phase;
 import dev.cairn.store.confchange.ConfChangeValidator;
 import dev.cairn.store.health.StoreHealth;
 import dev.cairn.store.message.TransferMessage;
@@ -73,11 +74,12 @@ public final class LeaderTransfer {
     }
   }
 
-  /// Transfers to `target`, unless its disk is slow or it is cut off from PD. PD may not know that
-  /// yet.
+  /// Transfers to `target`, unless it is stopping, its disk is slow or it is cut off from PD. PD
+  /// may not know that yet.
   public void transfer(Peer target) {
     if (target.id() != group.self().id()
         && local.region().peer(target.id()) != null
+        && !isStopping(target)
         && !health.isSlower(target.store())
         && !health.isCutOffFromPd(target.store())) {
       begin(target);
@@ -86,15 +88,22 @@ public final class LeaderTransfer {
 
   /// Transfers to the best other voter, even a slow one, because this store stops.
   private void transferBeforeShutdown(Region region) {
-    if (!group.isLeader()) {
+    if (!group.isLeader() || group.status().transferTarget() != 0) {
       return;
     }
     region.peers().stream()
         .filter(peer -> peer.role() == Peer.Role.VOTER && peer.id() != group.self().id())
+        .filter(peer -> !isStopping(peer))
         .min(
-            Comparator.comparing((Peer peer) -> health.isSlower(peer.store()))
+            Comparator.comparing((Peer peer) -> health.remotes().current(peer.store()) == null)
+                .thenComparing(peer -> health.isSlower(peer.store()))
+                .thenComparing(peer -> health.phaseOf(peer.store()))
                 .thenComparing(bestFirst()))
         .ifPresent(this::begin);
+  }
+
+  private boolean isStopping(Peer peer) {
+    return health.phaseOf(peer.store()) == Phase.STOPPING;
   }
 
   /// Waiting writes go first, because Raft drops proposals during a transfer.

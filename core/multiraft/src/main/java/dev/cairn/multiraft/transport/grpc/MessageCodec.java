@@ -10,6 +10,7 @@ import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.multiraft.transport.StoreStatus;
 import dev.cairn.multiraft.transport.StoreStatus.PdConnection;
+import dev.cairn.multiraft.transport.StoreStatus.Phase;
 import dev.cairn.net.channel.WireBytes;
 import dev.cairn.raft.Message;
 import dev.cairn.raft.log.Entry;
@@ -30,6 +31,7 @@ import kvproto.metapb.PeerRole;
 import kvproto.metapb.Region;
 import kvproto.metapb.RegionEpoch;
 import kvproto.raft_serverpb.CairnPdConnection;
+import kvproto.raft_serverpb.CairnStorePhase;
 import kvproto.raft_serverpb.ExtraMessage;
 import kvproto.raft_serverpb.ExtraMessageType;
 import kvproto.raft_serverpb.RaftMessage;
@@ -182,7 +184,14 @@ final class MessageCodec {
           case STABLE -> CairnPdConnection.PD_STABLE;
           case LOST -> CairnPdConnection.PD_LOST;
         };
+    var phase =
+        switch (status.phase()) {
+          case SERVING -> CairnStorePhase.STORE_SERVING;
+          case CATCHING_UP -> CairnStorePhase.STORE_CATCHING_UP;
+          case STOPPING -> CairnStorePhase.STORE_STOPPING;
+        };
     return proto
+        .setCairnPhase(phase)
         .setCairnDiskLatencyMs(status.diskLatencyMillis())
         .setCairnDiskHung(status.diskHung())
         .setCairnZone(status.zone())
@@ -200,9 +209,16 @@ final class MessageCodec {
           case PD_STABLE -> PdConnection.STABLE;
           case PD_LOST -> PdConnection.LOST;
         };
+    var phase =
+        switch (proto.getCairnPhase()) {
+          case STORE_SERVING, UNRECOGNIZED -> Phase.SERVING;
+          case STORE_CATCHING_UP -> Phase.CATCHING_UP;
+          case STORE_STOPPING -> Phase.STOPPING;
+        };
     return new StoreStatus(
             proto.getCairnDiskLatencyMs(), proto.getCairnDiskHung(), proto.getCairnZone())
         .with(pd)
+        .with(phase)
         .withDebt(Math.clamp(proto.getCairnDebtPercent(), 0, DEBT_PERCENT_MAX));
   }
 

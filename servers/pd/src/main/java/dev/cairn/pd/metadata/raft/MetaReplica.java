@@ -21,6 +21,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class MetaReplica implements AutoCloseable {
   private static final int POOL_QUEUE_MAX = 256;
   private static final Duration LOG_GC_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration SUCCESSOR_WAIT = Duration.ofMillis(500);
 
   private final MultiRaft<MetaGroupLogic.Command, MemberChangeEntry> multiRaft;
   private final MemberIdentity identity;
@@ -46,6 +49,7 @@ public final class MetaReplica implements AutoCloseable {
   private @Nullable LeadershipListener listener;
   private final Consumer<Throwable> onFatal;
   private volatile long leader;
+  private volatile CountDownLatch successor = new CountDownLatch(0);
   private volatile @Nullable LeaderTerm leaderTerm;
 
   /// The resources that a replica uses.
@@ -153,16 +157,30 @@ public final class MetaReplica implements AutoCloseable {
     return multiRaft.applyLag(identity.group());
   }
 
-  /// Stops the leader services, waiting for them, and starts a leader transfer if another member
-  /// can take over.
+  /// Transfers the leadership if another member can take over, and meanwhile stops the leader
+  /// services. Waits for them, and briefly for the new leader, because the transfer needs this
+  /// replica.
   public void stepDown() {
+    successor = new CountDownLatch(1);
+    boolean isLeader = leader == identity.self();
+    multiRaft.trySend(identity.group(), new MetaGroupLogic.Command.TransferLeader(0));
     leadershipLoop.execute(() -> {
       if (listener != null) {
         listener.onStepDown();
       }
     });
     leadershipLoop.close();
-    multiRaft.trySend(identity.group(), new MetaGroupLogic.Command.TransferLeader(0));
+    if (isLeader && !ReplicaStorage.configuration(engine).isSoleVoter(identity.self())) {
+      awaitSuccessor();
+    }
+  }
+
+  private void awaitSuccessor() {
+    try {
+      var _ = successor.await(SUCCESSOR_WAIT.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /// The receiver for messages from other members.
@@ -217,6 +235,9 @@ public final class MetaReplica implements AutoCloseable {
     @Override
     public void onLeaderChanged(long member) {
       leader = member;
+      if (member != 0 && member != identity.self()) {
+        successor.countDown();
+      }
     }
 
     @Override

@@ -255,12 +255,17 @@ public final class PlacementDriver {
       }
     }
     var loads = new TreeMap<Long, StoreLoad>();
+    var stopped = new TreeSet<Long>();
     for (var store : cluster.stores().all()) {
+      if (store.isInPlannedStop()) {
+        stopped.add(store.id());
+      }
       boolean hasRecentHeartbeat = store.millisSinceHeartbeat() <= config.leaseTtl().toMillis();
       loads.put(store.id(), hasRecentHeartbeat ? store.stats().load() : StoreLoad.UNKNOWN);
     }
     loads.keySet().retainAll(all);
     long now = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
+    coordinator.health().setPlannedStops(stopped);
     coordinator.health().recordChecks(all, healthy, loads, config, now);
   }
 
@@ -292,6 +297,10 @@ public final class PlacementDriver {
 
   /// Handles a store heartbeat.
   public synchronized StoreHeartbeatResult storeHeartbeat(long id, StoreStats stats) {
+    var previous = cluster.stores().get(id);
+    if (previous != null) {
+      coordinator.leaderRamp().onHeartbeat(id, previous.stats(), stats);
+    }
     return cluster.stores().heartbeat(id, stats);
   }
 

@@ -150,10 +150,19 @@ sealed class SchedulerCluster implements SchedulerClusterView permits RangeClust
     return store.condition() == StoreInfo.Condition.UP
         && store.heartbeatSeen()
         && !store.stats().busy()
+        && !store.stats().stopping()
         && !isSlow(store.id())
         && coordinator.health().isTrusted(store.id())
         && !isEvicted(store)
         && !rejectsLeaders(store);
+  }
+
+  @Override
+  public boolean isWarmingUp(StoreInfo store) {
+    var totals = cluster.regions().storeTotals(store.id());
+    int leaders = totals.leaders() + coordinator.operators().influence(store.id()).leaders();
+    double expected = (double) totals.peers() / cluster.maxReplicas();
+    return !coordinator.leaderRamp().allowsAnother(store.id(), leaders, expected);
   }
 
   @Override

@@ -77,6 +77,7 @@ public final class SchedulingCoordinator {
   private final RegionScatterer scatterer;
   private final SchedulerController schedulers;
   private final RecentMoves recentMoves;
+  private final LeaderRamp leaderRamp;
   private final StoreRemovals removals;
   private final StoreHealthTracker health = new StoreHealthTracker();
   private final LeaderEvictionPlanner offlineStoreEvictor =
@@ -122,6 +123,7 @@ public final class SchedulingCoordinator {
     this.scatterer = new RegionScatterer(view, cluster::maxReplicas, ids, clock);
     this.schedulers = new SchedulerController(meta, clock);
     this.recentMoves = new RecentMoves(clock);
+    this.leaderRamp = new LeaderRamp(clock);
     this.removals = new StoreRemovals(this, cluster, clock);
     this.hotCache = new HotRegionCache(clock);
   }
@@ -177,6 +179,10 @@ public final class SchedulingCoordinator {
   /// The removals of stores.
   public StoreRemovals removals() {
     return removals;
+  }
+
+  LeaderRamp leaderRamp() {
+    return leaderRamp;
   }
 
   RecentMoves recentMoves() {

@@ -205,6 +205,8 @@ final class BalanceHotRegionScheduler implements SchedulingStrategy {
               && view.mayMove(region, source, target)
           : targetPeer != null
               && from != null
+              && store != null
+              && !view.isWarmingUp(store)
               && view.allowsLeaderTransferOut(from)
               && !view.recentMoves().undoesTransfer(region.id(), source, target, Goal.LOAD)
               && OperatorFactory.canLead(view, region, targetPeer);

@@ -49,7 +49,9 @@ final class BalanceLeaderScheduler implements SchedulingStrategy {
         break;
       }
       var operator =
-          view.allowsLeaderTransferIn(target) ? transferLeaderIn(target, view, scorer) : null;
+          view.allowsLeaderTransferIn(target) && !view.isWarmingUp(target)
+              ? transferLeaderIn(target, view, scorer)
+              : null;
       if (operator != null) {
         return operator;
       }
@@ -84,6 +86,7 @@ final class BalanceLeaderScheduler implements SchedulingStrategy {
       SchedulerClusterView view,
       LeaderScorer scorer) {
     return scorer.shouldBalance(source, target, region.balanceSize())
+        && !view.isWarmingUp(target)
         && !view.recentMoves().undoesTransfer(region.id(), source.id(), target.id(), Goal.AMOUNT);
   }
 

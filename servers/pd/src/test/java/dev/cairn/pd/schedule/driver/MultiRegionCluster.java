@@ -196,6 +196,26 @@ final class MultiRegionCluster {
         Set.of());
   }
 
+  /// Sends a heartbeat of the store's process with this start time, and repeats it from now on.
+  MultiRegionCluster process(long store, long startTime, boolean busy) {
+    stats.put(
+        store,
+        new StoreStats(
+            0,
+            0,
+            0,
+            0,
+            startTime,
+            HEALTHY.snapshots(),
+            busy,
+            1,
+            false,
+            StoreLoad.UNKNOWN,
+            Set.of()));
+    driver.storeHeartbeat(store, stats(store));
+    return this;
+  }
+
   /// Sets the slow score and stopping flag that the store reports.
   MultiRegionCluster report(long store, long slowScore, boolean stopping) {
     var old = stats(store);
