@@ -20,11 +20,13 @@ import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.api.trace.TracerProvider;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import kvproto.metapb.StoreLabel;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of a [CairnClient]. Invalid ones throw [IllegalArgumentException]. Not thread-safe.
@@ -33,6 +35,7 @@ public final class CairnClientBuilder {
   private static final int IO_THREADS_MAX = 256;
 
   private final List<String> endpoints;
+  private final List<StoreLabel> labels = new ArrayList<>();
   private Duration timeout = TxnConfig.DEFAULT.timeout();
   private @Nullable Duration connectTimeout;
   private Duration requestTimeout = RequestPolicy.DEFAULT.attemptTimeout();
@@ -149,6 +152,21 @@ public final class CairnClientBuilder {
     return this;
   }
 
+  /// Adds a label that says where the client runs, as the stores' labels do. Add the widest first,
+  /// such as the zone before the rack. Follower reads and stale reads then go to the replica that
+  /// shares the most leading labels. Default: none, so all replicas are equally near.
+  public CairnClientBuilder label(String key, String value) {
+    if (Objects.requireNonNull(key, "key is null").isEmpty()
+        || Objects.requireNonNull(value, "value is null").isEmpty()) {
+      throw new IllegalArgumentException("a label needs a key and a value: " + key + "=" + value);
+    }
+    if (labels.stream().anyMatch(label -> label.getKey().equalsIgnoreCase(key))) {
+      throw new IllegalArgumentException("the label " + key + " is already set");
+    }
+    labels.add(StoreLabel.newBuilder().setKey(key).setValue(value).build());
+    return this;
+  }
+
   /// The number of network threads. Default: one for every four processors, from 1 to 4.
   public CairnClientBuilder ioThreads(int ioThreads) {
     if (ioThreads < 1 || ioThreads > IO_THREADS_MAX) {
@@ -197,6 +215,9 @@ public final class CairnClientBuilder {
         ClusterConnection.connect(config, pdTimeout, EventLoops.open("cairn-client-io", ioThreads));
     CairnClient client = null;
     try {
+      if (!labels.isEmpty()) {
+        connection.awaitPd(connection.stores().setClientLabels(labels), connectWithin);
+      }
       var defaults = TxnConfig.DEFAULT;
       var txnConfig =
           new TxnConfig(

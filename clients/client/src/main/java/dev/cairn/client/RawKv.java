@@ -4,11 +4,13 @@ import dev.cairn.client.internal.AsyncCalls;
 import dev.cairn.client.internal.raw.RawCommands;
 import dev.cairn.client.internal.raw.RawExecutor;
 import dev.cairn.client.internal.raw.RawOperation;
+import dev.cairn.client.policy.ReadMode;
 import dev.cairn.client.routing.KeyCodec;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,15 @@ public final class RawKv {
     this.calls = calls;
     this.requests = new RawRequests(commands, codec);
     this.async = new AsyncRawKv(requests, executor, calls);
+  }
+
+  /// The same operations, with reads that these replicas serve. They remain linearizable. Throws
+  /// [IllegalArgumentException] for [ReadMode#STALE], because raw keys have no history.
+  public RawKv withReadMode(ReadMode mode) {
+    if (Objects.requireNonNull(mode, "mode is null") == ReadMode.STALE) {
+      throw new IllegalArgumentException("raw keys have no stale reads; use ReadMode.FOLLOWER");
+    }
+    return new RawKv(commands, codec, executor.withReadMode(mode), calls);
   }
 
   /// The same operations without blocking.

@@ -3,6 +3,7 @@ package dev.cairn.client.internal;
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.client.internal.transport.HedgingSender;
 import dev.cairn.client.internal.transport.StoreDirectory;
 import dev.cairn.client.internal.transport.StoreTransport;
 import dev.cairn.client.internal.transport.TransportContext;
@@ -34,6 +35,7 @@ public final class ClusterConnection implements AutoCloseable {
   private final RegionLoader loader;
   private final LeaderRoutes regions;
   private final StoreTransport transport;
+  private final HedgingSender sender;
 
   private ClusterConnection(
       ConnectionConfig config, Duration pdTimeout, EventLoops eventLoops, boolean ownsLoops) {
@@ -58,6 +60,7 @@ public final class ClusterConnection implements AutoCloseable {
     this.loader = new RegionLoader(pd, pdCalls, router);
     this.regions = new LeaderRoutes(router, loader, stores, config.timeout());
     this.transport = openTransport();
+    this.sender = new HedgingSender(transport, router, timers::after);
   }
 
   /// Connects to the PD members at `endpoints`. Calls to PD are retried for at most `timeout`.
@@ -139,12 +142,18 @@ public final class ClusterConnection implements AutoCloseable {
     return transport;
   }
 
+  /// Like [#transport], and also hedges replica reads.
+  public HedgingSender sender() {
+    return sender;
+  }
+
   /// Opens a further transport, with its own connections. The caller closes it.
   public StoreTransport openTransport() {
     return new StoreTransport(
         stores,
         new TransportContext(
-            eventLoops, channels, router.clock(), config.failureTimeoutMin(), config.metrics()));
+            eventLoops, channels, router.clock(), config.failureTimeoutMin(), config.metrics()),
+        router.leaderSearch());
   }
 
   /// Timers that end when the connection closes.

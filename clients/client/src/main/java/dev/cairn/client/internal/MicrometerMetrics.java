@@ -79,6 +79,11 @@ public final class MicrometerMetrics implements ClientMetrics {
   }
 
   @Override
+  public void onHedge() {
+    count("cairn.client.hedged.reads", "Reads that were also sent to a second replica", common);
+  }
+
+  @Override
   public void onRequestFailure(String reason) {
     count(
         "cairn.client.request.failures",

@@ -99,7 +99,7 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
   @Override
   public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration timeout) {
     return toReply(
-        Futures.await(cluster.transport().send(to.getStoreId(), rpc.method(), request, timeout)));
+        Futures.await(cluster.sender().send(to.getStoreId(), rpc.method(), request, timeout)));
   }
 
   private static <R> Reply<R> toReply(SendOutcome<R> delivery) {

@@ -1,6 +1,7 @@
 package dev.cairn.client.policy;
 
-/// Which replica serves the reads of a snapshot. All modes return the same data.
+/// Which replica serves a read. All modes return the same data. A client with labels chooses the
+/// nearest replica for `FOLLOWER` and `STALE`, even if that is the leader.
 public enum ReadMode {
   /// The leader of the Region.
   LEADER,

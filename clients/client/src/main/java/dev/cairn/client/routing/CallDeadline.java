@@ -4,6 +4,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.net.channel.Deadline;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// The deadline of one call, and what its requests have met so far. Thread-safe.
 
@@ -12,6 +13,9 @@ public final class CallDeadline {
   /// limit, because stores may name each other.
   private static final int SKIPPED_DELAYS_MAX = 2;
 
+  /// An election that takes longer needs more than frequent attempts.
+  private static final Duration ELECTION_MAX = Duration.ofSeconds(3);
+
   private final Deadline deadline;
   private final Duration timeout;
   private volatile String lastError = "no attempt was made";
@@ -19,6 +23,7 @@ public final class CallDeadline {
   private volatile long unreachableStore;
   private boolean redirected;
   private int skippedDelays;
+  private @Nullable Duration delayLimit;
 
   CallDeadline(Duration timeout, Clock clock) {
     this.deadline = Deadline.in(timeout, clock);
@@ -40,12 +45,24 @@ public final class CallDeadline {
     return deadline.remainingAtMost(limit);
   }
 
-  /// The wait before a retry: `backoff`, or none if the last failure showed where to go instead.
+  /// The wait before a retry: `backoff`, less during an election, or none if the last failure
+  /// showed where to go instead.
   public synchronized Duration retryDelay(Duration backoff) {
     boolean skip = redirected && skippedDelays < SKIPPED_DELAYS_MAX;
     redirected = false;
     skippedDelays = skip ? skippedDelays + 1 : 0;
-    return skip ? Duration.ZERO : remainingAtMost(backoff);
+    var delay = delayLimit != null && delayLimit.compareTo(backoff) < 0 ? delayLimit : backoff;
+    delayLimit = null;
+    return skip ? Duration.ZERO : remainingAtMost(delay);
+  }
+
+  /// Whether the call is recent enough that an election may be all it waits for.
+  boolean mayAwaitElection() {
+    return timeout.minus(remaining()).compareTo(ELECTION_MAX) < 0;
+  }
+
+  synchronized void limitNextDelay(Duration limit) {
+    delayLimit = limit;
   }
 
   /// Records that the next request goes to another store, which may serve it at once.
@@ -53,7 +70,7 @@ public final class CallDeadline {
     redirected = true;
   }
 
-  /// The store that last failed to respond as a leader, or 0.
+  /// The store that last failed to respond, or 0.
   long unreachableStore() {
     return unreachableStore;
   }

@@ -29,6 +29,9 @@ public interface ClientMetrics {
   /// A request was not served; `reason` is one of a few fixed names.
   default void onRequestFailure(String reason) {}
 
+  /// A replica read was also sent to a second replica.
+  default void onHedge() {}
+
   /// A BatchCommands message was sent.
   default void onBatch(int requests) {}
 

@@ -1,6 +1,8 @@
 package dev.cairn.client.routing;
 
 import dev.cairn.base.bytes.Key;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import kvproto.metapb.Peer;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 final class RegionCache {
   private final ConcurrentSkipListMap<Key, RegionLocation> byStart = new ConcurrentSkipListMap<>();
+
+  private final Map<Long, Key> startById = new ConcurrentHashMap<>();
+
+  @Nullable RegionLocation findById(long region) {
+    var start = startById.get(region);
+    var found = start == null ? null : byStart.get(start);
+    return found != null && found.region().getId() == region ? found : null;
+  }
 
   @Nullable RegionLocation find(Key stored) {
     var entry = byStart.floorEntry(stored);
@@ -21,17 +31,24 @@ final class RegionCache {
     var start = location.range().start();
     var before = byStart.lowerEntry(start);
     if (before != null && before.getValue().range().contains(start)) {
-      byStart.remove(before.getKey());
+      remove(before.getValue());
     }
     var end = location.range().end();
-    (end.isEmpty() ? byStart.tailMap(start, false) : byStart.subMap(start, false, end, false))
-        .clear();
-    byStart.put(start, location);
+    var overlapped =
+        end.isEmpty() ? byStart.tailMap(start, false) : byStart.subMap(start, false, end, false);
+    overlapped.values().forEach(this::remove);
+    var replaced = byStart.put(start, location);
+    if (replaced != null && replaced.region().getId() != location.region().getId()) {
+      startById.remove(replaced.region().getId(), start);
+    }
+    startById.put(location.region().getId(), start);
   }
 
   /// Removes `location`, unless it has been replaced.
   synchronized void remove(RegionLocation location) {
-    byStart.remove(location.range().start(), location);
+    if (byStart.remove(location.range().start(), location)) {
+      startById.remove(location.region().getId(), location.range().start());
+    }
   }
 
   /// Sets the leader, unless `location` has been replaced. Store id 0 means unknown.

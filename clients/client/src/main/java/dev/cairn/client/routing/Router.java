@@ -3,12 +3,16 @@ package dev.cairn.client.routing;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.RandomSource;
+import dev.cairn.base.error.ReleasedMessages;
+import dev.cairn.base.rate.TokenBucket;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.policy.BackoffPolicy;
 import dev.cairn.client.policy.ReadMode;
 import dev.cairn.client.routing.Attempt.Outcome;
 import dev.cairn.net.channel.Backoff;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import kvproto.errorpb.Error;
 import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
@@ -20,22 +24,34 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | NotLeader | takes the leader that it names | that leader at once, or a random peer |
 /// | EpochNotMatch | takes the Regions that it lists | a random peer of the new Region |
-/// | a temporary error, such as ServerIsBusy | unchanged | the same peer |
+/// | a temporary error: ServerIsBusy, a dropped proposal | unchanged | the same peer |
 /// | any other Region error | drops the Region | the leader according to PD |
 /// | no response from the leader | forgets the leader | another peer, at once |
 /// | no response from a random peer | drops the Region | the leader according to PD |
-/// | a failed replica read | unchanged | the leader |
+/// | a failed replica read | unchanged | the leader, unless that did not respond |
 ///
-/// Random choices avoid stores whose circuit breaker is open.
+/// Random choices avoid stores that are silent or whose circuit breaker is open. [LeaderSearch] and
+/// [Hedging] decide about requests that are still waiting.
 public final class Router {
   private static final Peer UNKNOWN_LEADER = Peer.getDefaultInstance();
 
+  /// The longest wait between attempts while a Region elects its leader.
+  private static final Duration ELECTION_POLL = Duration.ofMillis(20);
+
+  /// Further attempts back off as usual, so that many waiting calls do not slow the election.
+  private static final int ELECTION_POLLS_PER_SECOND = 2_000;
+
+  private final TokenBucket electionPolls =
+      new TokenBucket(ELECTION_POLLS_PER_SECOND, ELECTION_POLLS_PER_SECOND / 10.0);
   private final RegionCache cache = new RegionCache();
   private final Clock clock;
   private final RandomSource random;
   private final RequestPolicy policy;
   private final StoreAvailability stores;
   private final ClientMetrics metrics;
+  private final PeerChooser chooser;
+  private final Hedging hedging;
+  private final LeaderSearch leaderSearch;
 
   /// Creates a router with the default policy and without circuit breakers or metrics.
   public Router(Clock clock, RandomSource random) {
@@ -54,6 +70,19 @@ public final class Router {
     this.policy = policy;
     this.stores = stores;
     this.metrics = metrics;
+    this.chooser = new PeerChooser(stores, random);
+    this.hedging = new Hedging(cache, chooser, stores);
+    this.leaderSearch = new LeaderSearch(cache, chooser);
+  }
+
+  /// The rules for slow replica reads.
+  public Hedging hedging() {
+    return hedging;
+  }
+
+  /// The rules for requests to a silent store.
+  public LeaderSearch leaderSearch() {
+    return leaderSearch;
   }
 
   /// The clock of the client.
@@ -142,7 +171,7 @@ public final class Router {
   }
 
   private Target leader(RegionLocation location, long avoidedStore) {
-    var peer = location.hasLeader() ? location.leader() : randomPeer(location, avoidedStore);
+    var peer = location.hasLeader() ? location.leader() : chooser.any(location, avoidedStore);
     return new Target(location, peer, ReadMode.LEADER);
   }
 
@@ -151,17 +180,8 @@ public final class Router {
     if (mode == ReadMode.LEADER || call.prefersLeader()) {
       return leader(location, call.unreachableStore());
     }
-    long avoided = mode == ReadMode.FOLLOWER ? location.leader().getStoreId() : 0;
-    return new Target(location, randomPeer(location, avoided), mode);
-  }
-
-  private Peer randomPeer(RegionLocation location, long avoidedStore) {
-    var all = location.region().getPeersList();
-    var available = all.stream().filter(this::isAvailable).toList();
-    var preferred = available.stream().filter(peer -> peer.getStoreId() != avoidedStore).toList();
-    var choices = preferred.isEmpty() ? available : preferred;
-    var peers = choices.isEmpty() ? all : choices;
-    return peers.get(random.nextInt(peers.size()));
+    var peer = chooser.nearest(location, call.unreachableStore(), mode == ReadMode.FOLLOWER);
+    return new Target(location, peer, mode);
   }
 
   /// Handles a response; `error` is its Region error, or null.
@@ -195,8 +215,12 @@ public final class Router {
         long store = leader.getStoreId();
         if (store != 0 && store != target.store() && store != call.unreachableStore()) {
           call.recordRedirect();
+        } else if (!error.getNotLeader().getCairnNoQuorum()) {
+          pollForElection(call);
         }
       }
+    } else if (isDroppedProposal(error)) {
+      pollForElection(call);
     } else if (!isTemporary(error)) {
       cache.remove(location);
     }
@@ -204,6 +228,14 @@ public final class Router {
       return Outcome.TOO_LARGE;
     }
     return error.hasUndeterminedResult() ? Outcome.UNDETERMINED : Outcome.NOT_EXECUTED;
+  }
+
+  private synchronized void pollForElection(CallDeadline call) {
+    long now = clock.monotonicNanos();
+    if (call.mayAwaitElection() && !electionPolls.isInDebt(now)) {
+      electionPolls.take(1, now);
+      call.limitNextDelay(Collections.max(List.of(ELECTION_POLL, policy.backoff().initialDelay())));
+    }
   }
 
   /// Handles a request that never left the client.
@@ -221,6 +253,9 @@ public final class Router {
   private void onSendFailure(Target target, String reason, String text, CallDeadline call) {
     recordFailure(target, reason, stores.describe(target.store()) + text, call);
     if (target.mode() != ReadMode.LEADER) {
+      long leader = target.location().leader().getStoreId();
+      call.setUnreachableStore(target.store());
+      call.setPrefersLeader(leader != target.store() && !stores.isSilent(leader));
       return;
     }
     if (target.location().hasLeader()) {
@@ -249,6 +284,12 @@ public final class Router {
       return "data_is_not_ready";
     }
     return error.hasServerIsBusy() ? "server_is_busy" : "other_region_error";
+  }
+
+  /// A leader drops proposals during its transfer, and names its successor soon after.
+  private static boolean isDroppedProposal(Error error) {
+    return error.getMessage().startsWith(ReleasedMessages.PROPOSAL_DROPPED)
+        && !error.hasProposalInMergingMode();
   }
 
   /// Whether the cached location is still valid.

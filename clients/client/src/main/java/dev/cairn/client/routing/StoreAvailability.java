@@ -1,5 +1,7 @@
 package dev.cairn.client.routing;
 
+import java.time.Duration;
+
 /// What the transport knows about stores. Thread-safe; no method blocks.
 public interface StoreAvailability {
   /// For a transport without circuit breakers.
@@ -8,6 +10,22 @@ public interface StoreAvailability {
   /// Whether the circuit breaker of the store would admit a request now.
   default boolean isAvailable(long store) {
     return true;
+  }
+
+  /// Whether the store answers neither requests nor health checks, although no connection has
+  /// failed.
+  default boolean isSilent(long store) {
+    return false;
+  }
+
+  /// The shortest time in which the store has answered a health check; zero if it never had to.
+  default Duration roundTrip(long store) {
+    return Duration.ZERO;
+  }
+
+  /// How far the store is from the client by their labels. Only the order has a meaning.
+  default int distance(long store) {
+    return 0;
   }
 
   /// Names the store, and its latest failure if there is one.

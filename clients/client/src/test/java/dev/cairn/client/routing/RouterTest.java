@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.ManualClock;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.policy.ReadMode;
 import dev.cairn.client.routing.Attempt.Outcome;
@@ -33,6 +34,8 @@ final class RouterTest {
   private static final Region REGION =
       Region.newBuilder().setId(1).addPeers(peer(1)).addPeers(peer(2)).addPeers(peer(3)).build();
 
+  private static final Duration ELECTION_POLL = Duration.ofMillis(20);
+
   private final Set<Long> open = new HashSet<>();
   private final StoreAvailability health =
       new StoreAvailability() {
@@ -42,8 +45,9 @@ final class RouterTest {
         }
       };
   private final Env env = SystemEnv.create();
+  private final ManualClock clock = new ManualClock();
   private final Router router =
-      new Router(env.clock(), env.random(), RequestPolicy.DEFAULT, health, ClientMetrics.NONE);
+      new Router(clock, env.random(), RequestPolicy.DEFAULT, health, ClientMetrics.NONE);
   private final CallDeadline call = router.deadlineIn(Duration.ofHours(1));
   private final RegionLocation location = router.update(REGION, peer(1));
 
@@ -75,7 +79,7 @@ final class RouterTest {
     var wait = Duration.ofMillis(400);
     var hint = Error.newBuilder().setNotLeader(NotLeader.newBuilder().setLeader(peer(3)));
     fail(Error.newBuilder().setNotLeader(NotLeader.getDefaultInstance()));
-    assertThat(call.retryDelay(wait)).isEqualTo(wait);
+    assertThat(call.retryDelay(wait)).isEqualTo(ELECTION_POLL);
     fail(hint);
     assertThat(call.retryDelay(wait)).isZero();
     fail(hint);
@@ -96,8 +100,24 @@ final class RouterTest {
 
     var hint = Error.newBuilder().setNotLeader(NotLeader.newBuilder().setLeader(peer(1)));
     router.onResponse(router.replica(cached(), ReadMode.LEADER, call), hint.build(), call);
-    assertThat(call.retryDelay(wait)).isEqualTo(wait);
+    assertThat(call.retryDelay(wait)).isEqualTo(ELECTION_POLL);
     assertThat(router.replica(cached(), ReadMode.LEADER, call).store()).isEqualTo(1);
+  }
+
+  @Test
+  void frequentAttemptsDuringAnElectionAreBoundedInNumberAndTime() {
+    var wait = Duration.ofMillis(400);
+    Supplier<Duration> delay =
+        () -> {
+          fail(Error.newBuilder().setNotLeader(NotLeader.getDefaultInstance()));
+          return call.retryDelay(wait);
+        };
+    assertThat(Stream.generate(delay).limit(1_000).filter(ELECTION_POLL::equals).count())
+        .isBetween(200L, 201L);
+    clock.advance(Duration.ofSeconds(1));
+    assertThat(delay.get()).isEqualTo(ELECTION_POLL);
+    clock.advance(Duration.ofSeconds(2));
+    assertThat(delay.get()).isEqualTo(wait);
   }
 
   @Test
@@ -115,6 +135,7 @@ final class RouterTest {
   @Test
   void keepsTheRegionOnlyAfterATemporaryError() {
     fail(Error.newBuilder().setServerIsBusy(ServerIsBusy.getDefaultInstance()));
+    fail(Error.newBuilder().setMessage("Raft ProposalDropped: leader transfer in progress"));
     assertThat(cached()).isEqualTo(location);
     fail(Error.newBuilder().setRegionNotFound(RegionNotFound.getDefaultInstance()));
     assertThat(router.cached(KEY)).isNull();

@@ -19,6 +19,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -62,6 +63,50 @@ final class CircuitBreakerIT {
   @Test
   void killedStore() {
     passThroughAllStates("killed/", CairnProcess::kill, CairnProcess::start);
+  }
+
+  @Test
+  void aPlannedRestartOpensNoBreakerAndFailsNoRawWrite(TestReporter reporter) throws Throwable {
+    // A pause can cause an election, which leaves writes undetermined.
+    PauseMonitor.repeatIfDisturbed(
+        CLUSTER.cluster(), reporter, CircuitBreakerIT::writeDuringARestart);
+  }
+
+  private static void writeDuringARestart() {
+    var cluster = CLUSTER.cluster();
+    cluster.awaitReplicated();
+    var leader = cluster.awaitLeader(KEY);
+    var meters = new SimpleMeterRegistry();
+    var isRestarted = new AtomicBoolean();
+    try (var client = connect(meters)) {
+      client.raw().put("restart", "0");
+      Runnable write =
+          () -> {
+            while (!isRestarted.get()) {
+              client.raw().put("restart", "1");
+            }
+          };
+      var writers =
+          IntStream.range(0, CALLERS)
+              .mapToObj(_ -> CompletableFuture.runAsync(write, Thread::startVirtualThread))
+              .toList();
+      try {
+        leader.process().stop(RealCluster.DEADLINE);
+      } finally {
+        isRestarted.set(true);
+        leader.process().start();
+      }
+      var failures =
+          writers.stream()
+              .map(writer -> catchThrowable(writer::join))
+              .filter(Objects::nonNull)
+              .toList();
+      cluster.awaitServing(leader, RealCluster.DEADLINE);
+      if (!failures.isEmpty()) {
+        throw new TransientException("a write failed", failures.getFirst());
+      }
+      assertThat(meters.find("cairn.client.breaker.transitions").counters()).isEmpty();
+    }
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.cairn.client.internal.raw;
 
 import dev.cairn.client.error.UndeterminedException;
+import dev.cairn.client.policy.ReadMode;
 import dev.cairn.client.routing.CallDeadline;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -13,13 +14,15 @@ public final class RawCall {
   final String name;
   final CallDeadline deadline;
   final RawOptions options;
+  final ReadMode readMode;
 
   /// Counts the writes that were applied or may have been. A write is counted before it is sent.
   private final AtomicInteger possibleEffects = new AtomicInteger();
 
   private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
 
-  RawCall(String name, CallDeadline deadline, RawOptions options) {
+  RawCall(String name, CallDeadline deadline, RawOptions options, ReadMode readMode) {
+    this.readMode = readMode;
     this.name = name;
     this.deadline = deadline;
     this.options = options;

@@ -2,6 +2,7 @@ package dev.cairn.client.internal.raw;
 
 import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.internal.transport.Futures;
+import dev.cairn.client.policy.ReadMode;
 import dev.cairn.client.routing.Router;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -13,11 +14,22 @@ import org.jspecify.annotations.Nullable;
 public final class RawExecutor {
   private final Router router;
   private final RawOptions options;
+  private final ReadMode readMode;
 
   /// Creates an executor whose operations all have these options.
   public RawExecutor(Router router, RawOptions options) {
+    this(router, options, ReadMode.LEADER);
+  }
+
+  private RawExecutor(Router router, RawOptions options, ReadMode readMode) {
     this.router = router;
     this.options = options;
+    this.readMode = readMode;
+  }
+
+  /// A copy whose reads go to these replicas.
+  public RawExecutor withReadMode(ReadMode mode) {
+    return new RawExecutor(router, options, mode);
   }
 
   /// Starts an operation. The future usually completes on an event loop.
@@ -44,7 +56,7 @@ public final class RawExecutor {
   }
 
   private RawCall newCall(RawOperation<?> command) {
-    return new RawCall(command.name(), router.deadlineIn(options.timeout()), options);
+    return new RawCall(command.name(), router.deadlineIn(options.timeout()), options, readMode);
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> start(

@@ -160,14 +160,15 @@ public final class RawSender {
     }
 
     private void send(RegionLocation location) {
-      var target = router.replica(location, ReadMode.LEADER, call.deadline);
+      var mode = rpc.isWrite() ? ReadMode.LEADER : call.readMode;
+      var target = router.replica(location, mode, call.deadline);
       var request = source.build(location, target.context(codec));
       if (rpc.isWrite()) {
         call.beforeWrite();
       }
       var timeout = call.deadline.remainingAtMost(call.options.attemptTimeout());
       then(
-          cluster.transport().send(target.store(), rpc.method(), request, timeout),
+          cluster.sender().send(target.store(), rpc.method(), request, timeout),
           delivery -> onDelivery(target, delivery));
     }
 

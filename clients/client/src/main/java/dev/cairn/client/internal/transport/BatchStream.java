@@ -2,6 +2,7 @@ package dev.cairn.client.internal.transport;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.client.routing.ClientMetrics;
+import dev.cairn.net.channel.StreamDrain;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -30,6 +31,9 @@ final class BatchStream extends ClientCall.Listener<BatchCommandsResponse> {
   /// Receives the events of the stream, on the loop.
   interface Listener {
     void onResponse(PendingRequest<?, ?> request, BatchCommandsResponse.Response response);
+
+    /// The store is shutting down; [#onEnd] follows.
+    void onDrained();
 
     /// The stream has ended with these requests unanswered.
     ///
@@ -126,6 +130,10 @@ final class BatchStream extends ClientCall.Listener<BatchCommandsResponse> {
   public void onClose(Status status, Metadata trailers) {
     loop.execute(() -> {
       hasEnded = true;
+      if (StreamDrain.isDrained(trailers)) {
+        sent.values().forEach(request -> request.isSent = false);
+        listener.onDrained();
+      }
       var unanswered = new ArrayList<>(sent.values());
       unanswered.addAll(queued);
       sent.clear();

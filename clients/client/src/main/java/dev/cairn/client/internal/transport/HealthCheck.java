@@ -7,9 +7,11 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// Asks the gRPC health service of a store whether it is serving.
 final class HealthCheck {
@@ -26,17 +28,34 @@ final class HealthCheck {
 
   private HealthCheck() {}
 
-  /// Runs `onServing`, on any thread, if the store says so within `timeout`.
-  static void start(Channel channel, Duration timeout, Runnable onServing) {
+  /// How a check ended.
+  enum Result {
+    SERVING,
+    /// Another response, or a failed connection.
+    NOT_SERVING,
+    TIMED_OUT
+  }
+
+  /// Calls `onResult` once, on any thread.
+  static void start(Channel channel, Duration timeout, Consumer<Result> onResult) {
     var call =
         channel.newCall(
             METHOD, CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
     call.start(
         new ClientCall.Listener<>() {
+          private boolean isServing;
+
           @Override
           public void onMessage(Int32Value status) {
-            if (status.getValue() == SERVING) {
-              onServing.run();
+            isServing = status.getValue() == SERVING;
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+              onResult.accept(Result.TIMED_OUT);
+            } else {
+              onResult.accept(isServing ? Result.SERVING : Result.NOT_SERVING);
             }
           }
         },

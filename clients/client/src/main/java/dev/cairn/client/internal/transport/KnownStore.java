@@ -9,6 +9,7 @@ import dev.cairn.client.routing.ClientMetrics;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.StoreLookup;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,6 +21,9 @@ final class KnownStore {
   private static final Logger log = LoggerFactory.getLogger(KnownStore.class);
   private static final long REFRESH_INTERVAL_NANOS = 200_000_000;
 
+  /// A longer time was a pause of the store or of this process.
+  private static final long ROUND_TRIP_NANOS_MAX = 400_000_000;
+
   private final long id;
   private final PdClient pd;
   private final Clock clock;
@@ -28,6 +32,9 @@ final class KnownStore {
   private final Runnable onRemoved;
   private volatile @Nullable String address;
   private volatile boolean isRemoved;
+  private volatile boolean isSilent;
+  private volatile boolean hasShutDown;
+  private volatile long roundTripNanos;
   private volatile String lastFailure = "";
   private @Nullable CompletableFuture<String> lookup;
   private long lookupNanos;
@@ -59,6 +66,36 @@ final class KnownStore {
 
   boolean isRemoved() {
     return isRemoved;
+  }
+
+  /// See [SilenceDetector].
+  boolean isSilent() {
+    return isSilent;
+  }
+
+  void setSilent(boolean value) {
+    isSilent = value;
+  }
+
+  /// See [dev.cairn.client.routing.StoreAvailability#roundTrip].
+  Duration roundTrip() {
+    return Duration.ofNanos(roundTripNanos);
+  }
+
+  synchronized void recordRoundTrip(long nanos) {
+    if (nanos <= ROUND_TRIP_NANOS_MAX && (roundTripNanos == 0 || nanos < roundTripNanos)) {
+      roundTripNanos = nanos;
+    }
+  }
+
+  /// Whether the store has announced its shutdown, and has not responded since.
+  boolean hasShutDown() {
+    return hasShutDown;
+  }
+
+  void recordShutdown() {
+    hasShutDown = true;
+    lastFailure = "the store is stopping";
   }
 
   StoreBreaker breaker() {
@@ -105,6 +142,7 @@ final class KnownStore {
   void clearFailure() {
     if (!lastFailure.isEmpty()) {
       lastFailure = "";
+      hasShutDown = false;
     }
   }
 

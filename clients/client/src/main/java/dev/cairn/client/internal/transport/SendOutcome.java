@@ -15,7 +15,7 @@ public record SendOutcome<R>(
   public enum Outcome {
     /// The store responded.
     RESPONDED,
-    /// The request never left the client.
+    /// The request never left the client, or the store has confirmed that it did not start it.
     NOT_SENT,
     /// The request was sent and may have been executed.
     NO_RESPONSE,

@@ -6,6 +6,7 @@ import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The gRPC channel to the current address of one store. Confined to the loop of its connection.
@@ -30,8 +31,13 @@ final class StoreChannel {
   ///
   /// A channel that failed to connect is replaced, because gRPC would fail new calls with the old
   /// error until its own back-off ends. The probe of a circuit breaker must make a real attempt.
-  boolean prepare(String current) {
-    if (channel != null && current.equals(address) && !isDueForReconnect(channel)) {
+  ///
+  /// @param awaitsResponses keeps such a channel: a stopping store refuses new connections, but
+  ///   still answers on its old one
+  boolean prepare(String current, BooleanSupplier awaitsResponses) {
+    if (channel != null
+        && current.equals(address)
+        && (!isDueForReconnect(channel) || awaitsResponses.getAsBoolean())) {
       return false;
     }
     close();

@@ -1,11 +1,13 @@
 package dev.cairn.client.internal.transport;
 
 import dev.cairn.base.env.Loop;
+import dev.cairn.client.routing.LeaderSearch;
 import dev.cairn.net.channel.StatusText;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -13,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import kvproto.kvrpcpb.Context;
 import kvproto.tikvpb.BatchCommandsResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,40 +26,44 @@ import org.slf4j.LoggerFactory;
 ///
 /// Raw and transactional requests have separate streams. A store reports an undetermined commit by
 /// ending the stream, which transactions can retry but raw writes cannot.
-final class StoreConnection implements BatchStream.Listener {
+///
+/// While the store is silent, new requests are held back, so that they can still go elsewhere.
+final class StoreConnection implements BatchStream.Listener, SilenceDetector.Listener {
   private static final Logger log = LoggerFactory.getLogger(StoreConnection.class);
   private static final String CLOSED = "the connection is closed";
+  private static final String SILENT = "it answers no request and no health check";
 
   /// Limits how often all requests are checked for timeouts.
   private static final long EXPIRY_INTERVAL_NANOS = 10_000_000;
-
-  /// How often a silent store gets a health check within the shortest timeout that is a failure.
-  private static final int HEALTH_CHECKS = 4;
 
   private final KnownStore store;
   private final TransportContext context;
   private final Loop loop;
   private final StoreChannel channel;
+  private final SilenceDetector detector;
+  private final LeaderProber prober;
   private final Queue<PendingRequest<?, ?>> inbox = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
   private final Map<Long, PendingRequest<?, ?>> pending = new HashMap<>();
-  private final List<PendingRequest<?, ?>> awaitingAddress = new ArrayList<>();
+  private final List<PendingRequest<?, ?>> held = new ArrayList<>();
   private volatile boolean closed;
   private boolean isResolving;
   private @Nullable BatchStream rawStream;
   private @Nullable BatchStream txnStream;
   private Loop.@Nullable Timer expiryTimer;
-  private boolean isHealthCheckScheduled;
+  private boolean isFailoverScheduled;
   private long expiryNanos;
   private long lastId;
   private long lastResponseNanos;
 
-  StoreConnection(KnownStore store, TransportContext context) {
+  StoreConnection(KnownStore store, TransportContext context, LeaderProber prober) {
     var thread = context.eventLoops().one();
     this.store = store;
     this.context = context;
     this.loop = thread.loop(this::onBug);
     this.channel = new StoreChannel(context.channels().on(thread), context.clock());
+    this.detector = new SilenceDetector(store, channel, loop, context, this);
+    this.prober = prober;
     this.lastResponseNanos = now() - context.failureTimeoutMin().toNanos();
   }
 
@@ -88,27 +95,32 @@ final class StoreConnection implements BatchStream.Listener {
     for (var request = closed ? null : inbox.poll(); request != null; request = inbox.poll()) {
       request.id = ++lastId;
       pending.put(request.id, request);
-      awaitingAddress.add(request);
+      held.add(request);
       scheduleExpiry(request.deadlineNanos);
     }
-    scheduleHealthCheck();
+    detector.watch();
     dispatch();
   }
 
   private void dispatch() {
     var address = store.address();
-    if (awaitingAddress.isEmpty()) {
+    if (held.isEmpty()) {
       return;
     }
     if (address == null) {
       resolveAddress();
       return;
     }
-    if (channel.prepare(address)) {
+    if (channel.prepare(
+        address, () -> pending.values().stream().anyMatch(request -> request.isSent))) {
       rawStream = null;
       txnStream = null;
+      detector.reset();
     }
-    for (var request : awaitingAddress) {
+    if (store.isSilent()) {
+      return;
+    }
+    for (var request : held) {
       if (request.envelope == null) {
         startUnary(request);
       } else if (request.isRaw()) {
@@ -117,7 +129,7 @@ final class StoreConnection implements BatchStream.Listener {
         txnStream = addTo(txnStream, request);
       }
     }
-    awaitingAddress.clear();
+    held.clear();
     forEachStream(BatchStream::flush);
   }
 
@@ -156,8 +168,8 @@ final class StoreConnection implements BatchStream.Listener {
       return;
     }
     var reason = String.valueOf(Futures.unwrap(failure).getMessage());
-    var requests = List.copyOf(awaitingAddress);
-    awaitingAddress.clear();
+    var requests = List.copyOf(held);
+    held.clear();
     store.recordFailure(reason);
     fail(requests, reason, false);
   }
@@ -190,11 +202,17 @@ final class StoreConnection implements BatchStream.Listener {
   private boolean onSuccess(PendingRequest<?, ?> request) {
     lastResponseNanos = now();
     store.clearFailure();
+    detector.reset();
     if (pending.remove(request.id) == null) {
       return false;
     }
     store.breaker().onSuccess(request.permit);
     return true;
+  }
+
+  @Override
+  public void onDrained() {
+    store.recordShutdown();
   }
 
   @Override
@@ -206,7 +224,8 @@ final class StoreConnection implements BatchStream.Listener {
     var reason = StatusText.of(status);
     store.recordFailure(reason);
     if (wasUsed || !isRejection(status, requests.get(0).envelope == null)) {
-      fail(requests, reason, true);
+      // An open breaker would outlast a planned restart.
+      fail(requests, reason, !store.hasShutDown());
       return;
     }
     for (var request : requests) {
@@ -243,26 +262,68 @@ final class StoreConnection implements BatchStream.Listener {
     }
   }
 
-  /// Tells a stuck Region from a hung store when all requests in flight are for that Region.
-  private void scheduleHealthCheck() {
-    if (isHealthCheckScheduled || pending.isEmpty() || !store.breaker().isEnabled()) {
-      return;
+  @Override
+  public boolean hasPendingRequests() {
+    return !pending.isEmpty();
+  }
+
+  @Override
+  public void onHeardAgain() {
+    loop.execute(this::dispatch);
+  }
+
+  @Override
+  public void onHealthCheck(HealthCheck.Result result) {
+    if (result == HealthCheck.Result.SERVING) {
+      lastResponseNanos = now();
+    } else if (result == HealthCheck.Result.TIMED_OUT && store.isSilent() && pending.isEmpty()) {
+      // Requests avoid a silent store, so the check takes their place for the breaker.
+      store.recordFailure(SILENT);
+      var unused = store.breaker().onFailure(store.breaker().tryAcquire());
     }
-    isHealthCheckScheduled = true;
-    long interval =
-        Math.max(EXPIRY_INTERVAL_NANOS, context.failureTimeoutMin().toNanos() / HEALTH_CHECKS);
-    loop.schedule(
-        Duration.ofNanos(interval),
-        () -> {
-          isHealthCheckScheduled = false;
-          if (!pending.isEmpty() && channel.isOpen() && now() - lastResponseNanos >= interval / 2) {
-            HealthCheck.start(
-                channel.get(),
-                context.failureTimeoutMin(),
-                () -> loop.execute(() -> lastResponseNanos = now()));
-          }
-          scheduleHealthCheck();
-        });
+  }
+
+  @Override
+  public void onSilent() {
+    var silence = detector.silence();
+    var waitingByRegion = new HashMap<Long, Context>();
+    var abandoned = new HashSet<PendingRequest<?, ?>>();
+    for (var request : pending.values()) {
+      var route = MessageFields.context(request.request);
+      if (prober.search().shouldAbandon(route, request.isSent, silence)) {
+        abandoned.add(request);
+      } else {
+        waitingByRegion.put(route.getRegionId(), route);
+      }
+    }
+    if (!abandoned.isEmpty()) {
+      forget(abandoned::contains);
+      store.recordFailure(SILENT);
+      boolean isStoreFailure = silence.compareTo(LeaderSearch.SILENCE_MIN) >= 0;
+      abandoned.forEach(request -> fail(List.of(request), SILENT, isStoreFailure));
+    }
+    prober.probe(waitingByRegion.values(), () -> loop.execute(this::onLeaderFound));
+    // The store may have moved to another address.
+    dispatch();
+  }
+
+  /// Acts before the next step, and once for all leaders that were found together.
+  private void onLeaderFound() {
+    if (!isFailoverScheduled) {
+      isFailoverScheduled = true;
+      loop.execute(() -> {
+        isFailoverScheduled = false;
+        if (store.isSilent()) {
+          onSilent();
+        }
+      });
+    }
+  }
+
+  /// Ensures that these requests are not sent any more, and that their responses are ignored.
+  private void forget(Predicate<PendingRequest<?, ?>> filter) {
+    held.removeIf(filter);
+    forEachStream(stream -> stream.removeIf(filter));
   }
 
   private void scheduleExpiry(long deadlineNanos) {
@@ -281,8 +342,7 @@ final class StoreConnection implements BatchStream.Listener {
     expiryTimer = null;
     long now = now();
     Predicate<PendingRequest<?, ?>> isExpired = request -> request.deadlineNanos - now <= 0;
-    awaitingAddress.removeIf(isExpired);
-    forEachStream(stream -> stream.removeIf(isExpired));
+    forget(isExpired);
     pending.values().stream()
         .filter(isExpired)
         .toList()
@@ -330,8 +390,8 @@ final class StoreConnection implements BatchStream.Listener {
     if (expiryTimer != null) {
       expiryTimer.cancel();
     }
-    awaitingAddress.clear();
-    forEachStream(stream -> stream.removeIf(request -> true));
+    detector.close();
+    forget(request -> true);
     fail(List.copyOf(pending.values()), CLOSED, false);
     failInbox();
     channel.close();

@@ -6,11 +6,15 @@ import dev.cairn.client.policy.CircuitBreakerPolicy;
 import dev.cairn.client.routing.ClientMetrics;
 import dev.cairn.client.routing.StoreAvailability;
 import dev.cairn.net.placement.PdClient;
+import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import kvproto.metapb.Store;
+import kvproto.metapb.StoreLabel;
 import org.jspecify.annotations.Nullable;
 
 /// The addresses and circuit breakers of the stores that a client has used. Thread-safe; no method
@@ -23,6 +27,7 @@ public final class StoreDirectory implements StoreAvailability, AutoCloseable {
   private final CircuitBreakerPolicy policy;
   private final ClientMetrics metrics;
   private volatile boolean closed;
+  private volatile @Nullable StoreDistances distances;
 
   /// Creates an empty directory.
   public StoreDirectory(
@@ -84,6 +89,33 @@ public final class StoreDirectory implements StoreAvailability, AutoCloseable {
   public boolean isAvailable(long id) {
     var store = stores.get(id);
     return store == null || store.breaker().admits();
+  }
+
+  @Override
+  public boolean isSilent(long id) {
+    var store = stores.get(id);
+    return store != null && store.isSilent();
+  }
+
+  @Override
+  public Duration roundTrip(long id) {
+    var store = stores.get(id);
+    return store == null ? Duration.ZERO : store.roundTrip();
+  }
+
+  /// Sets the client's labels, from the widest to the narrowest. Completes once the stores' labels
+  /// are known.
+  public CompletableFuture<List<Store>> setClientLabels(List<StoreLabel> labels) {
+    var created = new StoreDistances(pd, clock, labels);
+    var loaded = created.refresh();
+    distances = created;
+    return loaded;
+  }
+
+  @Override
+  public int distance(long id) {
+    var current = distances;
+    return current == null ? 0 : current.of(id);
   }
 
   @Override

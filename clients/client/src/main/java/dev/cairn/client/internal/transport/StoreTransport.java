@@ -1,5 +1,6 @@
 package dev.cairn.client.internal.transport;
 
+import dev.cairn.client.routing.LeaderSearch;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
@@ -14,17 +15,20 @@ import org.jspecify.annotations.Nullable;
 public final class StoreTransport implements AutoCloseable {
   private final StoreDirectory stores;
   private final TransportContext context;
+  private final LeaderProber prober;
   private final Map<Long, StoreConnection> connections = new ConcurrentHashMap<>();
   private boolean closed;
 
   /// Creates a transport that connects on first use.
-  public StoreTransport(StoreDirectory stores, TransportContext context) {
+  public StoreTransport(StoreDirectory stores, TransportContext context, LeaderSearch search) {
+    this.prober = new LeaderProber(this, search);
     this.stores = stores;
     this.context = context;
   }
 
   /// Sends a request once, unless the circuit breaker of the store is open. The future always
-  /// completes normally, at the latest 20 ms after `timeout`, and usually on an event loop.
+  /// completes normally, at the latest 20 ms after `timeout`, and usually on an event loop. A
+  /// request to a silent store ends earlier if another store can serve it; see [LeaderSearch].
   public <Q, R> CompletableFuture<SendOutcome<R>> send(
       long storeId, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
     var store = stores.store(storeId);
@@ -69,7 +73,7 @@ public final class StoreTransport implements AutoCloseable {
         .filter(open -> open.store().isRemoved())
         .forEach(StoreConnection::close);
     connections.values().removeIf(StoreConnection::isClosed);
-    var connection = new StoreConnection(store, context);
+    var connection = new StoreConnection(store, context, prober);
     connections.put(storeId, connection);
     return connection;
   }
