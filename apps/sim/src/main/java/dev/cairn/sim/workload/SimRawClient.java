@@ -57,6 +57,7 @@ public final class SimRawClient {
   private final SimMachine machine;
   private final SeededRandom random;
   private final Router router;
+  private final SimFailover failover;
   private Server lastServer = new Server(0, KeyRange.ALL);
 
   /// A store, and the range of the Region in which it served a request.
@@ -66,6 +67,7 @@ public final class SimRawClient {
     this.cluster = cluster;
     this.machine = machine;
     this.random = random;
+    this.failover = new SimFailover(cluster);
     var env = Objects.requireNonNull(machine.process()).env();
     this.router = new Router(env.clock(), env.random());
   }
@@ -339,7 +341,11 @@ public final class SimRawClient {
       router.onNotSent(target, deadline);
       return new Attempt.Retry();
     }
-    caller.await(() -> reply.get() != null, ATTEMPT_NANOS);
+    failover.await(
+        target.location().region().getId(),
+        target.store(),
+        () -> reply.get() != null,
+        ATTEMPT_NANOS);
     return switch (reply.get()) {
       case null -> {
         router.onNoResponse(target, deadline);

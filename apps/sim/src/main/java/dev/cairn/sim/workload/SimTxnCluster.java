@@ -1,7 +1,9 @@
 package dev.cairn.sim.workload;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.cairn.base.bytes.Key;
+import dev.cairn.client.routing.Hedging;
 import dev.cairn.client.txn.Rpc;
 import dev.cairn.client.txn.TxnCluster;
 import dev.cairn.engine.metapb.RegionCodec;
@@ -22,6 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.CommitRequest;
+import kvproto.kvrpcpb.Context;
 import kvproto.metapb.Peer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,11 +43,13 @@ final class SimTxnCluster implements TxnCluster {
   private final boolean commitsTooEarly;
   private final Set<Long> committedEarly = new TreeSet<>();
   private final ReplicaReadRouter replicaRouter;
+  private final SimFailover failover;
 
   /// @param commitsTooEarly whether to commit at `start_ts + 1`
   SimTxnCluster(Workload.Client client, boolean commitsTooEarly) {
     this.client = client;
     this.commitsTooEarly = commitsTooEarly;
+    this.failover = new SimFailover(client.cluster());
     this.replicaRouter = new ReplicaReadRouter(client.random().fork());
   }
 
@@ -92,33 +97,65 @@ final class SimTxnCluster implements TxnCluster {
   /// Sends any request that stores serve, and waits for its response.
   <Q, R> Reply<R> call(Peer to, Q request, Duration timeout) {
     var route = replicaRouter.route(to, request);
-    var node = client.cluster().nodeOf(route.to().getStoreId());
-    if (node == null) {
-      return new Reply.NotSent<>();
-    }
     var caller = fiber();
     var reply = new AtomicReference<@Nullable Reply<R>>();
-    Consumer<Reply<R>> respond =
-        response ->
-            client
-                .cluster()
-                .network()
-                .send(
-                    node.machine().number(),
-                    client.machine().number(),
-                    () -> {
-                      if (reply.compareAndSet(null, response)) {
-                        caller.wake();
-                      }
-                    });
-    if (send(node, route.request(), respond) == SendStatus.CUT) {
+    Consumer<Reply<R>> onReply =
+        response -> {
+          if (reply.compareAndSet(null, response)) {
+            caller.wake();
+          }
+        };
+    if (!start(route, onReply)) {
       return new Reply.NotSent<>();
     }
-    caller.await(() -> reply.get() != null, timeout.toNanos());
+    var context = context(route.request());
+    if (Hedging.isReplicaRead(context) && failover.isHedgeDue(() -> reply.get() != null)) {
+      hedge(replicaRouter.route(to, request), onReply);
+    }
+    failover.await(
+        context.getRegionId(),
+        route.to().getStoreId(),
+        () -> reply.get() != null,
+        timeout.toNanos());
     Reply<R> received = Objects.requireNonNullElseGet(reply.get(), Reply.Lost::new);
     return received instanceof Reply.Answered<R>(var response)
         ? new Reply.Answered<>(asUpstreamReads(response))
         : received;
+  }
+
+  private static <Q> Context context(Q request) {
+    var message = (Message) request;
+    return (Context) message.getField(message.getDescriptorForType().findFieldByName("context"));
+  }
+
+  /// The second replica's response counts only if it has served the read.
+  private <R> void hedge(ReplicaReadRouter.Route second, Consumer<Reply<R>> onReply) {
+    Consumer<Reply<R>> ifServed =
+        reply -> {
+          if (reply instanceof Reply.Answered<R>(Message response)
+              && !response.hasField(regionErrorField(response))) {
+            onReply.accept(reply);
+          }
+        };
+    var _ = start(second, ifServed);
+  }
+
+  private static FieldDescriptor regionErrorField(Message response) {
+    return response.getDescriptorForType().findFieldByName("region_error");
+  }
+
+  /// Returns false if the request was not sent.
+  private <R> boolean start(ReplicaReadRouter.Route route, Consumer<Reply<R>> onReply) {
+    var node = client.cluster().nodeOf(route.to().getStoreId());
+    if (node == null) {
+      return false;
+    }
+    var network = client.cluster().network();
+    Consumer<Reply<R>> respond =
+        response ->
+            network.send(
+                node.machine().number(), client.machine().number(), () -> onReply.accept(response));
+    return send(node, route.request(), respond) != SendStatus.CUT;
   }
 
   @SuppressWarnings("unchecked") // the service returns the response type that matches the request
@@ -152,7 +189,7 @@ final class SimTxnCluster implements TxnCluster {
   @SuppressWarnings("unchecked") // a message's builder builds the same type
   private <R> R asUpstreamReads(R response) {
     var message = (Message) response;
-    var field = message.getDescriptorForType().findFieldByName("region_error");
+    var field = regionErrorField(message);
     if (!message.hasField(field)) {
       return response;
     }
