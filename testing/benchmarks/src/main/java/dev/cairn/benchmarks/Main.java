@@ -3,6 +3,7 @@ package dev.cairn.benchmarks;
 import dev.cairn.benchmarks.client.ClientBenchmark;
 import dev.cairn.benchmarks.client.FunctionBenchmark;
 import dev.cairn.benchmarks.engine.DeletesBenchmark;
+import dev.cairn.benchmarks.failover.FailoverBenchmark;
 import dev.cairn.benchmarks.operations.ElectionBenchmark;
 import dev.cairn.benchmarks.operations.FeedBenchmark;
 import dev.cairn.benchmarks.operations.HealthyDisksBenchmark;
@@ -48,6 +49,7 @@ import picocli.CommandLine.Option;
       FunctionBenchmark.class,
       SqlBenchmark.class,
       ClientBenchmark.class,
+      FailoverBenchmark.class,
       ManyRegionsBenchmark.class,
       SplitBenchmark.class,
       MergeBenchmark.class,

@@ -167,6 +167,26 @@ public final class CairnCluster {
     return JSON.readTree(pdEndpoints.getFirst().get("/pd/api/v1/" + path));
   }
 
+  /// Asks PD to move a Region's leader. PD may refuse, for example while it has another operator.
+  public void requestLeaderTransfer(long region, long store) throws IOException {
+    var operator =
+        JSON.createObjectNode()
+            .put("name", "transfer-leader")
+            .put("region_id", region)
+            .put("to_store_id", store);
+    var _ = pdEndpoints.getFirst().accepts("/pd/api/v1/operators", operator);
+  }
+
+  /// Waits until every server is ready for the next step of a rolling restart.
+  public void awaitFullyReady() {
+    var path = "/ready?level=full";
+    for (int i = 0; i < pdMembers.size(); i++) {
+      var endpoint = pdEndpoints.get(i);
+      pdMembers.get(i).awaitReady(() -> endpoint.answers(path));
+    }
+    stores.forEach(store -> store.process().awaitReady(() -> store.status().answers(path)));
+  }
+
   public int regionCount() throws IOException {
     return query("regions/count").required("count").asInt();
   }

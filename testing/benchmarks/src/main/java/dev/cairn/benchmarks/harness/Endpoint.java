@@ -1,5 +1,6 @@
 package dev.cairn.benchmarks.harness;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
@@ -33,6 +34,12 @@ public record Endpoint(int port) {
       throw new IOException(uri + " returned " + response.statusCode() + ": " + response.body());
     }
     return response.body();
+  }
+
+  /// Sends a POST, and returns whether its status is 200.
+  public boolean accepts(String path, JsonNode body) throws IOException {
+    return HTTP.send("POST", URI.create("http://" + this + path), body.toString()).statusCode()
+        == 200;
   }
 
   /// Whether a GET returns the status 200.

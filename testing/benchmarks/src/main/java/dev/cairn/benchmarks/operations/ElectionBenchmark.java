@@ -1,6 +1,7 @@
 package dev.cairn.benchmarks.operations;
 
 import dev.cairn.benchmarks.harness.CairnCluster;
+import dev.cairn.benchmarks.harness.Endpoint;
 import dev.cairn.benchmarks.harness.Program;
 import dev.cairn.benchmarks.harness.Workspace;
 import dev.cairn.benchmarks.harness.WorkspaceBenchmark;
@@ -11,8 +12,8 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Counts the elections that no fault justifies: three PD members and three stores serve a load
-/// while busy loops compete for every core.
+/// Counts the elections and evictions that no fault justifies: three PD members and three stores
+/// serve a load while busy loops compete for every core.
 @Command(name = "elections-under-load", description = "Elections on a machine with busy cores.")
 public final class ElectionBenchmark extends WorkspaceBenchmark {
   private static final int WARM_UP_SECONDS = 15;
@@ -20,6 +21,8 @@ public final class ElectionBenchmark extends WorkspaceBenchmark {
   /// A planned leader transfer has another cause.
   private static final Pattern ELECTION = Pattern.compile("role=\"?CANDIDATE.*cause=\"?CAMPAIGN");
 
+  private static final Pattern PD_EVICTION =
+      Pattern.compile("evict-slow-store|store failed its health checks");
   private static final Pattern STEP_DOWN = Pattern.compile("QUORUM_SILENT");
 
   @Option(
@@ -76,5 +79,14 @@ public final class ElectionBenchmark extends WorkspaceBenchmark {
     System.out.printf("%d busy loops for %d s%n", loops, seconds);
     System.out.printf("stores: %s%n", Counts.of(stores).since(storesBefore));
     System.out.printf("PD: %s%n", Counts.of(cluster.pdMembers()).since(pdBefore));
+    double evicted = 0;
+    for (var status : cluster.statusEndpoints()) {
+      evicted += Endpoint.metric(status.get("/metrics"), "cairn_leader_evictions_total");
+    }
+    long byPd =
+        cluster.pdMembers().stream()
+            .flatMap(pd -> PD_EVICTION.matcher(pd.output()).results())
+            .count();
+    System.out.printf("evictions: %.0f by stores, %d by PD%n", evicted, byPd);
   }
 }

@@ -1,0 +1,191 @@
+package dev.cairn.benchmarks.failover;
+
+import static dev.cairn.benchmarks.harness.Commands.command;
+import static dev.cairn.benchmarks.harness.Commands.jvm;
+
+import dev.cairn.benchmarks.harness.CairnCluster;
+import dev.cairn.benchmarks.harness.Commands;
+import dev.cairn.benchmarks.harness.Program;
+import dev.cairn.benchmarks.harness.Workspace;
+import dev.cairn.benchmarks.harness.WorkspaceBenchmark;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Restarts, freezes and kills the servers of a cluster with three PD members and three stores,
+/// while cairn-client and client-go call every Region. Both the servers and cairn-client are those
+/// of [Commands#LAUNCHER].
+@Command(name = "failover", description = "The pauses of calls during restarts and failures.")
+public final class FailoverBenchmark extends WorkspaceBenchmark {
+  private static final int REGIONS = 6;
+  private static final List<String> KINDS =
+      List.of(
+          FailoverLoad.RAW_PUT,
+          FailoverLoad.TRANSACTION,
+          FailoverLoad.FOLLOWER_READ,
+          FailoverLoad.STALE_READ,
+          "go-raw-put",
+          "go-transaction");
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  /// Calls that end this soon after a fault may have been answered before it.
+  private static final Duration IN_FLIGHT = Duration.ofMillis(500);
+
+  enum Event {
+    NONE,
+    STORE_RESTART,
+    PD_RESTART,
+    STORE_FREEZE,
+    PD_FREEZE,
+    STORE_KILL
+  }
+
+  @Option(
+      names = "--rounds",
+      converter = Positive.class,
+      description = "Repetitions of each event.")
+  private int rounds = 5;
+
+  @Option(
+      names = "--warm-up",
+      converter = Positive.class,
+      description = "Seconds before the first event.")
+  private int warmUpSeconds = 30;
+
+  @Option(names = "--events", split = ",", description = "Any of ${COMPLETION-CANDIDATES}.")
+  private List<Event> events = List.of(Event.values());
+
+  @Override
+  protected void measure(Workspace workspace) throws IOException, InterruptedException {
+    var goLoad = buildGoLoad(workspace);
+    var cluster = new CairnCluster(workspace);
+    cluster.startPd(3, "--set schedule.hot-region-schedule-limit=0");
+    cluster.startStores(3, "", Map.of());
+    cluster.awaitSettled();
+    cluster.run("ctl split --txn 1 2 3 4 5");
+    var leaders = new Leaders(cluster, REGIONS);
+    leaders.spread();
+    var arguments = cluster.pd() + " " + REGIONS;
+    var java =
+        workspace.startServer(
+            "java-load",
+            jvm(classPath(), FailoverLoad.class.getName() + " " + arguments),
+            Map.of());
+    var go = workspace.startServer("go-load", command(goLoad, arguments), Map.of());
+    var calls = new CallLog(List.of(java.log(), go.log()));
+    sleepSeconds(warmUpSeconds);
+    for (var event : events) {
+      var pauses = new LinkedHashMap<String, List<Long>>();
+      var errors = new TreeMap<String, List<String>>();
+      for (int round = 0; round < rounds; round++) {
+        awaitProgress(calls);
+        calls.reset();
+        int store = round % cluster.stores().size();
+        inject(event, cluster.stores().get(store), leaders, calls);
+        IntPredicate followed = region -> Leaders.storeOf(region) != store;
+        KINDS.forEach(kind -> add(pauses, kind, calls.longestPauseMillis(kind, _ -> true)));
+        add(
+            pauses,
+            "follower-read, other leaders",
+            calls.longestPauseMillis(FailoverLoad.FOLLOWER_READ, followed));
+        calls.failures().forEach(failure -> add(errors, failure.kind(), failure.error()));
+        recover(event, cluster, store, leaders);
+      }
+      report(event, pauses, errors);
+    }
+  }
+
+  private static <T> void add(Map<String, List<T>> lists, String kind, T value) {
+    lists.computeIfAbsent(kind, _ -> new ArrayList<>()).add(value);
+  }
+
+  private static String buildGoLoad(Workspace workspace) throws IOException {
+    var program = workspace.directory().resolve("go-load").toString();
+    var module = Commands.HOME.resolve("clients/examples/go").toString();
+    var source = Commands.HOME.resolve("testing/benchmarks/src/main/go/failover.go").toString();
+    workspace.run(List.of("go", "build", "-C", module, "-o", program, source));
+    return program;
+  }
+
+  private static String classPath() {
+    var classes = FailoverLoad.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+    var released = Path.of(Commands.LAUNCHER).resolveSibling("lib");
+    var lib =
+        Files.isDirectory(released)
+            ? released
+            : released.resolveSibling("apps/cli/target/cairn/lib");
+    return classes + ":" + lib.resolve("*");
+  }
+
+  /// Returns once every caller has succeeded again. A planned restart includes the new start, and
+  /// the return of the store's leaders.
+  private static void inject(Event event, CairnCluster.Store store, Leaders leaders, CallLog calls)
+      throws IOException, InterruptedException {
+    switch (event) {
+      case NONE -> sleepSeconds(3);
+      case STORE_RESTART -> {
+        restart(store.process());
+        leaders.spread();
+      }
+      case PD_RESTART -> {
+        restart(leaders.ofPd());
+        leaders.spread();
+      }
+      case STORE_FREEZE -> store.process().pause();
+      case PD_FREEZE -> leaders.ofPd().pause();
+      case STORE_KILL -> store.process().kill();
+    }
+    awaitProgress(calls);
+  }
+
+  private static void restart(Program server) {
+    server.stop(TIMEOUT);
+    server.start();
+  }
+
+  private static void recover(Event event, CairnCluster cluster, int store, Leaders leaders)
+      throws IOException, InterruptedException {
+    var process = cluster.stores().get(store).process();
+    switch (event) {
+      case NONE, STORE_RESTART, PD_RESTART -> {}
+      case STORE_FREEZE -> process.resume();
+      case PD_FREEZE -> cluster.pdMembers().forEach(Program::resume);
+      case STORE_KILL -> process.start();
+    }
+    leaders.spread();
+  }
+
+  private static void awaitProgress(CallLog calls) throws IOException, InterruptedException {
+    long since = System.currentTimeMillis() + IN_FLIGHT.toMillis();
+    do {
+      if (System.currentTimeMillis() > since + TIMEOUT.toMillis()) {
+        throw new IOException("some calls do not succeed again: " + calls.failures());
+      }
+      Thread.sleep(IN_FLIGHT);
+      calls.update();
+    } while (calls.callersSince(since) < (long) KINDS.size() * REGIONS);
+  }
+
+  private static void report(
+      Event event, Map<String, List<Long>> pauses, Map<String, List<String>> errors) {
+    System.out.printf("%n%s: the longest pause of a Region, in ms%n", event);
+    pauses.forEach((kind, millis) ->
+        System.out.printf(
+            "  %-30s median %6d of %s; %d errors%n",
+            kind,
+            millis.stream().sorted().toList().get(millis.size() / 2),
+            millis,
+            errors.getOrDefault(kind, List.of()).size()));
+    errors.forEach(
+        (kind, texts) -> System.out.printf("  first error of %s: %s%n", kind, texts.getFirst()));
+  }
+}

@@ -1,0 +1,73 @@
+package dev.cairn.benchmarks.failover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.cairn.benchmarks.harness.CairnCluster;
+import dev.cairn.benchmarks.harness.Program;
+import java.io.IOException;
+import java.time.Duration;
+
+/// Finds and places the leaders of a cluster with three stores.
+final class Leaders {
+  private static final int STORES = 3;
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  private final CairnCluster cluster;
+  private final int regions;
+
+  Leaders(CairnCluster cluster, int regions) {
+    this.cluster = cluster;
+    this.regions = regions;
+  }
+
+  /// The index of the store that [#spread] gives a Region, which is numbered in key order.
+  static int storeOf(int region) {
+    return region % STORES;
+  }
+
+  Program ofPd() throws IOException {
+    var name = cluster.query("leader").required("name").asText();
+    return cluster.pdMembers().stream()
+        .filter(member -> member.name().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// Waits for all servers, and gives each store the same number of leaders.
+  void spread() throws IOException, InterruptedException {
+    cluster.awaitFullyReady();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (!requestTransfers()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException("the leaders did not move: " + cluster.query("regions"));
+      }
+      Thread.sleep(500);
+    }
+  }
+
+  /// Returns true if all leaders are in place.
+  private boolean requestTransfers() throws IOException {
+    var all = cluster.query("regions").path("regions");
+    boolean isSpread = all.size() == regions;
+    for (int i = 0; i < all.size(); i++) {
+      long store = idOf(cluster.stores().get(storeOf(i)));
+      if (all.get(i).path("leader").path("store_id").asLong() != store) {
+        isSpread = false;
+        cluster.requestLeaderTransfer(all.get(i).required("id").asLong(), store);
+      }
+    }
+    return isSpread;
+  }
+
+  private long idOf(CairnCluster.Store store) throws IOException {
+    return cluster
+        .query("stores")
+        .required("stores")
+        .valueStream()
+        .map(entry -> entry.required("store"))
+        .filter(meta -> meta.required("address").asText().equals(store.address().toString()))
+        .map(meta -> meta.required("id"))
+        .mapToLong(JsonNode::asLong)
+        .findFirst()
+        .orElseThrow();
+  }
+}

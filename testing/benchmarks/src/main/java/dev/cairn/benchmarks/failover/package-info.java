@@ -1,0 +1,5 @@
+/// The pauses that applications see when a server restarts or fails.
+@NullMarked
+package dev.cairn.benchmarks.failover;
+
+import org.jspecify.annotations.NullMarked;
