@@ -11,6 +11,7 @@ import dev.cairn.net.testing.FakeServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import kvproto.errorpb.Error;
 import kvproto.errorpb.NotLeader;
 import kvproto.kvrpcpb.RawBatchGetResponse;
@@ -83,6 +84,7 @@ final class StoreFailoverTest {
     first.hang();
     second.requests.clear();
     var read = raw.get("a");
+    var others = Stream.of("b", "c", "d", "e").map(raw::get).toList();
     var sent = raw.put("sent", "1");
     FakeCluster.until(() -> second.requests.size() >= 2);
     var held = raw.put("held", "1");
@@ -91,7 +93,9 @@ final class StoreFailoverTest {
     secondLeads = true;
     FakeCluster.until(() -> read.isDone() && sent.isDone() && held.isDone());
     assertThat(read.join()).contains("a");
+    assertThat(others).allMatch(other -> other.join().isPresent());
     assertThat(held).isCompleted();
+    assertThat(cluster.meters.find("cairn.client.breaker.transitions").counters()).isEmpty();
     assertThatThrownBy(sent::join).hasCauseInstanceOf(UndeterminedException.class);
     assertThat(second.requests)
         .filteredOn(Request::hasRawPut)

@@ -206,6 +206,7 @@ final class MetricsPageTest {
     events.onCall("get", 1, null);
     events.onRetry(RetryLevel.REQUEST);
     events.onRequestFailure("reason");
+    events.onHedge();
     events.onStoreAdded(1, () -> BreakerState.CLOSED);
     events.onBreakerTransition(1, BreakerState.OPEN);
     events.onBreakerRejection(1);

@@ -44,7 +44,7 @@ final class PeerChooser {
   }
 
   private boolean isResponsive(Peer peer) {
-    return stores.isAvailable(peer.getStoreId()) && !stores.isSilent(peer.getStoreId());
+    return stores.isAvailable(peer.getStoreId()) && !stores.isUnresponsive(peer.getStoreId());
   }
 
   private int distance(Peer peer) {

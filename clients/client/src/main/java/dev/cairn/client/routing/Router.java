@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// | no response from a random peer | drops the Region | the leader according to PD |
 /// | a failed replica read | unchanged | the leader, unless that did not respond |
 ///
-/// Random choices avoid stores that are silent or whose circuit breaker is open. [LeaderSearch] and
-/// [Hedging] decide about requests that are still waiting.
+/// Random choices avoid stores that are unresponsive or whose circuit breaker is open.
+/// [LeaderSearch] and [Hedging] decide about requests that are still waiting.
 public final class Router {
   private static final Peer UNKNOWN_LEADER = Peer.getDefaultInstance();
 
@@ -255,7 +255,7 @@ public final class Router {
     if (target.mode() != ReadMode.LEADER) {
       long leader = target.location().leader().getStoreId();
       call.setUnreachableStore(target.store());
-      call.setPrefersLeader(leader != target.store() && !stores.isSilent(leader));
+      call.setPrefersLeader(leader != target.store() && !stores.isUnresponsive(leader));
       return;
     }
     if (target.location().hasLeader()) {

@@ -12,9 +12,9 @@ public interface StoreAvailability {
     return true;
   }
 
-  /// Whether the store answers neither requests nor health checks, although no connection has
-  /// failed.
-  default boolean isSilent(long store) {
+  /// Whether requests should prefer other stores although the breaker admits them: the store is
+  /// silent, or has shut down and was just found to be still away.
+  default boolean isUnresponsive(long store) {
     return false;
   }
 

@@ -137,6 +137,16 @@ final class EventListTest {
   }
 
   @Test
+  void aStoreThatKeepsCrashingAfterAPlannedStopFails() {
+    cluster.shutDown(1);
+    for (int start = 2; start < 8; start++) {
+      cluster.run(10);
+      cluster.driver.putStore(RecordedCluster.store(1, start));
+    }
+    assertThat(kinds()).contains(Kind.STORE_FAILED);
+  }
+
+  @Test
   void aStoreThatStaysShutDownFailsAfterFiveMinutes() {
     cluster.shutDown(1);
     cluster.run(299);

@@ -129,7 +129,7 @@ public final class RecordedCluster {
             0,
             0,
             0,
-            0,
+            1,
             StoreStats.NONE.snapshots(),
             false,
             0,

@@ -106,9 +106,11 @@ public record StoreInfo(
     };
   }
 
-  /// Whether the store has announced its shutdown, and may still be expected to restart.
+  /// Whether the store has announced its shutdown, and may still be expected to restart. A newer
+  /// process that has registered ends that, so that one which keeps crashing counts as failed.
   public boolean isInPlannedStop() {
     return stats.stopping()
+        && meta.startTimestamp() <= stats.startTime()
         && condition != Condition.TOMBSTONE
         && millisSinceHeartbeat < PLANNED_STOP_MAX.toMillis();
   }

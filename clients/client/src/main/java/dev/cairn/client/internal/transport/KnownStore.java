@@ -21,6 +21,8 @@ final class KnownStore {
   private static final Logger log = LoggerFactory.getLogger(KnownStore.class);
   private static final long REFRESH_INTERVAL_NANOS = 200_000_000;
 
+  private static final long RETRY_AFTER_SHUTDOWN_NANOS = 1_000_000_000;
+
   /// A longer time was a pause of the store or of this process.
   private static final long ROUND_TRIP_NANOS_MAX = 400_000_000;
 
@@ -35,6 +37,7 @@ final class KnownStore {
   private volatile boolean isSilent;
   private volatile boolean hasShutDown;
   private volatile long roundTripNanos;
+  private volatile long lastFailureNanos;
   private volatile String lastFailure = "";
   private @Nullable CompletableFuture<String> lookup;
   private long lookupNanos;
@@ -95,7 +98,13 @@ final class KnownStore {
 
   void recordShutdown() {
     hasShutDown = true;
-    lastFailure = "the store is stopping";
+    recordFailure("the store is stopping");
+  }
+
+  /// See [dev.cairn.client.routing.StoreAvailability#isUnresponsive].
+  boolean isUnresponsive() {
+    return isSilent
+        || (hasShutDown && clock.monotonicNanos() - lastFailureNanos < RETRY_AFTER_SHUTDOWN_NANOS);
   }
 
   StoreBreaker breaker() {
@@ -136,6 +145,7 @@ final class KnownStore {
   /// Records a failure, which may mean that the store has moved.
   void recordFailure(String reason) {
     lastFailure = reason;
+    lastFailureNanos = clock.monotonicNanos();
     var unused = lookUp();
   }
 

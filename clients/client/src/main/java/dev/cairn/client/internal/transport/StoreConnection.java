@@ -1,7 +1,6 @@
 package dev.cairn.client.internal.transport;
 
 import dev.cairn.base.env.Loop;
-import dev.cairn.client.routing.LeaderSearch;
 import dev.cairn.net.channel.StatusText;
 import io.grpc.Status;
 import java.time.Duration;
@@ -276,7 +275,11 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
   public void onHealthCheck(HealthCheck.Result result) {
     if (result == HealthCheck.Result.SERVING) {
       lastResponseNanos = now();
-    } else if (result == HealthCheck.Result.TIMED_OUT && store.isSilent() && pending.isEmpty()) {
+    }
+    if (result != HealthCheck.Result.TIMED_OUT) {
+      // Another transport's connection to this store may have ended the silence.
+      onHeardAgain();
+    } else if (store.isSilent() && pending.isEmpty()) {
       // Requests avoid a silent store, so the check takes their place for the breaker.
       store.recordFailure(SILENT);
       var unused = store.breaker().onFailure(store.breaker().tryAcquire());
@@ -299,8 +302,8 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
     if (!abandoned.isEmpty()) {
       forget(abandoned::contains);
       store.recordFailure(SILENT);
-      boolean isStoreFailure = silence.compareTo(LeaderSearch.SILENCE_MIN) >= 0;
-      abandoned.forEach(request -> fail(List.of(request), SILENT, isStoreFailure));
+      // The breaker would outlast a short pause, after which the store still leads other Regions.
+      fail(List.copyOf(abandoned), SILENT, false);
     }
     prober.probe(waitingByRegion.values(), () -> loop.execute(this::onLeaderFound));
     // The store may have moved to another address.

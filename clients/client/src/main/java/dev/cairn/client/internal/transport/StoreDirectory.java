@@ -92,9 +92,9 @@ public final class StoreDirectory implements StoreAvailability, AutoCloseable {
   }
 
   @Override
-  public boolean isSilent(long id) {
+  public boolean isUnresponsive(long id) {
     var store = stores.get(id);
-    return store != null && store.isSilent();
+    return store != null && store.isUnresponsive();
   }
 
   @Override
