@@ -16,6 +16,7 @@ import dev.cairn.client.internal.raw.RawOptions;
 import dev.cairn.client.policy.BreakerState;
 import dev.cairn.client.policy.RetryPolicy;
 import dev.cairn.client.routing.ClientMetrics;
+import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.txn.TxnClient;
 import dev.cairn.client.txn.TxnConfig;
 import dev.cairn.net.placement.PdRetries;
@@ -44,6 +45,7 @@ public final class CairnClient implements AutoCloseable {
   private final RemoteTxnCluster txnCluster;
   private final AsyncCalls calls;
   private final RetryPolicy retryPolicy;
+  private final KeyCodec rawCodec;
   private final RawKv raw;
   private final Functions functions;
   private final Transactions transactions;
@@ -62,6 +64,7 @@ public final class CairnClient implements AutoCloseable {
     this.calls = new AsyncCalls(timeout);
     this.txnCluster = new RemoteTxnCluster(connection, keyspace.safePoint());
     var executor = new RawExecutor(router, new RawOptions(timeout, router.attemptTimeout(), false));
+    this.rawCodec = keyspace.raw();
     this.raw =
         new RawKv(new RawCommands(connection, keyspace.raw()), keyspace.raw(), executor, calls);
     this.functions =
@@ -135,6 +138,18 @@ public final class CairnClient implements AutoCloseable {
   public Watch watch(Range range, WatchOptions options) {
     return new Watch(
         transactions, new GrpcFeedTransport(connection, watches.getAndIncrement()), range, options);
+  }
+
+  /// Watches the raw keys in `range` from now on.
+  public RawWatch watchRaw(Range range) {
+    return watchRaw(range, RawWatchOptions.fromNow());
+  }
+
+  /// Watches raw keys with options. Without a snapshot, it throws [UnavailableException] if a
+  /// Region of the range is not subscribed within the timeout.
+  public RawWatch watchRaw(Range range, RawWatchOptions options) {
+    var transport = new GrpcFeedTransport(connection, watches.getAndIncrement());
+    return new RawWatch(transactions, rawCodec, transport, range, options);
   }
 
   /// Short for [Transactions#transact].

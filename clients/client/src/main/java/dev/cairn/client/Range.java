@@ -6,6 +6,7 @@ import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.PrefixRange;
 import dev.cairn.client.routing.ScanCursor;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A range of keys in unsigned byte order. It includes its start and excludes its end. Immutable.
@@ -16,7 +17,7 @@ public final class Range {
   /// Null for unbounded.
   private final @Nullable ByteString end;
 
-  private Range(ByteString start, @Nullable ByteString end) {
+  Range(ByteString start, @Nullable ByteString end) {
     this.start = start;
     this.end = end;
     if (end != null && ByteString.unsignedLexicographicalComparator().compare(start, end) > 0) {
@@ -76,6 +77,16 @@ public final class Range {
   private static Range prefix(ByteString prefix) {
     var end = PrefixRange.end(prefix);
     return new Range(prefix, end.isEmpty() ? null : end);
+  }
+
+  /// A copy of the first key.
+  public byte[] start() {
+    return start.toByteArray();
+  }
+
+  /// A copy of the first key after the range; empty if the range has no end.
+  public Optional<byte[]> end() {
+    return Optional.ofNullable(end).map(ByteString::toByteArray);
   }
 
   ScanCursor cursor(KeyCodec codec, boolean reverse) {

@@ -3,6 +3,7 @@ package dev.cairn.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.base.bytes.Printable;
+import dev.cairn.base.error.CairnException;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
@@ -93,10 +94,26 @@ public final class Watch implements Iterator<ChangeSet>, AutoCloseable {
         new FeedReader(
             context, transport, files, keys, start.timestamp(), isOwn, options.bufferBytes);
     this.options = options;
-    this.reportedTs = start.timestamp();
+    if (options.checkpoint == 0 && !options.hasSnapshot) {
+      skipToNow(transactions);
+    }
+    this.reportedTs = reader.checkpoint();
     this.snapshot = options.hasSnapshot ? start.scan(range).iterator() : null;
-    this.checkpoint =
-        options.hasSnapshot ? OptionalLong.empty() : OptionalLong.of(start.timestamp());
+    this.checkpoint = options.hasSnapshot ? OptionalLong.empty() : OptionalLong.of(reportedTs);
+  }
+
+  /// A refusal is thrown by the first read, as for any other watch.
+  private void skipToNow(Transactions transactions) {
+    try {
+      reader.skipToNow(transactions::timestamp);
+    } catch (RejectedException e) {
+      failure = e;
+      transport.close();
+      files.close();
+    } catch (CairnException | IllegalStateException e) {
+      close();
+      throw e;
+    }
   }
 
   /// Waits for the next set. Returns false once the watch is closed.

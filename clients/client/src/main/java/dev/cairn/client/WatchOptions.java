@@ -34,7 +34,8 @@ public final class WatchOptions {
     this.bufferBytes = bufferBytes;
   }
 
-  /// The commits after the watch is created.
+  /// The commits after the watch is created. Without a snapshot, creating it waits briefly for its
+  /// subscriptions, and the stores scan no data.
   public static WatchOptions fromNow() {
     return new WatchOptions(0, null, false, false, false, BUFFER_BYTES);
   }

@@ -1,9 +1,9 @@
 package dev.cairn.cdc;
 
-import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.replicated.Mutation;
+import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.store.flow.BufferQuota;
@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.UnaryOperator;
 
 /// Carries one Region's applied writes, and snapshots between them, from its apply worker to the
 /// feed's loop. If a write exceeds the quota, the queue closes. Thread-safe.
@@ -20,9 +21,11 @@ final class AppliedQueue {
 
   private final BufferQuota quota;
   private final PairClassifier classifier;
+  private final UnaryOperator<List<Mutation>> filter;
   private final Queue<Bypass> dropped = new ConcurrentLinkedQueue<>();
   private List<Item> items = new ArrayList<>();
   private volatile State state = State.OPEN;
+  private volatile long index;
 
   enum State {
     OPEN,
@@ -35,15 +38,31 @@ final class AppliedQueue {
   record Write(List<Mutation> mutations, long bytes) implements Item {}
 
   /// The data after all earlier items, for a subscription that starts here.
-  record Start(FeedSubscription subscription, Snapshot snapshot) implements Item {}
+  ///
+  /// @param index the applied index of the snapshot
+  /// @param lastWriteIndex see [ApplyObserver#onLastWrite]
+  record Start(
+      FeedSubscription subscription,
+      Snapshot snapshot,
+      Region region,
+      long index,
+      long lastWriteIndex)
+      implements Item {}
 
-  AppliedQueue(BufferQuota quota, PairClassifier classifier) {
+  /// @param filter returns the mutations of a write that the feed needs
+  AppliedQueue(BufferQuota quota, PairClassifier classifier, UnaryOperator<List<Mutation>> filter) {
+    this.filter = filter;
     this.classifier = classifier;
     this.quota = quota;
   }
 
   State state() {
     return state;
+  }
+
+  /// The log index of the last entry with writes that was observed, or 0.
+  long index() {
+    return index;
   }
 
   /// An observer that adds a [Start], and with `addsWrites` all later writes.
@@ -54,6 +73,7 @@ final class AppliedQueue {
   private final class Observer implements ApplyObserver {
     private final FeedSubscription subscription;
     private final boolean addsWrites;
+    private long lastWriteIndex;
 
     Observer(FeedSubscription subscription, boolean addsWrites) {
       this.subscription = subscription;
@@ -61,8 +81,13 @@ final class AppliedQueue {
     }
 
     @Override
+    public void onLastWrite(long index) {
+      lastWriteIndex = index;
+    }
+
+    @Override
     public void onStart(RegionView view, long appliedIndex, Snapshot snapshot) {
-      add(new Start(subscription, snapshot));
+      add(new Start(subscription, snapshot, view.region(), appliedIndex, lastWriteIndex));
     }
 
     @Override
@@ -72,7 +97,8 @@ final class AppliedQueue {
 
     @Override
     public void onEntry(long index, List<List<Mutation>> writes, Reads reads) {
-      writes.forEach(AppliedQueue.this::addWrite);
+      writes.forEach(write -> addWrite(filter.apply(write)));
+      AppliedQueue.this.index = index;
     }
 
     @Override
@@ -82,10 +108,12 @@ final class AppliedQueue {
   }
 
   private void addWrite(List<Mutation> write) {
+    if (write.isEmpty()) {
+      return;
+    }
     long bytes = 0;
-    boolean isTransactional = false;
     for (var mutation : write) {
-      isTransactional |= family(mutation) != ColumnFamily.DEFAULT;
+
       bytes +=
           MUTATION_BYTES
               + switch (mutation) {
@@ -95,23 +123,13 @@ final class AppliedQueue {
                     (long) start.length + end.length;
               };
     }
-    if (!isTransactional) {
-      return;
-    }
+
     if (quota.tryAcquire(bytes)) {
       add(new Write(write, bytes));
     } else {
       discard(new Write(write, 0));
       close(State.OVERFLOWED);
     }
-  }
-
-  private static ColumnFamily family(Mutation mutation) {
-    return switch (mutation) {
-      case Mutation.Put put -> put.family();
-      case Mutation.Delete delete -> delete.family();
-      case Mutation.DeleteRange range -> range.family();
-    };
   }
 
   private void add(Item item) {

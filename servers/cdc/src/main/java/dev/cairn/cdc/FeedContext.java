@@ -5,6 +5,7 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
+import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.store.Store;
 import dev.cairn.store.flow.BufferQuota;
@@ -13,8 +14,16 @@ import java.util.function.Consumer;
 /// What the parts of one [FeedWorker] share.
 ///
 /// @param observed limits locks and unprocessed writes
+/// @param clusterTime decides which raw pairs have expired
 record FeedContext(
-    Store store, PairClassifier classifier, BufferQuota observed, Clock clock, Loop loop) {
+    Store store,
+    PairClassifier classifier,
+    ConcurrencyManager locks,
+    FeedLimits limits,
+    BufferQuota observed,
+    Clock clock,
+    Clock clusterTime,
+    Loop loop) {
 
   /// Calls `callback` on the loop; at once if the leader has a lease.
   void readAsLeader(long region, Epoch epoch, Consumer<ReadOutcome> callback) {

@@ -44,6 +44,10 @@ final class FeedErrors {
     return of(region, new RegionError.RegionNotFound(region));
   }
 
+  static Error busy(long region, String reason) {
+    return of(region, new RegionError.ServerBusy(reason, 0));
+  }
+
   static Error congested(long region) {
     return Error.newBuilder().setCongested(Congested.newBuilder().setRegionId(region)).build();
   }

@@ -9,6 +9,7 @@ import kvproto.cdcpb.ChangeDataEvent;
 import kvproto.cdcpb.Error;
 import kvproto.cdcpb.Event;
 import kvproto.cdcpb.Header;
+import kvproto.cdcpb.RawEvent;
 import kvproto.cdcpb.ResolvedTs;
 import org.jspecify.annotations.Nullable;
 
@@ -106,8 +107,20 @@ public final class FeedStream {
   }
 
   void sendRows(FeedSubscription.Id id, Event.Entries rows) {
-    all.onRows(rows.getEntriesCount());
-    enqueue(message(event(id).setEntries(rows)), Kind.ROWS, rows.getEntriesCount());
+    sendChanges(event(id).setEntries(rows), rows.getEntriesCount());
+  }
+
+  void sendRaw(FeedSubscription.Id id, RawEvent raw) {
+    int rows = 0;
+    for (var change : raw.getChangesList()) {
+      rows += change.hasImage() ? change.getImage().getPairsCount() : 1;
+    }
+    sendChanges(event(id).setCairnRaw(raw), rows);
+  }
+
+  private void sendChanges(Event.Builder event, int rows) {
+    all.onRows(rows);
+    enqueue(message(event), Kind.ROWS, rows);
     all.enforceQuota();
   }
 

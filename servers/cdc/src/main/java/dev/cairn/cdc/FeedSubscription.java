@@ -1,26 +1,19 @@
 package dev.cairn.cdc;
 
-import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.mvcc.command.SafePointCheck;
-import dev.cairn.mvcc.resolved.ResolvedTsRound;
-import java.util.ArrayList;
+import dev.cairn.store.Store;
 import java.util.List;
 import kvproto.cdcpb.ChangeDataRequest;
 import kvproto.cdcpb.Error;
-import kvproto.cdcpb.Event;
-import kvproto.cdcpb.Event.Row;
+import org.jspecify.annotations.Nullable;
 
 /// One client's interest in a range of one Region. Thread: the worker's loop.
-final class FeedSubscription {
-  /// The bits of `txn_source` that TiCDC sets in the transactions that it replicates.
-  private static final long REPLICATED_SOURCE = 0xff;
-
+abstract sealed class FeedSubscription permits TxnSubscription, RawSubscription {
   /// A larger message would stay in the transport of a client that has stopped reading.
-  private static final int MESSAGE_BYTES = 32 << 10;
+  static final int MESSAGE_BYTES = 32 << 10;
 
   private static final int OWN_BYTES = 1 << 10;
 
@@ -28,22 +21,15 @@ final class FeedSubscription {
   private final Id id;
   private final long checkpoint;
   private final int bytes;
-  private final boolean filtersLoops;
-  private final List<Row> rows = new ArrayList<>();
   private KeyRange range;
   private State state = State.WAITING;
-  private long rowBytes;
   private long resolvedTs;
-  private long newestCommitTs;
 
   /// It has missed no break up to this timestamp; 0 before the first check.
   private long checkedTs;
 
   /// Whether the scan had finished when the running check began.
   private boolean isCheckComplete;
-
-  /// The lowest start ts of a lock in the range; 0 if that may have changed.
-  private long oldestLock;
 
   record Id(long request, long region) {}
 
@@ -59,169 +45,144 @@ final class FeedSubscription {
     this.stream = stream;
     this.id = new Id(request.getRequestId(), request.getRegionId());
     this.checkpoint = request.getCheckpointTs();
-    this.filtersLoops = request.getFilterLoop();
     this.range = range;
     this.bytes = OWN_BYTES + range.start().length() + range.end().length();
   }
 
-  FeedStream stream() {
+  /// Whether its scan reads no data, so that it need not wait for a turn.
+  abstract boolean hasShortScan();
+
+  /// Whether it may get a snapshot.
+  boolean canStart() {
+    return true;
+  }
+
+  /// Called before each snapshot is requested for it.
+  void beforeSnapshot(Store store) {}
+
+  /// Opens a scan that takes over the snapshot. Returns null if the subscription is initialized
+  /// without one, or if it has to wait for a turn after all.
+  abstract @Nullable FeedScan openScan(AppliedQueue.Start start, FeedContext context);
+
+  /// Ends the subscription unless what was read for it so far is valid. A removed replica loses its
+  /// data.
+  void confirmReads(RegionView view) {
+    if (view.confirm() != null) {
+      end(FeedErrors.notFound(id.region));
+    }
+  }
+
+  /// Acts on the breaks that overlap its range and that no earlier check has covered.
+  abstract void check(List<HistoryBreak> breaks, long now);
+
+  /// Drops what it has not sent.
+  abstract void discard();
+
+  final FeedStream stream() {
     return stream;
   }
 
-  Id id() {
+  final Id id() {
     return id;
   }
 
   /// An upper estimate of its memory.
-  int bytes() {
+  final int bytes() {
     return bytes;
   }
 
-  long checkpoint() {
+  final long checkpoint() {
     return checkpoint;
   }
 
-  KeyRange range() {
+  final KeyRange range() {
     return range;
   }
 
-  boolean hasEnded() {
+  final State state() {
+    return state;
+  }
+
+  final boolean hasEnded() {
     return state == State.ENDED;
   }
 
   /// 0 until there is one.
-  long resolvedTs() {
+  final long resolvedTs() {
     return resolvedTs;
   }
 
   /// Where the client would resume.
-  long position() {
+  final long position() {
     return Timestamps.max(checkpoint, resolvedTs);
   }
 
   /// Limits the range to that of the Region, which it must overlap.
-  void clip(KeyRange region) {
-    boolean endsEarlier = !range.end().isEmpty() && region.contains(range.end());
-    range =
-        new KeyRange(
-            region.contains(range.start()) ? range.start() : region.start(),
-            endsEarlier ? range.end() : region.end());
+  final void clip(KeyRange region) {
+    range = intersection(range, region);
   }
 
-  void startScan() {
-    state = State.SCANNING;
+  /// The ranges must overlap.
+  static KeyRange intersection(KeyRange one, KeyRange other) {
+    boolean endsEarlier = !one.end().isEmpty() && other.contains(one.end());
+    return new KeyRange(
+        other.contains(one.start()) ? one.start() : other.start(),
+        endsEarlier ? one.end() : other.end());
   }
 
-  void finishScan() {
-    if (state == State.SCANNING) {
-      state = State.INITIALIZED;
-      add(RowReader.INITIALIZED);
-    }
-  }
-
-  boolean observes(Key key) {
-    return (state == State.SCANNING || state == State.INITIALIZED) && range.contains(key);
-  }
-
-  /// Ends the subscription unless what was read for it so far is valid: GC may have removed old
-  /// values, and a removed replica loses its data.
-  void confirmReads(RegionView view) {
-    var tooOld = SafePointCheck.range(view, range, position());
-    if (view.confirm() != null) {
-      end(FeedErrors.notFound(id.region));
-    } else if (tooOld != null) {
-      end(FeedErrors.refused(tooOld.getAbort()));
-    }
-  }
-
-  /// Adds a row of a write that is being applied.
-  void addLive(Row row, RegionView view) {
-    oldestLock = 0;
-    boolean isImport = row.getCommitTs() == row.getStartTs();
-    if (!isImport || Timestamps.isAfter(row.getCommitTs(), position())) {
-      add(row, view);
-    }
-  }
-
-  void add(Row row, RegionView view) {
-    add(row);
-    if (rowBytes >= MESSAGE_BYTES) {
-      flush(view);
-    }
-  }
-
-  private void add(Row row) {
-    if (!hasEnded() && (!filtersLoops || (row.getTxnSource() & REPLICATED_SOURCE) == 0)) {
-      rows.add(row);
-      rowBytes += row.getSerializedSize();
-      newestCommitTs = Timestamps.max(newestCommitTs, row.getCommitTs());
-    }
-  }
-
-  void flush(RegionView view) {
-    if (rows.isEmpty()) {
-      return;
-    }
-    confirmReads(view);
+  /// Does nothing once it has ended.
+  final void enter(State next) {
     if (!hasEnded()) {
-      var entries = Event.Entries.newBuilder().addAllEntries(rows).build();
-      rows.clear();
-      rowBytes = 0;
-      stream.sendRows(id, entries);
+      state = next;
     }
   }
 
   /// Returns the timestamp after which [#finishCheck] needs the breaks.
-  long beginCheck() {
+  final long beginCheck() {
     isCheckComplete = state == State.INITIALIZED;
     return Timestamps.max(checkpoint, checkedTs);
   }
 
-  /// Ends the subscription if it has missed a break, and else lets it resolve up to `now`, unless a
-  /// break is still open.
-  ///
   /// @param breaks listed after `now` was allocated
-  void finishCheck(List<HistoryBreak> breaks, long now) {
-    boolean waits = !isCheckComplete;
-    for (var one : breaks) {
-      if (one.isAfter(checkedTs) && stream.heeds(one.cause()) && range.overlaps(one.range())) {
-        if (one.isMissedFrom(position())) {
-          end(FeedErrors.gap(one.describe()));
-        }
-        waits |= one.isAfter(now);
-      }
-    }
-    checkedTs = waits ? checkedTs : now;
+  final void finishCheck(List<HistoryBreak> breaks, long now) {
+    check(
+        breaks.stream()
+            .filter(one -> one.isAfter(checkedTs) && range.overlaps(one.range()))
+            .toList(),
+        now);
   }
 
-  void onBypass(Bypass bypass) {
-    if (stream.refusesGaps()
-        && range.overlaps(bypass.range())
-        && !Timestamps.isAfter(bypass.commitTs(), position())) {
-      end(FeedErrors.gap(bypass.describe()));
-    }
+  final boolean isChecked() {
+    return checkedTs != 0;
   }
 
-  /// Advances the resolved ts, at most to the last check for breaks. All rows must have been
-  /// flushed.
-  void resolve(ResolvedTsRound.MemoryLocks memoryLocks, LockTable locks) {
-    if (state != State.INITIALIZED) {
-      return;
-    }
-    if (oldestLock == 0) {
-      oldestLock = locks.oldestIn(range);
-    }
-    long next = Math.min(memoryLocks.resolve(range, oldestLock), checkedTs);
-    if (next > resolvedTs) {
-      stream.onResolved(resolvedTs == 0 || Timestamps.isAfter(newestCommitTs, resolvedTs));
-      resolvedTs = next;
-    }
+  final boolean isCheckComplete() {
+    return isCheckComplete;
   }
 
-  void end(Error error) {
+  /// Lets it resolve up to `now`.
+  final void passCheck(long now) {
+    checkedTs = now;
+  }
+
+  /// Advances the resolved ts, at most to the last check for breaks. All changes must have been
+  /// sent. Returns whether it has advanced.
+  ///
+  /// @param hasNews whether the client waits for it
+  final boolean resolveTo(long timestamp, boolean hasNews) {
+    long next = Math.min(timestamp, checkedTs);
+    if (state != State.INITIALIZED || next <= resolvedTs) {
+      return false;
+    }
+    stream.onResolved(resolvedTs == 0 || hasNews);
+    resolvedTs = next;
+    return true;
+  }
+
+  final void end(Error error) {
     if (!hasEnded()) {
       state = State.ENDED;
-      rows.clear();
+      discard();
       stream.onEnded(this, error);
     }
   }

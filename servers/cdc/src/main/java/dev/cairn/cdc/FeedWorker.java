@@ -4,17 +4,16 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.history.BreakGateway;
 import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.concurrency.MaxTsLimit;
 import dev.cairn.mvcc.read.ConcurrencyManager;
@@ -29,8 +28,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import kvproto.cdcpb.ChangeDataRequest;
 import kvproto.cdcpb.Error;
+import kvproto.kvrpcpb.APIVersion;
 import org.jspecify.annotations.Nullable;
 
 /// Serves a store's change feeds: takes requests, and starts the rounds of each [RegionFeed]. It
@@ -48,7 +50,8 @@ public final class FeedWorker implements AutoCloseable {
   private final FeedContext context;
   private final FeedStreams streams;
   private final ScanScheduler scans;
-  private final Map<Long, RegionFeed> regions = new TreeMap<>();
+  private final Map<Long, TxnRegionFeed> txnFeeds = new TreeMap<>();
+  private final Map<Long, RawRegionFeed> rawFeeds = new TreeMap<>();
   private final RegionFeed.Listener listener = new Results();
   private final RegionObserver observer = (_, region) -> onChanged(region);
   private volatile FeedStats stats = FeedStats.NONE;
@@ -57,6 +60,7 @@ public final class FeedWorker implements AutoCloseable {
   private boolean willSendResolved;
 
   /// @param pdTime supplies timestamps
+  /// @param clusterTime decides which raw pairs have expired
   public record Dependencies(
       Store store,
       long clusterId,
@@ -64,6 +68,7 @@ public final class FeedWorker implements AutoCloseable {
       MaxTsLimit pdTime,
       BreakGateway breaks,
       RawFormat format,
+      Clock clusterTime,
       FeedLimits limits,
       Env env,
       Consumer<Throwable> onFatal) {}
@@ -76,8 +81,11 @@ public final class FeedWorker implements AutoCloseable {
         new FeedContext(
             dependencies.store,
             new PairClassifier(dependencies.format),
+            dependencies.locks,
+            dependencies.limits,
             new BufferQuota(() -> dependencies.limits.memoryBytes() / 2),
             env.clock(),
+            dependencies.clusterTime,
             loop);
     this.streams = new FeedStreams(dependencies.limits, env.clock());
     this.scans = new ScanScheduler(context, env.loops().open("cdc-scan", dependencies.onFatal));
@@ -124,16 +132,19 @@ public final class FeedWorker implements AutoCloseable {
 
   /// The stored keys that a request asks for, within its Region; null if there are none.
   public static @Nullable KeyRange range(ChangeDataRequest request) {
-    var start = bound(request.getStartKey());
-    var end = bound(request.getEndKey());
+    var start = bound(request, request.getStartKey());
+    var end = bound(request, request.getEndKey());
     return end.isEmpty() || start.compareTo(end) < 0 ? new KeyRange(start, end) : null;
   }
 
-  private static Key bound(ByteString sent) {
+  private static Key bound(ChangeDataRequest request, ByteString sent) {
     byte[] bytes = sent.toByteArray();
-    return MemComparable.isEncoded(bytes) && MemComparable.decode(bytes).length > 0
-        ? Key.of(bytes)
-        : Key.EMPTY;
+    boolean isEncoded = MemComparable.isEncoded(bytes) && MemComparable.decode(bytes).length > 0;
+    return isEncoded || isRaw(request) ? Key.of(bytes) : Key.EMPTY;
+  }
+
+  private static boolean isRaw(ChangeDataRequest request) {
+    return request.getKvApi() == ChangeDataRequest.KvAPI.RawKV && request.hasCairnRaw();
   }
 
   private void handle(FeedStream stream, ChangeDataRequest request) {
@@ -146,9 +157,11 @@ public final class FeedWorker implements AutoCloseable {
           .forEach(one -> one.end(FeedErrors.notFound(one.id().region())));
       return;
     }
-    var subscription =
-        new FeedSubscription(
-            stream, request, Objects.requireNonNullElse(range(request), KeyRange.ALL));
+    var range = Objects.requireNonNullElse(range(request), KeyRange.ALL);
+    FeedSubscription subscription =
+        isRaw(request)
+            ? new RawSubscription(stream, request, range, context)
+            : new TxnSubscription(stream, request, range);
     if (!stream.add(subscription)) {
       stream.sendError(id, FeedErrors.duplicate(id.region()));
       return;
@@ -175,13 +188,9 @@ public final class FeedWorker implements AutoCloseable {
     if (features.sendsClusterId() && cluster != dependencies.clusterId) {
       return FeedErrors.otherCluster(dependencies.clusterId, cluster);
     }
-    if (request.getKvApi() == ChangeDataRequest.KvAPI.RawKV
-        || dependencies.format == RawFormat.V1TTL) {
-      return FeedErrors.refused(
-          "raw keys have no history, so they have no change feed; use transactional keys");
-    }
-    if (request.getKvApi() != ChangeDataRequest.KvAPI.TiDB) {
-      return FeedErrors.refused("kv_api must be TiDB, which serves all transactional keys");
+    var wrongApi = isRaw(request) ? validateRawApi(request) : validateTxnApi(request);
+    if (wrongApi != null) {
+      return FeedErrors.refused(wrongApi);
     }
     if (request.getStartKey().size() > BOUND_BYTES_MAX
         || request.getEndKey().size() > BOUND_BYTES_MAX
@@ -190,15 +199,33 @@ public final class FeedWorker implements AutoCloseable {
           "start_key must be before end_key, and each at most " + BOUND_BYTES_MAX + " bytes");
     }
     if (scans.size() >= ScanScheduler.SCANS_MAX) {
-      return busy(request, ScanScheduler.SCANS_MAX + " incremental scans are waiting");
+      return FeedErrors.busy(
+          request.getRegionId(), ScanScheduler.SCANS_MAX + " incremental scans are waiting");
     }
     return streams.hasTooManySubscriptions()
-        ? busy(request, "too many subscriptions for change-feed.memory-quota")
+        ? FeedErrors.busy(
+            request.getRegionId(), "too many subscriptions for change-feed.memory-quota")
         : null;
   }
 
-  private static Error busy(ChangeDataRequest request, String reason) {
-    return FeedErrors.of(request.getRegionId(), new RegionError.ServerBusy(reason, 0));
+  private @Nullable String validateTxnApi(ChangeDataRequest request) {
+    if (request.getKvApi() == ChangeDataRequest.KvAPI.RawKV) {
+      return "raw keys have no history, so they have no feed in TiKV's format; set cairn_raw";
+    }
+    if (dependencies.format == RawFormat.V1TTL) {
+      return "API V1 with TTL has only raw keys; use a raw watch";
+    }
+    return request.getKvApi() == ChangeDataRequest.KvAPI.TiDB
+        ? null
+        : "kv_api must be TiDB, which serves all transactional keys";
+  }
+
+  private @Nullable String validateRawApi(ChangeDataRequest request) {
+    var version = request.getCairnRaw().getApiVersion();
+    if (dependencies.format == RawFormat.V2) {
+      return version == APIVersion.V2 ? null : "this cluster has API V2; name a keyspace";
+    }
+    return version == APIVersion.V1 ? null : "this cluster has API V1, which has no keyspaces";
   }
 
   private void register(FeedSubscription subscription, RegionView view) {
@@ -212,43 +239,59 @@ public final class FeedWorker implements AutoCloseable {
     if (subscription.hasEnded()) {
       return;
     }
-    var feed = regions.get(region.id());
+    switch (subscription) {
+      case TxnSubscription txn ->
+          add(txn, view, txnFeeds, () -> new TxnRegionFeed(context, view, listener));
+      case RawSubscription raw ->
+          add(raw, view, rawFeeds, () -> new RawRegionFeed(context, view, listener));
+    }
+  }
+
+  private <S extends FeedSubscription, F extends RegionFeed<S>> void add(
+      S subscription, RegionView view, Map<Long, F> feeds, Supplier<F> newFeed) {
+    var feed = feeds.get(view.region().id());
     if (feed != null) {
       feed.closeUnlessCurrent(view);
     }
     if (feed == null || feed.isClosed()) {
-      feed = new RegionFeed(context, view, listener);
-      regions.put(region.id(), feed);
+      feed = newFeed.get();
+      feeds.put(view.region().id(), feed);
     }
     feed.add(subscription);
     scans.add(subscription, feed);
   }
 
+  private Stream<RegionFeed<?>> feeds() {
+    return Stream.concat(txnFeeds.values().stream(), rawFeeds.values().stream());
+  }
+
   /// The event may be older than the feed, so a read decides whether the feed ends.
   private void onChanged(Region region) {
-    var feed = regions.get(region.id());
-    if (feed != null && !feed.isClosed()) {
-      feed.confirmLeadership();
-    }
+    Stream.<RegionFeed<?>>concat(
+            Stream.ofNullable(txnFeeds.get(region.id())),
+            Stream.ofNullable(rawFeeds.get(region.id())))
+        .filter(feed -> !feed.isClosed())
+        .forEach(RegionFeed::confirmLeadership);
   }
 
   private void tick() {
-    regions.values().removeIf(RegionFeed::isClosed);
+    txnFeeds.values().removeIf(RegionFeed::isClosed);
+    rawFeeds.values().removeIf(RegionFeed::isClosed);
+    int feeds = txnFeeds.size() + rawFeeds.size();
     streams.tick();
     scans.startWaiting();
     scans.stepNext();
     stats = streams.stats(scans.size(), context.observed().used(), dependencies.pdTime.estimate());
-    isTicking = !streams.isEmpty() || !regions.isEmpty() || scans.size() > 0;
+    isTicking = !streams.isEmpty() || feeds > 0 || scans.size() > 0;
     if (isTicking) {
       loop.schedule(
           Duration.ofNanos(
-              Math.max(
-                  dependencies.limits.interval().toNanos(), NANOS_PER_REGION * regions.size())),
+              Math.max(dependencies.limits.interval().toNanos(), NANOS_PER_REGION * feeds)),
           this::tick);
     }
     if (awaitsTimestamp) {
       startRounds(0);
-    } else if (!regions.isEmpty()) {
+    } else if (feeds > 0) {
       awaitsTimestamp = true;
       askPd();
     }
@@ -256,7 +299,7 @@ public final class FeedWorker implements AutoCloseable {
 
   /// Gets a timestamp, and then the breaks in history that a resolved ts must not pass.
   private void askPd() {
-    var checked = regions.values().stream().flatMap(RegionFeed::subscriptions).toList();
+    var checked = feeds().<FeedSubscription>flatMap(RegionFeed::subscriptions).toList();
     long oldest =
         checked.stream()
             .map(FeedSubscription::beginCheck)
@@ -282,14 +325,15 @@ public final class FeedWorker implements AutoCloseable {
 
   /// @param now a new timestamp; 0 to send only rows
   private void startRounds(long now) {
-    var round = ResolvedTsRound.begin(dependencies.locks, now, LockTable.FILTER);
-    regions.values().forEach(feed -> feed.startRound(round));
+    var round =
+        new RegionFeed.Round(now, ResolvedTsRound.begin(dependencies.locks, now, LockTable.FILTER));
+    feeds().forEach(feed -> feed.startRound(round));
   }
 
   private final class Results implements RegionFeed.Listener {
     @Override
-    public void onSnapshot(FeedSubscription subscription, Snapshot snapshot) {
-      scans.onSnapshot(subscription, snapshot);
+    public void onSnapshot(AppliedQueue.Start start) {
+      scans.onSnapshot(start);
     }
 
     /// The Regions that finish together share their messages.
@@ -310,6 +354,6 @@ public final class FeedWorker implements AutoCloseable {
     dependencies.store.removeObserver(observer);
     loop.close();
     scans.close();
-    regions.forEach((id, feed) -> feed.close(FeedErrors.notFound(id)));
+    feeds().forEach(feed -> feed.close(FeedErrors.notFound(feed.id())));
   }
 }

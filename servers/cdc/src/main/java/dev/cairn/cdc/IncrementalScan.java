@@ -5,6 +5,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Snapshot;
+import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.read.ChangeScan;
 import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.mvcc.record.StoredKeys;
@@ -14,49 +15,56 @@ import java.util.List;
 import kvproto.cdcpb.Event.Row;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what a new subscription has missed: the locks, and then the commits after its checkpoint.
-/// One thread at a time.
-final class IncrementalScan implements AutoCloseable {
-  private static final int STEP_RECORDS = 4_096;
-  private static final int STEP_BYTES = 64 << 10;
-
+/// Reads what a new subscription to transactional keys has missed: the locks, and then the commits
+/// after its checkpoint.
+final class IncrementalScan implements FeedScan {
+  private final TxnSubscription subscription;
   private final Snapshot snapshot;
   private final KeyRange range;
   private final PairClassifier classifier;
-  private final long checkpoint;
+  private final boolean readsCommits;
   private final RowReader reader;
   private final List<Row> rows = new ArrayList<>();
   private @Nullable Cursor locks;
   private @Nullable ChangeScan commits;
   private long bytes;
 
-  record Step(List<Row> rows, boolean isLast) {}
-
   /// Takes over the snapshot.
-  IncrementalScan(Snapshot snapshot, KeyRange range, PairClassifier classifier, long checkpoint) {
+  IncrementalScan(
+      TxnSubscription subscription,
+      Snapshot snapshot,
+      PairClassifier classifier,
+      boolean readsCommits) {
+    this.subscription = subscription;
     this.snapshot = snapshot;
-    this.range = range;
+    this.range = subscription.range();
     this.classifier = classifier;
-    this.checkpoint = checkpoint;
+    this.readsCommits = readsCommits;
     this.reader = new RowReader(snapshot);
   }
 
-  Step step() {
+  @Override
+  public boolean read() {
     boolean hasMore = true;
     for (int i = 0; hasMore && i < STEP_RECORDS && bytes < STEP_BYTES; i++) {
-      if (commits == null) {
-        nextLock();
-      } else {
-        hasMore = commits.step(this::onVersion);
-      }
+      hasMore = commits == null ? nextLock() : commits.step(this::onVersion);
     }
-    var step = new Step(List.copyOf(rows), !hasMore);
-    rows.clear();
-    bytes = 0;
-    return step;
+    return !hasMore;
   }
 
-  private void nextLock() {
+  @Override
+  public void send(RegionView view, boolean isLast) {
+    rows.forEach(row -> subscription.add(row, view));
+    rows.clear();
+    bytes = 0;
+    if (isLast) {
+      subscription.finishScan();
+    }
+    subscription.flush(view);
+  }
+
+  /// Returns false at the end of the scan.
+  private boolean nextLock() {
     boolean found;
     if (locks == null) {
       locks = snapshot.cursor(ColumnFamily.LOCK, range);
@@ -65,13 +73,16 @@ final class IncrementalScan implements AutoCloseable {
       found = locks.next();
     }
     if (!found) {
-      commits = new ChangeScan(snapshot, range, classifier, checkpoint);
-      return;
+      if (readsCommits) {
+        commits = new ChangeScan(snapshot, range, classifier, subscription.checkpoint());
+      }
+      return readsCommits;
     }
     var lock = LockTable.changeAt(locks, classifier);
     if (lock != null) {
       add(reader.prewrite(Key.of(locks.key()), lock, null));
     }
+    return true;
   }
 
   private void onVersion(byte[] versionKey, WriteRecord record, boolean isNew) {

@@ -1,8 +1,8 @@
 package dev.cairn.cdc;
 
-import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Snapshot;
+import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
@@ -11,55 +11,78 @@ import dev.cairn.mvcc.resolved.ResolvedTsRound;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import kvproto.cdcpb.Error;
-import kvproto.cdcpb.Event.Row;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves all subscriptions to one Region, for one term and one epoch version. Each round:
+/// Serves one Region's subscriptions of one kind, for one term and one epoch version. Each round:
 ///
-/// 1. reads as the leader, after a [ResolvedTsRound] has begun;
-/// 2. notes the in-memory locks, and then takes the writes that were applied;
+/// 1. reads as the leader, after the round's timestamp was allocated;
+/// 2. [prepares][#prepareRound], and then takes the writes that were applied;
 /// 3. reads as the leader again, since a follower's old values could be stale;
-/// 4. sends the rows, and resolves with the stored locks that these writes leave.
+/// 4. sends the changes, and resolves.
 ///
 /// Thread: the worker's loop.
-final class RegionFeed implements WriteDecoder.Listener {
+abstract sealed class RegionFeed<S extends FeedSubscription> permits TxnRegionFeed, RawRegionFeed {
   private static final Logger log = LoggerFactory.getLogger(RegionFeed.class);
   private static final long ROUND_NANOS_MAX = 10_000_000_000L;
-  private static final int LOCK_CHECK_ROUNDS = 50;
 
   private final FeedContext context;
   private final RegionView view;
   private final AppliedQueue applied;
-  private final LockTable locks;
-  private final List<FeedSubscription> subscriptions = new ArrayList<>();
+  private final List<S> subscriptions = new ArrayList<>();
   private final ArrayDeque<AppliedQueue.Item> taken = new ArrayDeque<>();
   private final Listener listener;
   private boolean isObserving;
-  private boolean hasLoadedLocks;
+
   private boolean isInRound;
   private boolean isClosed;
   private long roundStartNanos;
-  private long rounds;
 
   interface Listener {
     /// Takes over the snapshot from which a subscription starts.
-    void onSnapshot(FeedSubscription subscription, Snapshot snapshot);
+    void onSnapshot(AppliedQueue.Start start);
 
     void onResolved();
   }
 
+  /// @param now a new timestamp; 0 to send only changes
+  record Round(long now, ResolvedTsRound locks) {}
+
   /// @param view granted to the leader
-  RegionFeed(FeedContext context, RegionView view, Listener listener) {
+  /// @param filter returns the mutations of a write that concern these subscriptions; any thread
+  RegionFeed(
+      FeedContext context,
+      RegionView view,
+      Listener listener,
+      UnaryOperator<List<Mutation>> filter) {
     this.context = context;
     this.view = view;
     this.listener = listener;
-    this.applied = new AppliedQueue(context.observed(), context.classifier());
-    this.locks = new LockTable(context.observed());
+    this.applied = new AppliedQueue(context.observed(), context.classifier(), filter);
   }
+
+  /// Called before the round takes its writes. Returns what finishes it for a subscription.
+  ///
+  /// @param appliedIndex the round takes all writes up to it
+  abstract Consumer<S> prepareRound(Round round, long appliedIndex);
+
+  /// Passes one applied write to `subscriptions`.
+  abstract void process(List<Mutation> write, List<S> subscriptions);
+
+  /// Sees the data before the following writes.
+  void onSnapshot(Snapshot snapshot) {}
+
+  /// Called in each round after its writes.
+  void afterWrites() {}
+
+  /// Called before the subscriptions end.
+  ///
+  /// @param dropped the bypasses among the writes that were not processed
+  void onClosed(List<Bypass> dropped) {}
 
   RegionView view() {
     return view;
@@ -69,20 +92,21 @@ final class RegionFeed implements WriteDecoder.Listener {
     return isClosed;
   }
 
-  Stream<FeedSubscription> subscriptions() {
+  Stream<S> subscriptions() {
     return subscriptions.stream().filter(one -> !one.hasEnded());
   }
 
-  void add(FeedSubscription subscription) {
+  void add(S subscription) {
     subscriptions.add(subscription);
   }
 
   void requestSnapshot(FeedSubscription subscription) {
+    subscription.beforeSnapshot(context.store());
     context.store().observe(id(), applied.observer(subscription, !isObserving));
     isObserving = true;
   }
 
-  void startRound(ResolvedTsRound round) {
+  void startRound(Round round) {
     subscriptions.removeIf(FeedSubscription::hasEnded);
     long nanos = context.clock().monotonicNanos();
     if (subscriptions.isEmpty() || (isInRound && nanos - roundStartNanos > ROUND_NANOS_MAX)) {
@@ -126,77 +150,44 @@ final class RegionFeed implements WriteDecoder.Listener {
     }
   }
 
-  private void takeWrites(ResolvedTsRound round) {
-    var memoryLocks = round.readMemoryLocks(view.region().range());
+  private void takeWrites(Round round) {
+    var finish = prepareRound(round, applied.index());
     taken.addAll(applied.drain());
     switch (applied.state()) {
-      case OPEN -> asLeader(() -> finishRound(memoryLocks));
+      case OPEN -> asLeader(() -> finishRound(finish));
       case OVERFLOWED -> close(FeedErrors.congested(id()));
       case CLOSED -> close(FeedErrors.notFound(id()));
     }
   }
 
-  private void finishRound(ResolvedTsRound.MemoryLocks memoryLocks) {
+  private void finishRound(Consumer<S> finish) {
     try {
       processTaken();
-      if (++rounds % LOCK_CHECK_ROUNDS == 0 && locks.hasVanishedLock(view.reads())) {
-        close(FeedErrors.notFound(id()));
-      }
+      afterWrites();
     } catch (LockTable.FullException _) {
       close(FeedErrors.congested(id()));
     } catch (RecordException | CorruptDataException e) {
       onUnreadable(e);
     }
-    for (var subscription : subscriptions) {
-      subscription.flush(view);
-      subscription.resolve(memoryLocks, locks);
-    }
+    subscriptions.forEach(finish);
     isInRound = false;
     listener.onResolved();
   }
 
   private void processTaken() {
-    var decoder = new WriteDecoder(locks, context.classifier(), new RowReader(view.reads()), this);
     while (!taken.isEmpty()) {
       switch (taken.element()) {
         case AppliedQueue.Write write -> {
           taken.remove();
           context.observed().release(write.bytes());
-          process(write, decoder);
+          process(write.mutations(), subscriptions);
         }
-        case AppliedQueue.Start(var subscription, var snapshot) -> {
-          if (!hasLoadedLocks) {
-            locks.load(snapshot, view.region().range(), context.classifier());
-            hasLoadedLocks = true;
-          }
+        case AppliedQueue.Start start -> {
+          onSnapshot(start.snapshot());
           taken.remove();
-          listener.onSnapshot(subscription, snapshot);
+          listener.onSnapshot(start);
         }
       }
-    }
-  }
-
-  @Override
-  public void onRow(Key key, Supplier<Row> source) {
-    Row row = null;
-    for (var subscription : subscriptions) {
-      if (subscription.observes(key)) {
-        row = row == null ? source.get() : row;
-        subscription.addLive(row, view);
-      }
-    }
-  }
-
-  private void process(AppliedQueue.Write write, WriteDecoder decoder) {
-    var bypass = Bypass.of(write.mutations(), context.classifier());
-    if (bypass != null) {
-      subscriptions.forEach(subscription -> subscription.onBypass(bypass));
-    }
-    if (bypass != null && bypass.isDeletion()) {
-      // It also deletes locks, so the remaining subscriptions start again.
-      close(FeedErrors.notFound(id()));
-    } else {
-      decoder.decode(write.mutations());
     }
   }
 
@@ -216,15 +207,11 @@ final class RegionFeed implements WriteDecoder.Listener {
     applied.close(AppliedQueue.State.CLOSED);
     taken.forEach(applied::discard);
     taken.clear();
-    locks.close();
-    var dropped = applied.dropped();
-    for (var subscription : subscriptions) {
-      dropped.forEach(subscription::onBypass);
-      subscription.end(error);
-    }
+    onClosed(applied.dropped());
+    subscriptions.forEach(subscription -> subscription.end(error));
   }
 
-  private long id() {
+  long id() {
     return view.region().id();
   }
 }

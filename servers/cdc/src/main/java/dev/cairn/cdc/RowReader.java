@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds the rows of events, and reads their values. Throws `RecordException` if one is missing.
 record RowReader(Reads reads) {
-  static final Row INITIALIZED = Row.newBuilder().setType(LogType.INITIALIZED).build();
+
+  static Row initialized(long skippedTs) {
+    return Row.newBuilder().setType(LogType.INITIALIZED).setCairnSkippedTs(skippedTs).build();
+  }
 
   /// @param longValue null if it has to be read
   Row prewrite(Key key, Lock lock, byte @Nullable [] longValue) {

@@ -3,16 +3,16 @@ package dev.cairn.cdc;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.CorruptDataException;
-import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.record.RecordException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Runs incremental scans in turns on the scan thread, each only as fast as its client reads. A
-/// scan that waits to start holds no snapshot.
+/// Runs scans in turns on the scan thread, each only as fast as its client reads. A scan that waits
+/// to start holds no snapshot.
 ///
 /// Thread: the worker's loop.
 final class ScanScheduler implements AutoCloseable {
@@ -22,14 +22,17 @@ final class ScanScheduler implements AutoCloseable {
 
   private final FeedContext context;
   private final Loop scanLoop;
-  private final Map<FeedSubscription, RegionFeed> waiting = new LinkedHashMap<>();
-  private final Map<FeedSubscription, RegionFeed> started = new LinkedHashMap<>();
+  private final Map<FeedSubscription, RegionFeed<?>> waiting = new LinkedHashMap<>();
+  private final Map<FeedSubscription, RegionFeed<?>> started = new LinkedHashMap<>();
 
   /// The scans that have a snapshot, in the order of their turns.
-  private final Map<FeedSubscription, IncrementalScan> open = new LinkedHashMap<>();
+  private final Map<FeedSubscription, FeedScan> open = new LinkedHashMap<>();
 
   /// One step at a time, since it may read two values of the largest size.
   private @Nullable FeedSubscription stepping;
+
+  /// Whether its scan gets a new snapshot after this step.
+  private boolean renewsAfterStep;
 
   ScanScheduler(FeedContext context, Loop scanLoop) {
     this.context = context;
@@ -40,7 +43,7 @@ final class ScanScheduler implements AutoCloseable {
     return waiting.size() + started.size();
   }
 
-  void add(FeedSubscription subscription, RegionFeed feed) {
+  void add(FeedSubscription subscription, RegionFeed<?> feed) {
     waiting.put(subscription, feed);
   }
 
@@ -51,31 +54,74 @@ final class ScanScheduler implements AutoCloseable {
         .filter(one -> one.hasEnded() && !one.equals(stepping))
         .toList()
         .forEach(this::remove);
+    renewOutdated();
     var perStream = new HashMap<FeedStream, Integer>();
-    started.keySet().forEach(one -> perStream.merge(one.stream(), 1, Integer::sum));
-    waiting.forEach((subscription, feed) -> {
+    int turns = 0;
+    for (var subscription : started.keySet()) {
+      if (!subscription.hasShortScan()) {
+        perStream.merge(subscription.stream(), 1, Integer::sum);
+        turns++;
+      }
+    }
+    for (var subscription : waiting.keySet()) {
+      if (!subscription.canStart()) {
+        continue;
+      }
+      if (subscription.hasShortScan()) {
+        start(subscription);
+        continue;
+      }
       int number = perStream.merge(subscription.stream(), 1, Integer::sum);
       // Half is kept for the streams without a scan, so that a long catch-up delays no live feed.
       if (number <= STARTED_PER_STREAM_MAX
-          && started.size() < (number == 1 ? STARTED_MAX : STARTED_MAX / 2)) {
-        started.put(subscription, feed);
-        feed.requestSnapshot(subscription);
+          && turns < (number == 1 ? STARTED_MAX : STARTED_MAX / 2)) {
+        start(subscription);
+        turns++;
       }
-    });
+    }
     started.keySet().forEach(waiting::remove);
   }
 
-  void onSnapshot(FeedSubscription subscription, Snapshot snapshot) {
-    if (subscription.hasEnded()) {
-      snapshot.close();
+  private void start(FeedSubscription subscription) {
+    var feed = Invariant.present(waiting.get(subscription), "feed of a waiting scan");
+    started.put(subscription, feed);
+    feed.requestSnapshot(subscription);
+  }
+
+  /// Once per round, so that each snapshot is read for at least that long.
+  private void renewOutdated() {
+    for (var entry : List.copyOf(open.entrySet())) {
+      if (entry.getKey().equals(stepping)) {
+        renewsAfterStep = entry.getValue().isOutdated();
+      } else if (entry.getValue().isOutdated()) {
+        renew(entry.getKey());
+      }
+    }
+  }
+
+  private void renew(FeedSubscription subscription) {
+    var feed = Invariant.present(started.get(subscription), "feed of a scan");
+    try (var scan = Invariant.present(open.remove(subscription), "open scan")) {
+      scan.abandon(feed.view());
+    }
+    if (!subscription.hasEnded()) {
+      feed.requestSnapshot(subscription);
+    }
+  }
+
+  void onSnapshot(AppliedQueue.Start start) {
+    var subscription = start.subscription();
+    var scan = subscription.hasEnded() ? null : subscription.openScan(start, context);
+    if (scan != null) {
+      open.put(subscription, scan);
+      stepNext();
       return;
     }
-    subscription.startScan();
-    open.put(
-        subscription,
-        new IncrementalScan(
-            snapshot, subscription.range(), context.classifier(), subscription.checkpoint()));
-    stepNext();
+    start.snapshot().close();
+    var feed = started.remove(subscription);
+    if (feed != null && subscription.state() == FeedSubscription.State.WAITING) {
+      waiting.put(subscription, feed);
+    }
   }
 
   /// Continues the next scan whose client has read everything.
@@ -93,10 +139,11 @@ final class ScanScheduler implements AutoCloseable {
     var feed = Invariant.present(started.get(subscription), "feed of a scan");
     open.put(subscription, scan);
     stepping = subscription;
+    renewsAfterStep = false;
     scanLoop.execute(() -> {
       try {
-        var step = scan.step();
-        afterStep(() -> send(subscription, feed.view(), step));
+        boolean isLast = scan.read();
+        afterStep(() -> finishStep(subscription, scan, feed.view(), isLast));
       } catch (RecordException | CorruptDataException e) {
         afterStep(() -> feed.onUnreadable(e));
       }
@@ -113,13 +160,18 @@ final class ScanScheduler implements AutoCloseable {
         });
   }
 
-  private void send(FeedSubscription subscription, RegionView view, IncrementalScan.Step step) {
-    step.rows().forEach(row -> subscription.add(row, view));
-    if (step.isLast()) {
-      subscription.finishScan();
-      remove(subscription);
+  private void finishStep(
+      FeedSubscription subscription, FeedScan scan, RegionView view, boolean isLast) {
+    if (!scan.isIntact()) {
+      renew(subscription);
+      return;
     }
-    subscription.flush(view);
+    scan.send(view, isLast);
+    if (isLast) {
+      remove(subscription);
+    } else if (renewsAfterStep) {
+      renew(subscription);
+    }
   }
 
   private void remove(FeedSubscription subscription) {
@@ -134,6 +186,6 @@ final class ScanScheduler implements AutoCloseable {
   @Override
   public void close() {
     scanLoop.close();
-    open.values().forEach(IncrementalScan::close);
+    open.values().forEach(FeedScan::close);
   }
 }

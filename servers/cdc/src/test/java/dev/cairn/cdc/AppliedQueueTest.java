@@ -16,7 +16,7 @@ final class AppliedQueueTest {
   @Test
   void anImportThatOverflowsTheQueueIsStillReported() {
     var quota = new BufferQuota(() -> 150);
-    var queue = new AppliedQueue(quota, new PairClassifier(RawFormat.V1));
+    var queue = new AppliedQueue(quota, new PairClassifier(RawFormat.V1), write -> write);
     queue.observer(null, true).onEntry(1, List.of(put(4, 5), put(9, 9)), null);
     assertThat(queue.state()).isEqualTo(AppliedQueue.State.OVERFLOWED);
     assertThat(queue.dropped()).map(Bypass::commitTs).containsExactly(9L);

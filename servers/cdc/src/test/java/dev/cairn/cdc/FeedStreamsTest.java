@@ -23,7 +23,7 @@ final class FeedStreamsTest {
   private final class Client implements FeedSink {
     final FeedStream stream = new FeedStream(streams, this, true);
     final FeedSubscription subscription =
-        new FeedSubscription(stream, ChangeDataRequest.getDefaultInstance(), KeyRange.ALL);
+        new TxnSubscription(stream, ChangeDataRequest.getDefaultInstance(), KeyRange.ALL);
     final List<ChangeDataEvent> messages = new ArrayList<>();
     int window;
     boolean isDisconnected;

@@ -15,6 +15,7 @@ import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.feed.FeedTransport;
 import dev.cairn.client.feed.GrpcFeedTransport;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.routing.KeyCodec;
 import java.nio.BufferOverflowException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +26,8 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import kvproto.kvrpcpb.CommitRequest;
+import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.PrepareFlashbackToVersionRequest;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.tikvpb.TikvGrpc;
@@ -70,6 +73,56 @@ final class WatchTest {
       assertThat(watch.next().changes()).hasToString("[a/1 deleted, a/3=]");
       try (var resumed = client.watch(Range.prefix("a/"), first)) {
         assertThat(resumed.next().changes()).hasToString("[a/1 deleted, a/3=]");
+      }
+    }
+  }
+
+  @Test
+  void aWatchFromNowScansNoCommitsButGetsThatOfAnEarlierLock(EmbeddedCluster cluster) {
+    var client = cluster.client();
+    long before = client.txn().timestamp();
+    put(client, "0", "j/old");
+    var keys = new ArrayList<String>();
+    try (var connection = connect(cluster);
+        var transport = new EditedTransport(connection)) {
+      long startTs = prewrite(connection, "j/", 1, 600_000);
+      // A scan from this checkpoint would find the old commit.
+      transport.onRequest = request -> request.setCheckpointTs(before);
+      transport.onMessage =
+          message ->
+              message.getEventsList().stream()
+                  .flatMap(event -> event.getEntries().getEntriesList().stream())
+                  .forEach(row -> keys.add(row.getKey().toStringUtf8()));
+      try (var watch =
+          new Watch(client.txn(), transport, Range.prefix("j/"), WatchOptions.fromNow())) {
+        var commit =
+            CommitRequest.newBuilder()
+                .setContext(contextOf(connection, "j/0"))
+                .setStartVersion(startTs)
+                .setCommitVersion(client.txn().timestamp())
+                .addKeys(ByteString.copyFromUtf8("j/0"));
+        assertThat(storeOf(connection, commit.getContext()).kvCommit(commit.build()).hasError())
+            .isFalse();
+        put(client, "1", "j/new");
+
+        assertThat(watch.next().changes()).hasToString("[j/0=j/0]");
+        assertThat(watch.next().changes()).hasToString("[j/new=1]");
+        assertThat(keys).doesNotContain("j/old");
+      }
+    }
+  }
+
+  @Test
+  void aWatchFromNowScansTheRegionsThatItCouldNotSubscribeToInTime(EmbeddedCluster cluster) {
+    var client = cluster.client();
+    try (var connection = connect(cluster);
+        var transport = new EditedTransport(connection)) {
+      transport.onRequest = request -> request.clearRegionEpoch();
+      try (var watch =
+          new Watch(client.txn(), transport, Range.prefix("k/"), WatchOptions.fromNow())) {
+        long commit = put(client, "1", "k/1");
+        transport.onRequest = _ -> {};
+        assertThat(watch.next().timestamp()).isEqualTo(commit);
       }
     }
   }
@@ -200,7 +253,7 @@ final class WatchTest {
     var client = cluster.client();
     try (var connection = connect(cluster);
         var watch = client.watch(Range.prefix("f/"))) {
-      abandon(connection, "f/", 6_000);
+      var _ = prewrite(connection, "f/", 6_000, 1);
       long later = put(client, "1", "f/later");
       var set = watch.poll(Duration.ZERO);
       for (; set.isEmpty(); set = watch.poll(Duration.ZERO)) {
@@ -214,35 +267,43 @@ final class WatchTest {
     return ClusterConnection.connect(List.of(cluster.pdAddresses()), Duration.ofSeconds(60), 1);
   }
 
-  /// Prewrites keys.
-  private static void abandon(ClusterConnection connection, String prefix, int keys) {
-    var primary = ByteString.copyFromUtf8(prefix + 0);
-    var region = connection.pd().region(primary).join().orElseThrow().getRegion();
-    var request =
-        PrewriteRequest.newBuilder()
-            .setPrimaryLock(primary)
-            .setStartVersion(connection.pd().timestamp().join())
-            .setLockTtl(1);
-    request
-        .getContextBuilder()
+  private static Context contextOf(ClusterConnection connection, String key) {
+    var stored = KeyCodec.TXN.toStored(ByteString.copyFromUtf8(key)).bytes();
+    var region =
+        connection.pd().region(ByteString.copyFrom(stored)).join().orElseThrow().getRegion();
+    return Context.newBuilder()
         .setRegionId(region.getId())
         .setRegionEpoch(region.getRegionEpoch())
-        .setPeer(region.getPeers(0));
+        .setPeer(region.getPeers(0))
+        .build();
+  }
+
+  private static TikvGrpc.TikvBlockingStub storeOf(ClusterConnection connection, Context context) {
+    var address = connection.stores().address(context.getPeer().getStoreId()).join();
+    return TikvGrpc.newBlockingStub(connection.channels().channel(address));
+  }
+
+  /// Returns the start ts.
+  private static long prewrite(
+      ClusterConnection connection, String prefix, int keys, long ttlMillis) {
+    var primary = ByteString.copyFromUtf8(prefix + 0);
+    var request =
+        PrewriteRequest.newBuilder()
+            .setContext(contextOf(connection, prefix + 0))
+            .setPrimaryLock(primary)
+            .setStartVersion(connection.pd().timestamp().join())
+            .setLockTtl(ttlMillis);
     IntStream.range(0, keys)
         .forEach(i ->
             request
                 .addMutationsBuilder()
                 .setKey(ByteString.copyFromUtf8(prefix + i))
                 .setValue(primary));
-    var store =
-        TikvGrpc.newBlockingStub(
-            connection
-                .channels()
-                .channel(connection.stores().address(region.getPeers(0).getStoreId()).join()));
-    var response = store.kvPrewrite(request.build());
+    var response = storeOf(connection, request.getContext()).kvPrewrite(request.build());
     assertThat(response.hasRegionError() || response.getErrorsCount() > 0)
         .as(response.toString())
         .isFalse();
+    return request.getStartVersion();
   }
 
   @Test

@@ -67,6 +67,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -390,6 +391,12 @@ public final class Store implements ReplicatedKv, AutoCloseable {
           new RegionError.ServerBusy(
               "snapshot worker queue is full", PeerServices.BUSY_BACKOFF_MILLIS));
     }
+  }
+
+  /// Returns a test of whether [#destroyRange] was running at some time since this call. It removes
+  /// files from open snapshots, one column family after another.
+  public BooleanSupplier trackDestructions() {
+    return maintenance.trackDestructions();
   }
 
   /// Whether this store holds a valid leader lease for the Region.

@@ -3,11 +3,16 @@ package dev.cairn.cli.feed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Longs;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.cli.raw.DataFlags;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.Range;
+import dev.cairn.client.RawWatch;
+import dev.cairn.client.RawWatchOptions;
 import dev.cairn.client.Watch;
 import dev.cairn.client.WatchOptions;
 import dev.cairn.tools.transfer.ChangeLines;
@@ -25,18 +30,24 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "watch",
     description = {
-      "Prints the committed changes of transactional keys as JSON Lines.",
+      "Prints the changes of transactional or raw keys as JSON Lines.",
       "",
-      "Changes come in commit order. A checkpoint line follows each commit; pass the last one to --from to resume.",
+      "Transactional changes come in commit order. A checkpoint line follows each commit; pass the last one to --from to resume.",
+      "",
+      "Raw keys have no history, so --raw cannot resume. An image line replaces all keys of its range.",
       ""
     },
     footer = {
       "",
       "Examples:",
       "  cairn watch user/",
-      "  cairn watch --snapshot --keyspace shop order/"
+      "  cairn watch --snapshot --keyspace shop order/",
+      "  cairn watch --raw sensor/"
     })
 public final class WatchCommand extends CliCommand {
+  private static final Duration POLL = Duration.ofSeconds(1);
+  private static final long PROGRESS_INTERVAL = Timestamps.ofMillis(1_000);
+
   @Mixin private final DataFlags data = new DataFlags();
   @Mixin private final BufferFlag buffer = new BufferFlag();
 
@@ -49,6 +60,9 @@ public final class WatchCommand extends CliCommand {
 
   @Option(names = "--hex", description = "Read PREFIX as hexadecimal.")
   private boolean hex;
+
+  @Option(names = "--raw", description = "Watch raw keys instead of transactional ones.")
+  private boolean raw;
 
   @Option(
       names = "--from",
@@ -66,7 +80,7 @@ public final class WatchCommand extends CliCommand {
   @Option(
       names = "--until",
       paramLabel = "TIMESTAMP",
-      description = "Exit after the commits up to this PD timestamp. Default: never.")
+      description = "Exit after the changes up to this PD timestamp. Default: never.")
   private @Nullable Long until;
 
   @Option(names = "--snapshot", description = "First print the keys that exist at the start.")
@@ -76,6 +90,8 @@ public final class WatchCommand extends CliCommand {
       names = "--progress",
       description = "Also print a checkpoint each second while nothing is committed.")
   private boolean progress;
+
+  private boolean isWaiting;
 
   /// @param source null for a plain timestamp
   private record Checkpoint(long timestamp, @Nullable String source) {
@@ -99,6 +115,16 @@ public final class WatchCommand extends CliCommand {
   @Override
   public Integer call() {
     var range = Range.prefix(new KeyText(hex).bytes(prefix, "PREFIX"));
+    long end = until == null ? Long.MAX_VALUE : until;
+    if (raw) {
+      watchRaw(range, end);
+    } else {
+      watch(range, end);
+    }
+    return Exit.OK;
+  }
+
+  private void watch(Range range, long end) {
     var options =
         (from == null ? WatchOptions.fromNow() : from.options())
             .withBufferBytes(buffer.bytes())
@@ -107,24 +133,61 @@ public final class WatchCommand extends CliCommand {
     options = progress ? options.withProgress() : options;
     try (var client = data.connect();
         var watch = client.watch(range, options)) {
-      print(watch, until == null ? Long.MAX_VALUE : until);
+      print(watch, end);
     }
-    return Exit.OK;
   }
 
   private void print(Watch watch, long end) {
     var suffix = withSource || (from != null && from.source != null) ? "@" + watch.source() : "";
-    var reported = Optional.<String>empty();
+
     while (watch.checkpoint().orElse(0) < end) {
       watch
-          .poll(Duration.ofSeconds(1))
+          .poll(POLL)
           .filter(set -> set.timestamp() <= end)
           .ifPresent(set -> console().write(ChangeLines.format(set, suffix).getBytes(UTF_8)));
-      var obstacle = watch.obstacle();
-      if (obstacle.isPresent() && reported.isEmpty()) {
-        note("cairn: waiting: " + obstacle.get());
-      }
-      reported = obstacle;
+      report(watch.obstacle());
     }
+  }
+
+  private void watchRaw(Range range, long end) {
+    if (from != null || withSource) {
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID,
+          "raw keys have no history, so --raw takes neither --from nor --with-source; use --snapshot");
+    }
+    var options = snapshot ? RawWatchOptions.fromNow().withSnapshot() : RawWatchOptions.fromNow();
+    try (var client = data.connect();
+        var watch = client.watchRaw(range, options)) {
+      print(watch, end);
+    }
+  }
+
+  /// Prints the first checkpoint after any changes.
+  private void print(RawWatch watch, long end) {
+    boolean hasChanged = false;
+    long printedTs = 0;
+    while (watch.checkpoint().orElse(0) < end) {
+      var set = watch.poll(POLL);
+      var lines = new StringBuilder();
+      set.ifPresent(one -> one.changes().stream().map(ChangeLines::format).forEach(lines::append));
+      hasChanged |= !lines.isEmpty();
+      long ts = set.map(one -> one.checkpoint().orElse(0)).orElse(0L);
+      if (ts != 0 && (hasChanged || (progress && ts - printedTs >= PROGRESS_INTERVAL))) {
+        lines.append(ChangeLines.checkpoint(ts, ""));
+        hasChanged = false;
+        printedTs = ts;
+      }
+      if (!lines.isEmpty()) {
+        console().write(lines.toString().getBytes(UTF_8));
+      }
+      report(watch.obstacle());
+    }
+  }
+
+  private void report(Optional<String> obstacle) {
+    if (obstacle.isPresent() && !isWaiting) {
+      note("cairn: waiting: " + obstacle.get());
+    }
+    isWaiting = obstacle.isPresent();
   }
 }

@@ -70,6 +70,30 @@ final class FeedCommandsTest {
   }
 
   @Test
+  void watchPrintsRawKeysWithTheirExpiry(EmbeddedCluster cluster) {
+    try (var client = create(cluster, "raw");
+        var next = create(cluster, "next")) {
+      client.raw().put("k1", "\0");
+      client.raw().put("k2", "v", Duration.ofHours(1));
+      client.txn().execute(txn -> txn.put("k3", "v"));
+      next.raw().put("k4", "v");
+      var command = "watch --raw --pd " + cluster.pdAddresses();
+
+      var output =
+          cairn(command + " --snapshot --keyspace raw --until " + client.txn().timestamp());
+
+      assertThat(output.replaceAll("\\d{10,}", "N").replaceAll("cairn: waiting.*\n", ""))
+          .isEqualTo(
+"""
+0 {"op":"image","start":"","pairs":[{"key":"k1","value_base64":"AA=="},{"key":"k2","value":"v","expires_at":N}]}
+{"checkpoint":"N"}
+""");
+      assertThat(cairn(command)).contains("this cluster has API V2; name a keyspace");
+      assertThat(cairn(command + " --from 1")).contains("--raw takes neither --from");
+    }
+  }
+
+  @Test
   void keysThatChangeDuringTheFirstCopyArriveAndACutOverIsFinal(EmbeddedCluster cluster) {
     var pd = cluster.pdAddresses();
     var command = "replicate --from %s --to %s --keyspace a --to-keyspace ".formatted(pd, pd);

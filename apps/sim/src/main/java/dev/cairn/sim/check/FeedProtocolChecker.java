@@ -29,6 +29,7 @@ public final class FeedProtocolChecker {
     for (var event : message.getEventsList()) {
       var subscription = subscription(event.getRequestId(), event.getRegionId());
       event.getEntries().getEntriesList().forEach(subscription::onRow);
+      subscription.isInitialized |= event.getCairnRaw().hasPosition();
       subscription.hasEnded |= event.hasError();
     }
     var resolved = message.getResolvedTs();

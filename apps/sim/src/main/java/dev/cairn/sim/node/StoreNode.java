@@ -293,6 +293,7 @@ public final class StoreNode implements RaftEndpoint {
                         txn.maxTsLimit(),
                         Objects.requireNonNull(current.breaks).gateway(),
                         RawFormat.V1,
+                        env.clock(),
                         limits,
                         env,
                         this::onFatal));

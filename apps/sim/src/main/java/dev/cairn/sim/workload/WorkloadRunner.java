@@ -93,7 +93,9 @@ public final class WorkloadRunner {
     var machines = cluster.clients();
     machines.forEach(machine -> machine.start(cluster::reportException));
     var first = machines.getFirst();
-    var scenario = new FeedScenario(client(first, think), client(machines.getLast(), think));
+    var scenario =
+        new FeedScenario(
+            client(first, think), client(machines.getLast(), think), client(first, think));
     feeds = Optional.of(scenario);
     for (var machine : machines) {
       spawn(Objects.requireNonNull(machine.process()), scenario.newWriter(client(machine, think)));
@@ -103,6 +105,8 @@ public final class WorkloadRunner {
     spawn(process, new OverlapWorkload(client(first, think)));
     spawn(process, scenario.newGcWorkload(client(first, think)));
     spawn(process, new BreakWorkload(client(first, think), new BreakKeyHistory(), () -> true));
+    spawn(process, scenario.newRawWriter(client(first, think)));
+    spawn(process, new FromNowWatchWorkload(client(first, think)));
   }
 
   /// The watches of a run of [WorkloadKind#FEED].

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import kvproto.cdcpb.Event.Row;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,9 +17,11 @@ import org.slf4j.LoggerFactory;
 /// Returns the commits in a range in order, once the stores have resolved them. Not thread-safe.
 public final class FeedReader {
   private static final Logger log = LoggerFactory.getLogger(FeedReader.class);
-  private static final long STUCK_NANOS = 2_000_000_000L;
-  private static final long WARNING_NANOS = 30_000_000_000L;
   private static final int RESOLVED_PARTS_MAX = 16;
+  private static final Duration OPENING_STEP = Duration.ofMillis(10);
+
+  /// A reader from now on waits this long for the next Region to be subscribed.
+  private static final Duration OPENING_TIMEOUT = Duration.ofSeconds(1);
 
   private final TxnContext context;
   private final FeedTransport transport;
@@ -27,12 +30,14 @@ public final class FeedReader {
   private final long bufferBytes;
   private final boolean isOwnCheckpoint;
   private final AtomicBoolean isResolvingLocks = new AtomicBoolean();
+  private final StallTimer stall;
   private CommitSorter sorter;
   private RangeFeed feed;
   private long checkpoint;
   private long passStart;
-  private long stuckNanos;
-  private long receivedNanos;
+
+  /// The stores have left out no commit after it.
+  private long skippedTs;
 
   /// @param isOwnCheckpoint whether `checkpoint` is known to be of this cluster and keyspace
   public FeedReader(
@@ -51,9 +56,47 @@ public final class FeedReader {
     this.checkpoint = checkpoint;
     this.bufferBytes = bufferBytes;
     this.passStart = checkpoint;
-    this.receivedNanos = context.router().clock().monotonicNanos();
+    this.stall = new StallTimer(context.router().clock(), this::resolveLocks);
     this.sorter = new CommitSorter(bufferBytes, files);
-    this.feed = new RangeFeed(context, transport, sorter, range, checkpoint, isOwnCheckpoint);
+    this.feed = newFeed(Span.Start.after(checkpoint));
+  }
+
+  private RangeFeed newFeed(Span.Start start) {
+    var keys =
+        new RangeFeed.Keys(
+            context.codec(),
+            isOwnCheckpoint,
+            "a transaction holds a lock in the range, an import or a range deletion is running in it, or the stores cannot reach PD",
+            (gap, target) ->
+                new TxnSpan(gap, target, sorter, ts -> skippedTs = Math.max(skippedTs, ts)));
+    return new RangeFeed(context, transport, keys, range, start);
+  }
+
+  /// Moves the checkpoint of a new reader to the present, so that the stores need not scan for
+  /// earlier commits. It subscribes first and gets the timestamp afterwards. The Regions that are
+  /// not subscribed in time are scanned.
+  public void skipToNow(LongSupplier timestamps) {
+    feed = newFeed(Span.Start.fromNow(checkpoint));
+    var router = context.router();
+    var deadline = router.deadlineIn(context.timeout());
+    var next = router.deadlineIn(OPENING_TIMEOUT);
+    long initialized = 0;
+    while (feed.skippingParts() > 0 && !next.expired() && !deadline.expired()) {
+      feed.step(OPENING_STEP);
+      if (feed.initializedParts() > initialized) {
+        initialized = feed.initializedParts();
+        next = router.deadlineIn(OPENING_TIMEOUT);
+      }
+    }
+    feed.stopSkipping();
+    long now = timestamps.getAsLong();
+    while (now < skippedTs) {
+      deadline.recordError("a store has timestamps that are ahead of PD");
+      deadline.check("watch");
+      context.cluster().pause(OPENING_STEP);
+      now = timestamps.getAsLong();
+    }
+    checkpoint = now;
   }
 
   /// All commits up to it have been returned.
@@ -63,13 +106,14 @@ public final class FeedReader {
 
   /// Why the checkpoint does not advance, if it has not for a few seconds.
   public Optional<String> obstacle() {
-    return stuckNanos < STUCK_NANOS ? Optional.empty() : Optional.of(feed.obstacle());
+    return stall.obstacle(feed);
   }
 
   /// The next rows of one commit ts, in key order and up to `limitBytes`; none if more has to be
   /// [received][#receive]. The checkpoint reaches that commit ts with its last row.
   public List<Row> next(long limitBytes) {
     long complete = Math.min(feed.resolvedTs(), sorter.horizon());
+    dropSkipped(Math.min(complete, checkpoint), limitBytes);
     var rows = sorter.poll(complete, limitBytes);
     long reached = rows.isEmpty() ? complete : rows.get(0).getCommitTs();
     if (sorter.oldestCommitTs() == reached) {
@@ -77,9 +121,21 @@ public final class FeedReader {
     }
     if (reached > checkpoint) {
       checkpoint = reached;
-      stuckNanos = 0;
+      stall.onAdvanced();
     }
     return rows;
+  }
+
+  /// Drops the commits that arrived for the time before [#skipToNow].
+  private void dropSkipped(long upTo, long limitBytes) {
+    while (sorter.oldestCommitTs() <= upTo) {
+      // Unlike a transaction, an import can change the data long after its commit ts.
+      if (sorter.poll(upTo, limitBytes).stream()
+          .anyMatch(row -> row.getStartTs() == row.getCommitTs())) {
+        throw FeedGapException.rejection(
+            "cannot watch: keys were imported or restored at a timestamp that the feed has passed");
+      }
+    }
   }
 
   /// Handles one message, after [#next] has returned none. Returns false if none came in time.
@@ -89,22 +145,7 @@ public final class FeedReader {
     if (checkpoint >= sorter.horizon() && feed.resolvedTs() > checkpoint) {
       startNextPass();
     }
-    var clock = context.router().clock();
-    long start = clock.monotonicNanos();
-    boolean hasReceived = feed.step(timeout);
-    long before = stuckNanos;
-
-    // A consumer's pauses count, but one long pause is no sign of trouble.
-    stuckNanos += Math.min(STUCK_NANOS / 2, start - receivedNanos);
-    receivedNanos = clock.monotonicNanos();
-    stuckNanos += receivedNanos - start;
-    if (stuckNanos / STUCK_NANOS > before / STUCK_NANOS) {
-      resolveLocks();
-    }
-    if (stuckNanos / WARNING_NANOS > before / WARNING_NANOS) {
-      log.warn("a watch is not advancing and keeps trying: {}", feed.obstacle());
-    }
-    return hasReceived;
+    return stall.step(feed, timeout);
   }
 
   private void startNextPass() {
@@ -124,7 +165,7 @@ public final class FeedReader {
     passStart = checkpoint;
     sorter.close();
     sorter = new CommitSorter(bufferBytes, files);
-    feed = new RangeFeed(context, transport, sorter, range, checkpoint, isOwnCheckpoint);
+    feed = newFeed(Span.Start.after(checkpoint));
   }
 
   /// The locks of a client that has died stay until someone resolves them.

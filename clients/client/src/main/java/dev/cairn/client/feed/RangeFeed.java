@@ -6,18 +6,22 @@ import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.internal.TxnContext;
+import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.ScanCursor;
 import dev.cairn.client.routing.Target;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -38,8 +42,7 @@ final class RangeFeed {
   private final TxnContext context;
   private final Router router;
   private final FeedTransport transport;
-  private final CommitSorter sorter;
-  private final boolean isOwnCheckpoint;
+  private final Keys kind;
   private final Map<Long, StoreFeed> stores = new TreeMap<>();
   private final Map<Long, Long> silenceLimits = new HashMap<>();
   private final PriorityQueue<Span.Gap> gaps =
@@ -47,23 +50,27 @@ final class RangeFeed {
   private String lastError = "";
   private long resolvedTs;
 
+  /// What differs between transactional and raw keys.
+  ///
+  /// @param isOwnCheckpoint whether the start is known to be of this cluster and keyspace
+  /// @param delays what can hold the resolved ts of a running subscription
+  record Keys(
+      KeyCodec codec,
+      boolean isOwnCheckpoint,
+      String delays,
+      BiFunction<Span.Gap, Target, Span> newSpan) {}
+
   RangeFeed(
-      TxnContext context,
-      FeedTransport transport,
-      CommitSorter sorter,
-      ScanCursor range,
-      long checkpoint,
-      boolean isOwnCheckpoint) {
-    this.isOwnCheckpoint = isOwnCheckpoint;
+      TxnContext context, FeedTransport transport, Keys kind, ScanCursor range, Span.Start start) {
     this.context = context;
     this.router = context.router();
     this.transport = transport;
-    this.sorter = sorter;
-    this.resolvedTs = checkpoint;
-    gaps.add(new Span.Gap(range.low(), range.high(), checkpoint, router.backoff(), nanos()));
+    this.kind = kind;
+    this.resolvedTs = start.position();
+    gaps.add(new Span.Gap(range.low(), range.high(), start, router.backoff(), nanos()));
   }
 
-  /// All commits up to it have gone to the sorter.
+  /// All changes up to it have been passed on.
   long resolvedTs() {
     return resolvedTs;
   }
@@ -74,9 +81,36 @@ final class RangeFeed {
       return lastError;
     }
     return spans().allMatch(Span::isInitialized)
-        ? "a transaction holds a lock in the range, an import or a range deletion is running in it, or the stores cannot reach PD"
+        ? kind.delays
         : "the stores have not finished sending earlier changes"
             + (lastError.isEmpty() ? "" : "; last error: " + lastError);
+  }
+
+  /// The number of parts that start from now and have not begun.
+  long skippingParts() {
+    return gaps.stream().filter(gap -> gap.start().isFromNow()).count()
+        + spans().filter(Span::isSkipping).count();
+  }
+
+  /// The number of subscriptions that have begun.
+  long initializedParts() {
+    return spans().filter(Span::isInitialized).count();
+  }
+
+  /// Makes the parts that have not begun start from their position instead of from now.
+  void stopSkipping() {
+    var open = new ArrayList<>(gaps);
+    for (var feed : stores.values()) {
+      new LinkedHashMap<>(feed.spans())
+          .forEach((id, span) -> {
+            if (span.isSkipping()) {
+              feed.unsubscribe(id, kind.codec);
+              open.add(span.end(nanos()));
+            }
+          });
+    }
+    gaps.clear();
+    open.forEach(gap -> gaps.add(gap.from(Span.Start.after(gap.position()))));
   }
 
   /// The parts of the range that are furthest behind.
@@ -110,7 +144,7 @@ final class RangeFeed {
 
   /// Subscribes to the gap's first Region.
   private boolean subscribe(Span.Gap gap) {
-    var keys = new ScanCursor(context.codec(), gap.low(), gap.high(), false);
+    var keys = new ScanCursor(kind.codec, gap.low(), gap.high(), false);
     Target target = null;
     StoreFeed feed;
     try {
@@ -120,15 +154,11 @@ final class RangeFeed {
               target.store(),
               store ->
                   new StoreFeed(
-                      transport.open(store, router.attemptTimeout()), isOwnCheckpoint, nanos()));
+                      transport.open(store, router.attemptTimeout()),
+                      kind.isOwnCheckpoint,
+                      nanos()));
     } catch (CairnException e) {
-      gaps.add(
-          new Span.Gap(
-              gap.low(),
-              gap.high(),
-              gap.position(),
-              gap.backoff(),
-              nanos() + gap.backoff().next().toNanos()));
+      gaps.add(gap.retried(nanos()));
       lastError = String.valueOf(e.getMessage());
       if (e instanceof InterruptedCallException || e instanceof RejectedException) {
         throw e;
@@ -139,12 +169,11 @@ final class RangeFeed {
       return false;
     }
     var part =
-        new Span.Gap(
-            gap.low(), keys.highWithin(target.location()), gap.position(), gap.backoff(), 0);
-    feed.subscribe(new Span(part, target, sorter), part, context.codec());
+        new Span.Gap(gap.low(), keys.highWithin(target.location()), gap.start(), gap.backoff(), 0);
+    feed.subscribe(kind.newSpan.apply(part, target), kind.codec);
     keys.skipRegion(target.location());
     if (!keys.isDone()) {
-      gaps.add(new Span.Gap(keys.low(), gap.high(), gap.position(), router.backoff(), nanos()));
+      gaps.add(new Span.Gap(keys.low(), gap.high(), gap.start(), router.backoff(), nanos()));
     }
     return true;
   }
@@ -191,21 +220,24 @@ final class RangeFeed {
   private boolean onEvent(StoreFeed feed, Event event) {
     var id = new StoreFeed.Id(event.getRequestId(), event.getRegionId());
     var span = feed.spans().get(id);
-    if (span != null && event.hasError()) {
+    if (span == null || !event.hasError()) {
+      return span == null || span.onEvent(event);
+    }
+    if (event.getError().hasCompatibility()) {
+      var obstacle = span.onRefused(event.getError().getCompatibility());
+      lastError = "store " + span.target().store() + ": " + obstacle;
+      router.invalidate(span.target().location());
+    } else {
       var call = router.deadlineIn(context.timeout());
       var unused = router.onResponse(span.target(), toRegionError(event.getError()), call);
       lastError = call.lastError();
-      feed.spans().remove(id);
-      gaps.add(span.end(nanos()));
     }
-    return span == null || event.getEntries().getEntriesList().stream().allMatch(span::onRow);
+    feed.spans().remove(id);
+    gaps.add(span.end(nanos()));
+    return true;
   }
 
-  /// Throws [RejectedException] if another attempt cannot help.
   private static kvproto.errorpb.Error toRegionError(Error error) {
-    if (error.hasCompatibility()) {
-      throw FeedGapException.rejection(error.getCompatibility());
-    }
     var converted =
         kvproto.errorpb.Error.newBuilder()
             .setMessage(

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import kvproto.cdcpb.ChangeDataRequest;
 import kvproto.cdcpb.Header;
-import kvproto.kvrpcpb.ExtraOp;
 
 /// A reader's stream to one store, with its subscriptions.
 final class StoreFeed {
@@ -51,21 +50,36 @@ final class StoreFeed {
     heardNanos = nowNanos;
   }
 
-  void subscribe(Span span, Span.Gap keys, KeyCodec codec) {
+  void subscribe(Span span, KeyCodec codec) {
     var region = span.target().location().region();
+    var keys = span.origin();
     var id = new Id(lastRequests.merge(region.getId(), 1L, Long::sum), region.getId());
-    spans.put(id, span);
-    stream.send(
-        ChangeDataRequest.newBuilder()
-            .setHeader(Header.newBuilder().setClusterId(codec.clusterId()).setTicdcVersion(version))
-            .setRequestId(id.request)
-            .setRegionId(id.region)
+    var request =
+        request(id, codec)
             .setRegionEpoch(region.getRegionEpoch())
             .setCheckpointTs(keys.position())
+            .setCairnFromNow(keys.start().isFromNow())
             .setStartKey(bound(keys.low(), codec))
-            .setEndKey(bound(keys.high(), codec))
-            .setExtraOp(ExtraOp.ReadOldValue)
+            .setEndKey(bound(keys.high(), codec));
+    span.describe(request);
+    spans.put(id, span);
+    stream.send(request.build());
+  }
+
+  /// Later messages for it are ignored.
+  void unsubscribe(Id id, KeyCodec codec) {
+    spans.remove(id);
+    stream.send(
+        request(id, codec)
+            .setDeregister(ChangeDataRequest.Deregister.getDefaultInstance())
             .build());
+  }
+
+  private ChangeDataRequest.Builder request(Id id, KeyCodec codec) {
+    return ChangeDataRequest.newBuilder()
+        .setHeader(Header.newBuilder().setClusterId(codec.clusterId()).setTicdcVersion(version))
+        .setRequestId(id.request)
+        .setRegionId(id.region);
   }
 
   private static ByteString bound(ByteString key, KeyCodec codec) {

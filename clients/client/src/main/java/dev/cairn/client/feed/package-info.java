@@ -1,5 +1,5 @@
-/// Reads change feeds and orders their commits. Not a public API. Start at
-/// [dev.cairn.client.feed.FeedReader].
+/// Reads change feeds. Not a public API. Start at [dev.cairn.client.feed.FeedReader], which orders
+/// commits, or at [dev.cairn.client.feed.RawFeedReader].
 ///
 /// Everything runs on the consumer's thread. A consumer that stops reading therefore uses no more
 /// memory; the stores end its subscriptions, and it resumes from its checkpoint.

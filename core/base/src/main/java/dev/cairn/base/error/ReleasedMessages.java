@@ -7,6 +7,10 @@ public final class ReleasedMessages {
   /// Ends the error of a change feed that may lack changes. The typed cause is `cairn_gap`.
   public static final String FEED_GAP = "; start again with a snapshot";
 
+  /// The whole refusal of a subscription to raw keys by a store that cannot serve one.
+  public static final String NO_RAW_FEED =
+      "raw keys have no history, so they have no change feed; use transactional keys";
+
   /// The error of a force flush while the task is paused. The typed cause is `cairn_idle`.
   public static final String LOG_TASK_PAUSED = "the log backup task is paused";
 

@@ -6,6 +6,9 @@ import dev.cairn.engine.ColumnFamily;
 /// modified afterwards.
 @SuppressWarnings("ArrayRecordComponent") // only copied into a log entry, never compared
 public sealed interface Mutation {
+  /// The column family that it changes.
+  ColumnFamily family();
+
   /// Sets a value.
   record Put(ColumnFamily family, byte[] key, byte[] value) implements Mutation {}
 

@@ -29,15 +29,13 @@ final class ChangeDecoder {
   ///
   /// @param reads has the long values that earlier prewrites stored
   void decode(List<Mutation> write, Reads reads, Consumer<BackupRecord> out) {
-    // A transaction never changes `default` without a lock or a write record in the same write.
-    boolean isTxn =
-        classifier.format() != RawFormat.V1 || write.stream().anyMatch(this::isLockOrWriteRecord);
+    var isRaw = classifier.rawIn(write);
     var longValues = new HashMap<Key, byte[]>();
     var versions = new ArrayList<Mutation.Put>();
     for (var mutation : write) {
       switch (mutation) {
         case Mutation.Put put -> {
-          if (!isTxn || !classifier.hasTxnShape(put.family(), put.key())) {
+          if (isRaw.test(put)) {
             out.accept(new BackupRecord.Raw(put.family(), Key.of(put.key()), put.value()));
           } else if (put.family() == ColumnFamily.DEFAULT) {
             longValues.put(Key.of(put.key()), put.value());
@@ -46,7 +44,7 @@ final class ChangeDecoder {
           }
         }
         case Mutation.Delete(var family, var key) -> {
-          if (!isTxn || !classifier.hasTxnShape(family, key)) {
+          if (isRaw.test(mutation)) {
             out.accept(new BackupRecord.Raw(family, Key.of(key), null));
           }
         }
@@ -73,15 +71,5 @@ final class ChangeDecoder {
                 }));
       }
     }
-  }
-
-  private boolean isLockOrWriteRecord(Mutation mutation) {
-    return switch (mutation) {
-      case Mutation.Put(var family, var key, _) ->
-          family != ColumnFamily.DEFAULT && classifier.hasTxnShape(family, key);
-      case Mutation.Delete(var family, var key) ->
-          family != ColumnFamily.DEFAULT && classifier.hasTxnShape(family, key);
-      case Mutation.DeleteRange _ -> false;
-    };
   }
 }

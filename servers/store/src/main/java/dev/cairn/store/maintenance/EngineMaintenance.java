@@ -8,6 +8,8 @@ import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.region.StoredReceipts;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /// Runs flushes, compactions and range destruction in the background. Thread-safe; never blocks.
@@ -18,6 +20,8 @@ public final class EngineMaintenance {
   private final Predicate<Runnable> background;
   private final AtomicBoolean flushing = new AtomicBoolean();
   private final AtomicBoolean reclaiming = new AtomicBoolean();
+  private final AtomicLong destructionsBegun = new AtomicLong();
+  private final AtomicLong destructionsFinished = new AtomicLong();
 
   /// @param flusher runs flushes, which nothing long may delay
   /// @param background runs a long task, or returns false if its queue is full
@@ -31,7 +35,9 @@ public final class EngineMaintenance {
   /// Deletes a range, bypassing Raft, then calls `callback`. Returns false if the queue is full.
   public boolean destroyRange(KeyRange range, Runnable callback) {
     return background.test(() -> {
+      destructionsBegun.incrementAndGet();
       RangeDestruction.run(services.engine(), range);
+      destructionsFinished.incrementAndGet();
       for (var delegate : services.regions().leaders()) {
         if (delegate.region().range().overlaps(range)) {
           services.multiRaft().trySend(delegate.region().id(), new SplitMessage.SizeChanged());
@@ -39,6 +45,12 @@ public final class EngineMaintenance {
       }
       callback.run();
     });
+  }
+
+  /// Returns a test of whether any range was being destroyed at some time since this call.
+  public BooleanSupplier trackDestructions() {
+    long finished = destructionsFinished.get();
+    return () -> destructionsBegun.get() != finished;
   }
 
   /// Compacts deleted data away, unless that is already in progress.

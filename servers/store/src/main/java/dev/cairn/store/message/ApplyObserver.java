@@ -15,6 +15,10 @@ import java.util.List;
 /// Thread: the peer's apply worker, which must not be blocked; during an ingest, the thread that it
 /// waits for.
 public interface ApplyObserver {
+  /// Called right before [#onStart]. Whoever has observed the entry at `index` or a later one, on
+  /// any replica and in this epoch version, has missed no write that the snapshot has.
+  default void onLastWrite(long index) {}
+
   /// Called once, before any entry, unless the observer is rejected.
   ///
   /// @param view tells through [RegionView#confirm] whether reads of `snapshot` were valid

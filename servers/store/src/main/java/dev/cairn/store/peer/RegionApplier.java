@@ -43,6 +43,9 @@ public final class RegionApplier {
 
   private final List<ApplyObserver> observers = new ArrayList<>();
 
+  /// No later entry has had writes; -1 until an entry follows the start or the last snapshot.
+  private long lastWriteIndex = -1;
+
   /// The entry before the current one, if it belongs to the same task.
   private @Nullable Entry previous;
 
@@ -85,6 +88,7 @@ public final class RegionApplier {
   /// Takes the state that a snapshot has already written.
   public void reset(LocalPeerState installed) {
     state = installed;
+    lastWriteIndex = -1;
     observers.clear();
   }
 
@@ -104,6 +108,16 @@ public final class RegionApplier {
     observers.add(observer);
   }
 
+  /// Records that `entry` has writes.
+  public void onWrite(Entry entry) {
+    lastWriteIndex = entry.index();
+  }
+
+  /// See [ApplyObserver#onLastWrite].
+  public long lastWriteIndex(long appliedIndex) {
+    return lastWriteIndex < 0 ? appliedIndex : lastWriteIndex;
+  }
+
   /// The observers that are still active; normally none.
   public List<ApplyObserver> observers() {
     if (!observers.isEmpty()) {
@@ -120,6 +134,9 @@ public final class RegionApplier {
     if (paused) {
       pending.addLast(works);
       return;
+    }
+    if (lastWriteIndex < 0) {
+      lastWriteIndex = works.getFirst().entry().index() - 1;
     }
     int next = 0;
     while (next < works.size() && !paused) {
@@ -183,6 +200,8 @@ public final class RegionApplier {
       beforeIngestsIndex = entry.index() - 1;
     }
     lastIngestIndex = entry.index();
+    // An observer that has seen this index may have seen only a part of the ingest.
+    lastWriteIndex = entry.index() + 1;
     afterIngest = new ArrayList<>();
     pause();
     return beforeIngestsIndex;

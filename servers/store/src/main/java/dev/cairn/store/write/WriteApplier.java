@@ -35,6 +35,7 @@ public final class WriteApplier {
       LogEntryCodec.Decoded.Writes entry,
       RegionApplier.Work work,
       ApplyContext context) {
+    applier.onWrite(work.entry());
     var first = entry.writes().getFirst();
     var flashback = WriteCodec.flashback(first);
     if (WriteCodec.isConditional(first)) {

@@ -48,6 +48,7 @@ public final class WriteHandler {
           }
           context.writeBatch();
           long index = LocalStateStorage.applied(context.engine(), view.region().id()).index();
+          observer.onLastWrite(applier.lastWriteIndex(index));
           observer.onStart(view, index, view.snapshot());
           applier.addObserver(observer);
         };

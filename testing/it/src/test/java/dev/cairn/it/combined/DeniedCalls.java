@@ -31,6 +31,7 @@ final class DeniedCalls implements Runnable {
                           .orElseThrow(() -> new UnavailableException("no response", null));
                 }
               }),
+          new Call("raw watch", (client, _) -> client.watchRaw(Range.all()).close()),
           new Call("raw get", (client, key) -> client.raw().get(key)),
           new Call("raw batch get", (client, key) -> client.raw().batchGet(key, key + "0")),
           new Call("raw scan", (client, key) -> client.raw().scan(Range.from(key)).toList()),

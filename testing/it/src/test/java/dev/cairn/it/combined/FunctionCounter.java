@@ -53,6 +53,12 @@ final class FunctionCounter {
     };
   }
 
+  /// A raw watch of the counter never goes back, and has each increment before a later checkpoint.
+  Runnable watches(User user) {
+    user.progress().expect("watched increments");
+    return new WatchedCounter(user, count::get);
+  }
+
   static Runnable denials(User user) {
     user.progress().expect("denied function calls");
     return () -> {

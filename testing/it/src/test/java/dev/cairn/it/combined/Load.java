@@ -65,6 +65,7 @@ final class Load implements AutoCloseable {
     addWorkloads(Keyspace.TENANT, List.of(Role.TENANT));
     add(Role.WRITER, Keyspace.SHARED, RAW_PAUSE, functionCounter::increments);
     add(Role.READER, Keyspace.SHARED, PAUSE.multipliedBy(3), FunctionCounter::reads);
+    add(Role.READER, Keyspace.SHARED, PAUSE, functionCounter::watches);
     add(Role.TENANT, Keyspace.SHARED, PAUSE.multipliedBy(3), FunctionCounter::denials);
     add(Role.WRITER, Keyspace.SHARED, PAUSE, gateway::exports);
     var counter = new LockedCounter();

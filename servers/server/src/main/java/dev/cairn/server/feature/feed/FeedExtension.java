@@ -68,6 +68,7 @@ public final class FeedExtension implements StoreExtension {
                 context.txn().maxTsLimit(),
                 new BreakClient(running.pd()),
                 context.format(),
+                context.rawRules().clock(),
                 settings.limits(context.memory()),
                 context.unwatchedEnv(),
                 context.onFatal()));

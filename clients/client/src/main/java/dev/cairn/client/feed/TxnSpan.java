@@ -1,0 +1,100 @@
+package dev.cairn.client.feed;
+
+import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.routing.Target;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+import kvproto.cdcpb.ChangeDataRequest;
+import kvproto.cdcpb.Event;
+import kvproto.cdcpb.Event.Row;
+import kvproto.kvrpcpb.ExtraOp;
+
+/// A subscription to transactional keys. It passes their commits to the sorter.
+final class TxnSpan extends Span {
+  private final CommitSorter sorter;
+  private final LongConsumer onSkipped;
+
+  /// Outcomes that came before the incremental scan's prewrite could.
+  private final List<Row> early = new ArrayList<>();
+
+  /// @param onSkipped receives the timestamp up to which the store may have left out commits
+  TxnSpan(Gap origin, Target target, CommitSorter sorter, LongConsumer onSkipped) {
+    super(origin, target);
+    this.sorter = sorter;
+    this.onSkipped = onSkipped;
+  }
+
+  @Override
+  void describe(ChangeDataRequest.Builder request) {
+    request.setExtraOp(ExtraOp.ReadOldValue);
+  }
+
+  @Override
+  boolean onEvent(Event event) {
+    return event.getEntries().getEntriesList().stream().allMatch(this::onRow);
+  }
+
+  private boolean onRow(Row row) {
+    switch (row.getType()) {
+      case PREWRITE -> sorter.addPrewrite(row);
+      case COMMITTED -> commit(row);
+      case COMMIT, ROLLBACK -> {
+        var prewrite = sorter.prewriteOf(row);
+        boolean isComplete =
+            prewrite != null
+                && prewrite.getGeneration() == 0
+                && (!prewrite.getValue().isEmpty() || prewrite.getOpType() == Row.OpType.DELETE);
+        if (isInitialized() || isComplete) {
+          return settle(row);
+        }
+        if (!sorter.isBeyondHorizon(row)) {
+          early.add(row);
+        }
+      }
+      case INITIALIZED -> {
+        onInitialized();
+        onSkipped.accept(row.getCairnSkippedTs());
+        boolean isMatched = early.stream().allMatch(this::settle);
+        early.clear();
+        return isMatched;
+      }
+      case UNKNOWN, UNRECOGNIZED ->
+          throw new RejectedException(
+              "store " + target().store() + " sent a change of unknown type " + row.getTypeValue(),
+              null);
+    }
+    return true;
+  }
+
+  private boolean settle(Row outcome) {
+    var prewrite = sorter.removePrewrite(outcome);
+    if (outcome.getType() == Event.LogType.ROLLBACK
+        || outcome.getCommitTs() <= origin().position()
+        || sorter.isBeyondHorizon(outcome)) {
+      return true;
+    }
+    if (prewrite != null) {
+      commit(prewrite.toBuilder().setCommitTs(outcome.getCommitTs()).build());
+    }
+    return prewrite != null;
+  }
+
+  private void commit(Row row) {
+    if (row.getCommitTs() <= origin().position()) {
+      return;
+    }
+    if (row.getCommitTs() <= resolvedTs()) {
+      throw FeedGapException.rejection(
+          "store %d sent a commit at %d after the resolved ts %d"
+              .formatted(target().store(), row.getCommitTs(), resolvedTs()));
+    }
+    sorter.addCommit(row);
+  }
+
+  @Override
+  Start onEnd() {
+    sorter.removePrewrites(origin().low(), origin().high());
+    return new Start(position(), isSkipping(), null);
+  }
+}

@@ -1,0 +1,151 @@
+package dev.cairn.cdc;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.history.HistoryBreak;
+import dev.cairn.base.tso.Timestamps;
+import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.mvcc.command.SafePointCheck;
+import dev.cairn.mvcc.resolved.ResolvedTsRound;
+import java.util.ArrayList;
+import java.util.List;
+import kvproto.cdcpb.ChangeDataRequest;
+import kvproto.cdcpb.Event;
+import kvproto.cdcpb.Event.Row;
+
+/// A subscription to transactional keys. Thread: the worker's loop.
+final class TxnSubscription extends FeedSubscription {
+  /// The bits of `txn_source` that TiCDC sets in the transactions that it replicates.
+  private static final long REPLICATED_SOURCE = 0xff;
+
+  private final boolean filtersLoops;
+  private final boolean isFromNow;
+  private final List<Row> rows = new ArrayList<>();
+  private long rowBytes;
+  private long newestCommitTs;
+
+  /// Its scan leaves out no commit after this timestamp; 0 if it leaves out none.
+  private long skippedTs;
+
+  /// The lowest start ts of a lock in the range; 0 if that may have changed.
+  private long oldestLock;
+
+  TxnSubscription(FeedStream stream, ChangeDataRequest request, KeyRange range) {
+    super(stream, request, range);
+    this.filtersLoops = request.getFilterLoop();
+    this.isFromNow = request.getCairnFromNow();
+  }
+
+  @Override
+  boolean hasShortScan() {
+    return isFromNow;
+  }
+
+  @Override
+  FeedScan openScan(AppliedQueue.Start start, FeedContext context) {
+    enter(State.SCANNING);
+    // A commit ts that is not from PD follows max_ts, which can be ahead of PD.
+    skippedTs = isFromNow ? context.locks().maxTs() + 1 : 0;
+    return new IncrementalScan(this, start.snapshot(), context.classifier(), !isFromNow);
+  }
+
+  void finishScan() {
+    enter(State.INITIALIZED);
+    add(RowReader.initialized(skippedTs));
+  }
+
+  boolean observes(Key key) {
+    return (state() == State.SCANNING || state() == State.INITIALIZED) && range().contains(key);
+  }
+
+  /// GC may also have removed old values.
+  @Override
+  void confirmReads(RegionView view) {
+    var tooOld = SafePointCheck.range(view, range(), position());
+    super.confirmReads(view);
+    if (tooOld != null) {
+      end(FeedErrors.refused(tooOld.getAbort()));
+    }
+  }
+
+  /// Adds a row of a write that is being applied.
+  void addLive(Row row, RegionView view) {
+    oldestLock = 0;
+    boolean isImport = row.getCommitTs() == row.getStartTs();
+    if (!isImport || Timestamps.isAfter(row.getCommitTs(), position())) {
+      add(row, view);
+    }
+  }
+
+  void add(Row row, RegionView view) {
+    add(row);
+    if (rowBytes >= MESSAGE_BYTES) {
+      flush(view);
+    }
+  }
+
+  private void add(Row row) {
+    if (!hasEnded() && (!filtersLoops || (row.getTxnSource() & REPLICATED_SOURCE) == 0)) {
+      rows.add(row);
+      rowBytes += row.getSerializedSize();
+      newestCommitTs = Timestamps.max(newestCommitTs, row.getCommitTs());
+    }
+  }
+
+  void flush(RegionView view) {
+    if (rows.isEmpty()) {
+      return;
+    }
+    confirmReads(view);
+    if (!hasEnded()) {
+      var entries = Event.Entries.newBuilder().addAllEntries(rows).build();
+      discard();
+      stream().sendRows(id(), entries);
+    }
+  }
+
+  @Override
+  void discard() {
+    rows.clear();
+    rowBytes = 0;
+  }
+
+  /// Ends the subscription if it has missed a break, and else lets it resolve up to `now`, unless a
+  /// break is still open.
+  @Override
+  void check(List<HistoryBreak> breaks, long now) {
+    boolean waits = !isCheckComplete();
+    for (var one : breaks) {
+      if (stream().heeds(one.cause())) {
+        if (one.isMissedFrom(position())) {
+          end(FeedErrors.gap(one.describe()));
+        }
+        waits |= one.isAfter(now);
+      }
+    }
+    if (!waits) {
+      passCheck(now);
+    }
+  }
+
+  void onBypass(Bypass bypass) {
+    if (stream().refusesGaps()
+        && range().overlaps(bypass.range())
+        && !Timestamps.isAfter(bypass.commitTs(), position())) {
+      end(FeedErrors.gap(bypass.describe()));
+    }
+  }
+
+  /// Sends the remaining rows, and advances the resolved ts.
+  void finishRound(RegionView view, ResolvedTsRound.MemoryLocks memoryLocks, LockTable locks) {
+    flush(view);
+    if (state() != State.INITIALIZED) {
+      return;
+    }
+    if (oldestLock == 0) {
+      oldestLock = locks.oldestIn(range());
+    }
+    resolveTo(
+        memoryLocks.resolve(range(), oldestLock), Timestamps.isAfter(newestCommitTs, resolvedTs()));
+  }
+}
