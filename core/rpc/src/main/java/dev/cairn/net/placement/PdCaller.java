@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class PdCaller {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
   private static final String RATE_LIMITED = "rate limit exceeded";
+  /// How gRPC reports that a follower failed to forward a call to the leader.
+  private static final String FORWARDING_FAILED = "http status code 500";
+
   private static final List<String> NOT_LEADER =
       List.of("not leader", "no leader", "not served", "not primary", "server not started");
 
@@ -129,7 +132,7 @@ final class PdCaller {
       default -> {
         String text = status.getDescription();
         String lower = text == null ? "" : text.toLowerCase(Locale.ROOT);
-        yield NOT_LEADER.stream().anyMatch(lower::contains);
+        yield lower.contains(FORWARDING_FAILED) || NOT_LEADER.stream().anyMatch(lower::contains);
       }
     };
   }

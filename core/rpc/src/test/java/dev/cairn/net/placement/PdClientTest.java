@@ -1,5 +1,6 @@
 package dev.cairn.net.placement;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -146,6 +147,17 @@ final class PdClientTest {
     second.leaderAddress = second.address();
     assertThat(client.store(1)).succeedsWithin(WAIT_TIMEOUT);
     assertThat(second.storeLookups).hasValue(1);
+  }
+
+  @Test
+  void aCallThatAFollowerFailedToForwardIsRepeated() {
+    var pd = pd();
+    pd.setStore(1, "store:1");
+    var failed = new AtomicBoolean();
+    var status = Status.UNKNOWN.withDescription("HTTP status code 500");
+    pd.faults = method -> method.endsWith("GetStore") && !failed.getAndSet(true) ? status : Status.OK;
+    assertThat(client(PdClientConfig.of(List.of(pd.address()))).store(1)).succeedsWithin(WAIT_TIMEOUT);
+    assertThat(failed).isTrue();
   }
 
   private PdClient clientWithoutTimeouts(FakePd leader, FakePd follower) {
