@@ -46,6 +46,7 @@ public final class CairnClientBuilder {
   private int ioThreads = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 4));
   private @Nullable MeterRegistry registry;
   private String name = "default";
+  private long fenceToken;
   private Tracer tracer = TracerProvider.noop().get("");
 
   CairnClientBuilder(String pdAddresses) {
@@ -178,6 +179,12 @@ public final class CairnClientBuilder {
     return this;
   }
 
+  /// Not a public API. Lets the client's writes pass the write fence that has this token.
+  public CairnClientBuilder fenceToken(long fenceToken) {
+    this.fenceToken = fenceToken;
+    return this;
+  }
+
   /// Connects to PD. Throws `UnavailableException` if it does not respond, and `RejectedException`
   /// if the keyspace cannot be used. Stores are contacted on first use.
   public CairnClient connect() {
@@ -208,7 +215,7 @@ public final class CairnClientBuilder {
       client =
           new CairnClient(
               connection,
-              Keyspace.load(connection, keyspaceName, connectWithin),
+              Keyspace.load(connection, keyspaceName, connectWithin).withFenceToken(fenceToken),
               txnConfig,
               retryPolicy,
               tracer);

@@ -35,6 +35,10 @@ record Keyspace(KeyCodec raw, KeyCodec txn, Supplier<CompletableFuture<Long>> sa
         () -> safePoint(pd, id));
   }
 
+  Keyspace withFenceToken(long token) {
+    return new Keyspace(raw.withFenceToken(token), txn.withFenceToken(token), safePoint);
+  }
+
   /// PD 8.5 and earlier have no GC state of a keyspace, so the cluster's safe point is used.
   static CompletableFuture<Long> safePoint(PdClient pd, int id) {
     return pd.gcSafePoint(id)

@@ -28,7 +28,7 @@ record LiveViews(
     var backup = new BackupView(leader);
     var feeds = new FeedsView(leader, stores);
     return new LiveViews(
-        new OverviewView(topology, census, backup),
+        new OverviewView(topology, census, backup, leader.writeFences()),
         topology,
         new RegionsView(driver, census, new PageCursors(driver)),
         new RegionDetailView(driver, census, leader.peerLogs()),

@@ -4,10 +4,14 @@ import dev.cairn.pd.cluster.StoreInfo;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import kvproto.cairnpb.FenceInfo;
+import kvproto.cairnpb.FenceSet;
 import org.jspecify.annotations.Nullable;
 
 /// The verdict on the whole cluster, with its reasons and the totals.
-record OverviewView(TopologyView topology, RegionCensusCache census, BackupView backup)
+record OverviewView(
+    TopologyView topology, RegionCensusCache census, BackupView backup, Supplier<FenceSet> fences)
     implements DashboardView {
 
   record Overview(
@@ -16,7 +20,17 @@ record OverviewView(TopologyView topology, RegionCensusCache census, BackupView 
       Nodes stores,
       Nodes pds,
       RegionCensus.Counts regions,
-      Capacity capacity) {}
+      Capacity capacity,
+      List<Fence> writeFences) {}
+
+  /// @param keyspace null for the whole cluster
+  record Fence(@Nullable Integer keyspace, String reason) {
+    static Fence of(FenceInfo fence) {
+      return new Fence(
+          fence.hasKeyspaceId() ? fence.getKeyspaceId() : null,
+          fence.getReason() == FenceInfo.Reason.STANDBY ? "standby" : "cut-over");
+    }
+  }
 
   record Nodes(long total, long healthy) {}
 
@@ -45,7 +59,8 @@ record OverviewView(TopologyView topology, RegionCensusCache census, BackupView 
         new Capacity(
             sum(onePerDisk(stores), StoreJson::capacity),
             sum(onePerDisk(stores), StoreJson::available),
-            sum(stores, StoreJson::used)));
+            sum(stores, StoreJson::used)),
+        fences.get().getFencesList().stream().map(Fence::of).toList());
   }
 
   private static List<StoreJson> onePerDisk(List<StoreJson> stores) {

@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import kvproto.cairnpb.FenceSet;
 import kvproto.mvccpb.KeyValue;
 
 /// The views of a PD leader whose stores and Regions the test reports. Starts with stores 1 to 4
@@ -108,7 +109,15 @@ final class ViewCluster {
     views =
         LiveViews.of(
             new LeaderState(
-                clock, driver, HealthConfig.DEFAULT, _ -> true, gc, logTasks, logs, _ -> jobs),
+                clock,
+                driver,
+                HealthConfig.DEFAULT,
+                _ -> true,
+                gc,
+                logTasks,
+                logs,
+                _ -> jobs,
+                FenceSet::getDefaultInstance),
             new Membership(meta, 1, () -> 1),
             "http",
             address -> CompletableFuture.completedFuture(readiness.getOrDefault(address, READY)));

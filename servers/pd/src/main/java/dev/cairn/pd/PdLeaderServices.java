@@ -11,6 +11,7 @@ import dev.cairn.pd.api.admission.MethodLimitRegistry;
 import dev.cairn.pd.api.grpc.ClientPort;
 import dev.cairn.pd.api.grpc.ClusterTimeService;
 import dev.cairn.pd.api.grpc.DefinitionsService;
+import dev.cairn.pd.api.grpc.FenceService;
 import dev.cairn.pd.api.grpc.FunctionCatalogService;
 import dev.cairn.pd.api.grpc.HistoryService;
 import dev.cairn.pd.api.grpc.KeyspaceService;
@@ -44,6 +45,7 @@ import dev.cairn.pd.metadata.recovery.ClusterRecovery;
 import dev.cairn.pd.metadata.recovery.RecoveryHold;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.etcd.BlockingEtcd;
+import dev.cairn.pd.service.fence.FenceStore;
 import dev.cairn.pd.service.gc.ClientGcWorker;
 import dev.cairn.pd.service.gc.ExpiredLockResolver;
 import dev.cairn.pd.service.gc.GcHorizon;
@@ -58,6 +60,7 @@ import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.pd.service.tso.ExternalTimestamp;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import dev.cairn.pd.service.tso.TsoClock;
+import io.grpc.BindableService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -250,6 +253,7 @@ final class PdLeaderServices implements LeadershipListener {
     currentDriver = driver;
     var formats = openFormats(meta, driver);
     var keyspaces = new KeyspaceManager(meta, env.clock());
+    var fences = new FenceStore(meta, () -> oracle.next(1));
     var etcd = EtcdRuntime.open(env, meta, leaderTerm.term(), membership, this::onFailure);
     var gc = openGc(meta, oracle.clock(), keyspaces, etcd);
     var logTasks = new LogBackupTasks(meta, env.clock(), gc, () -> oracle.next(1));
@@ -258,7 +262,8 @@ final class PdLeaderServices implements LeadershipListener {
     var clientGc = new ClientGcWorker(gcDependencies);
 
     var jobLoop = env.loops().open("pd-region-jobs", this::onFailure);
-    var extensions = startExtensions(oracle.clock(), driver, membershipService, gc, logTasks, etcd);
+    var extensions =
+        startExtensions(oracle.clock(), driver, membershipService, gc, logTasks, etcd, fences);
     var components =
         new PdService.Components(
             env.clock(),
@@ -277,12 +282,10 @@ final class PdLeaderServices implements LeadershipListener {
     var http = openHttpApi(membershipService, formats, driver, service);
     var control = ResourceControl.open(etcd.store(), env.clock());
     var extraServices = new ArrayList<>(openEtcdServices(etcd, membershipService, control).all());
-    extraServices.add(new DefinitionsService(components, threads, dependencies.onFatal()));
-    extraServices.add(new FunctionCatalogService(components, threads, dependencies.onFatal()));
-    extraServices.add(new ClusterTimeService(components, threads, dependencies.onFatal()));
+    extraServices.addAll(openComponentServices(components, threads));
     extraServices.add(openLogTaskService(logTasks, driver, threads));
     var breaks = new BreakStore(meta, env.clock(), () -> oracle.next(1));
-    extraServices.add(openHistoryService(breaks, meta, threads));
+    extraServices.addAll(openRecordServices(breaks, fences, meta, threads));
     extraServices.add(
         new KeyspaceService(
             keyspaces, service, components, threads, jobLoop, dependencies.onFatal()));
@@ -341,10 +344,22 @@ final class PdLeaderServices implements LeadershipListener {
         tasks, verifier, dependencies.membership().clusterId(), threads, dependencies.onFatal());
   }
 
-  private HistoryService openHistoryService(
-      BreakStore breaks, FencedMetaStore meta, PdService.Threads threads) {
+  private List<BindableService> openComponentServices(
+      PdService.Components components, PdService.Threads threads) {
+    var onFatal = dependencies.onFatal();
+    return List.of(
+        new DefinitionsService(components, threads, onFatal),
+        new FunctionCatalogService(components, threads, onFatal),
+        new ClusterTimeService(components, threads, onFatal));
+  }
+
+  private List<BindableService> openRecordServices(
+      BreakStore breaks, FenceStore fences, FencedMetaStore meta, PdService.Threads threads) {
     long clusterId = dependencies.membership().clusterId();
-    return new HistoryService(breaks, meta::hasLease, clusterId, threads, dependencies.onFatal());
+    var onFatal = dependencies.onFatal();
+    return List.of(
+        new HistoryService(breaks, meta::hasLease, clusterId, threads, onFatal),
+        new FenceService(fences, meta::hasLease, clusterId, threads, onFatal));
   }
 
   private void scheduleStatistics(Loop timer, GroupUsage usage, HttpApi http) {
@@ -359,7 +374,8 @@ final class PdLeaderServices implements LeadershipListener {
       MembershipService membershipService,
       GcStateManager gc,
       LogBackupTasks logTasks,
-      EtcdRuntime etcd) {
+      EtcdRuntime etcd,
+      FenceStore fences) {
     var state =
         new LeaderState(
             clock,
@@ -369,7 +385,8 @@ final class PdLeaderServices implements LeadershipListener {
             gc,
             logTasks,
             dependencies.probes().peerLogReader(),
-            new BlockingEtcd(etcd.store())::list);
+            new BlockingEtcd(etcd.store())::list,
+            fences::current);
     return dependencies.extensions().stream().map(extension -> extension.startTerm(state)).toList();
   }
 

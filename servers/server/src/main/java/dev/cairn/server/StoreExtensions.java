@@ -5,6 +5,7 @@ import dev.cairn.server.extension.StoreExtension;
 import dev.cairn.server.feature.backup.BackupExtension;
 import dev.cairn.server.feature.coprocessor.CoprocessorExtension;
 import dev.cairn.server.feature.feed.FeedExtension;
+import dev.cairn.server.feature.fence.FenceExtension;
 import dev.cairn.server.feature.function.FunctionExtension;
 import dev.cairn.server.feature.importer.ImportExtension;
 import dev.cairn.server.feature.quota.QuotaExtension;
@@ -14,10 +15,12 @@ import java.util.List;
 final class StoreExtensions {
   private StoreExtensions() {}
 
-  /// Backup is first, so that the writes of all others pass its guard.
+  /// The fence is first, so that all others get its guard. Backup is next, so that the writes of
+  /// all others pass its own.
   static List<StoreExtension.Provider> all(LiveSettings settings) {
     var config = settings.get();
     return List.of(
+        (context, _) -> new FenceExtension(context),
         (context, paths) ->
             new BackupExtension(
                 context, paths, () -> settings.get().logBackup().limits(context.memory())),

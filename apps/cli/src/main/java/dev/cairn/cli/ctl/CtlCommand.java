@@ -38,6 +38,7 @@ import picocli.CommandLine.Option;
       LogCtl.class,
       KeyspaceCtl.class,
       QuotaCtl.class,
+      FenceCtl.class,
       GcCtl.class,
       CompactCtl.class,
       RuleCtl.class,

@@ -20,12 +20,21 @@ public final class StatusCommand extends CtlSubcommand {
             .row("PD members", healthy(overview.path("pds")))
             .row("stores", healthy(overview.path("stores")))
             .row("Regions", overview.at("/regions/total").asText());
+    overview.path("writeFences").forEach(fence -> table.row("write fence", describe(fence)));
     overview
         .path("reasons")
         .forEach(
             reason -> table.row(reason.path("severity").asText(), reason.path("text").asText()));
     show(overview, table);
     return verdict.equals("healthy") ? Exit.OK : Exit.FAILED;
+  }
+
+  private static String describe(JsonNode fence) {
+    var keyspace = fence.path("keyspace");
+    return "%s refuses writes (%s)"
+        .formatted(
+            keyspace.isInt() ? "keyspace " + keyspace : "the cluster",
+            fence.path("reason").asText());
   }
 
   private static String healthy(JsonNode nodes) {

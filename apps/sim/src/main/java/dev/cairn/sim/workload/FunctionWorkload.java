@@ -63,7 +63,8 @@ final class FunctionWorkload implements Workload {
             List.of(new KeyRange(Key.of(key), Key.of(key).next())),
             input.build(),
             "",
-            _ -> {});
+            _ -> {},
+            null);
     long invokedAt = now();
     var result = client.session().call(call);
     if (result.isPresent()) {

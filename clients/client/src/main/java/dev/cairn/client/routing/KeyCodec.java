@@ -19,12 +19,13 @@ import kvproto.kvrpcpb.Context;
 /// @param prefix empty in API V1
 /// @param isEncoded whether stored keys are memcomparable
 /// @param clusterId lets stores reject requests for another cluster; 0 if unknown
-public record KeyCodec(ByteString prefix, boolean isEncoded, long clusterId) {
+/// @param fenceToken lets writes pass the write fence that has it; otherwise 0
+public record KeyCodec(ByteString prefix, boolean isEncoded, long clusterId, long fenceToken) {
   /// Raw keys of API V1.
-  public static final KeyCodec RAW = new KeyCodec(ByteString.EMPTY, false, 0);
+  public static final KeyCodec RAW = new KeyCodec(ByteString.EMPTY, false, 0, 0);
 
   /// Transactional keys of API V1.
-  public static final KeyCodec TXN = new KeyCodec(ByteString.EMPTY, true, 0);
+  public static final KeyCodec TXN = new KeyCodec(ByteString.EMPTY, true, 0, 0);
 
   /// Raw keys in a keyspace of API V2.
   public static KeyCodec raw(int keyspaceId) {
@@ -38,12 +39,17 @@ public record KeyCodec(ByteString prefix, boolean isEncoded, long clusterId) {
 
   private static KeyCodec inKeyspace(char mode, int id) {
     byte[] prefix = {(byte) mode, (byte) (id >> 16), (byte) (id >> 8), (byte) id};
-    return new KeyCodec(ByteString.copyFrom(prefix), true, 0);
+    return new KeyCodec(ByteString.copyFrom(prefix), true, 0, 0);
   }
 
   /// A copy for requests that name their cluster.
   public KeyCodec inCluster(long id) {
-    return new KeyCodec(prefix, isEncoded, id);
+    return new KeyCodec(prefix, isEncoded, id, fenceToken);
+  }
+
+  /// A copy for requests that pass a write fence.
+  public KeyCodec withFenceToken(long token) {
+    return new KeyCodec(prefix, isEncoded, clusterId, token);
   }
 
   /// The cluster id and, in API V2, the keyspace's prefix.
@@ -89,6 +95,7 @@ public record KeyCodec(ByteString prefix, boolean isEncoded, long clusterId) {
   Context.Builder newContext() {
     return Context.newBuilder()
         .setClusterId(clusterId)
+        .setCairnFenceToken(fenceToken)
         .setApiVersion(prefix.isEmpty() ? APIVersion.V1 : APIVersion.V2);
   }
 }

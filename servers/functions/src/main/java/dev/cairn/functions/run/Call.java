@@ -7,21 +7,29 @@ import dev.cairn.functions.StoreFunction;
 import java.util.List;
 import java.util.function.Consumer;
 import kvproto.cairnpb.FunctionCall;
+import org.jspecify.annotations.Nullable;
 
 /// A request to run a function.
 ///
 /// @param ranges the keys that it may use, as in the request: at least one, all in one keyspace
 /// @param caller the name in the caller's certificate; empty without one
 /// @param onExpired gets the stored key of each expired pair that the call passes
+/// @param writeRefusal why the call fails if it writes; null if it may
 public record Call(
     String name,
     StoreFunction function,
     List<KeyRange> ranges,
     FunctionCall input,
     String caller,
-    Consumer<Key> onExpired) {
+    Consumer<Key> onExpired,
+    @Nullable String writeRefusal) {
   public Call {
     ranges = List.copyOf(ranges);
+  }
+
+  /// A copy that fails with `reason` if it writes.
+  public Call withWriteRefusal(String reason) {
+    return new Call(name, function, ranges, input, caller, onExpired, reason);
   }
 
   boolean needsReceipt() {

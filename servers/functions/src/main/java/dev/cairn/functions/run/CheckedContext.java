@@ -147,6 +147,10 @@ final class CheckedContext implements CallContext {
               + key
               + ": the call is read-only, or the caller's role may only read its keys");
     }
+    var refusal = call.writeRefusal();
+    if (refusal != null) {
+      throw new FunctionException(refusal);
+    }
     var stored = storedKey(key);
     countAccess();
     writtenBytes += key.length() + (value == null ? 0L : value.length);

@@ -78,7 +78,8 @@ public final class TestRegion implements ReplicatedKv, RegionView, Loops.Pool {
             List.of(new KeyRange(wire("a"), wire("m"))),
             input.build(),
             "shop",
-            expired::add),
+            expired::add,
+            null),
         () -> false,
         outcome ->
             result.complete(

@@ -9,6 +9,8 @@ import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import kvproto.cairnpb.FenceSet;
 import kvproto.mvccpb.KeyValue;
 
 /// The services of the current term that an extension may read.
@@ -24,4 +26,5 @@ public record LeaderState(
     GcStateManager gc,
     LogBackupTasks logTasks,
     PeerLogReader peerLogs,
-    Function<String, List<KeyValue>> etcdKeys) {}
+    Function<String, List<KeyValue>> etcdKeys,
+    Supplier<FenceSet> writeFences) {}

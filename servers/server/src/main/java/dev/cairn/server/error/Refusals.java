@@ -162,7 +162,8 @@ public final class Refusals {
         : withFinalError(response, describe(pairs.getFirst().getError()));
   }
 
-  private static <R extends Message> R withFinalError(R response, String text) {
+  /// `response` with the Region error that no client retries.
+  public static <R extends Message> R withFinalError(R response, String text) {
     var error =
         Error.newBuilder()
             .setMessage(text)

@@ -37,6 +37,7 @@ public record OpenExtensions(List<StoreExtension> all, RequestPaths paths) {
     TxnRpcs.ROWS.forEach(rpc -> bound.add(rpc.bind(txn)));
     RegionRpcs.ROWS.forEach(rpc -> bound.add(rpc.bind(regions)));
     all.forEach(extension -> bound.addAll(extension.rpcs(raw, txn)));
+    bound.replaceAll(row -> paths.guard().protect(row));
     return bound;
   }
 

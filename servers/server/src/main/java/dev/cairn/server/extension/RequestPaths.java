@@ -3,6 +3,7 @@ package dev.cairn.server.extension;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RequestLimiter;
+import dev.cairn.server.handler.WriteGuard;
 import dev.cairn.server.raw.RawWriteGate;
 import dev.cairn.server.region.RangeDestroyer;
 
@@ -13,11 +14,16 @@ import dev.cairn.server.region.RangeDestroyer;
 /// @param destroyer serves UnsafeDestroyRange
 /// @param rawWrites comes before [#kv] for raw writes
 /// @param limiter comes before every handler of the RPC table
+/// @param guard comes before every request that starts a change of user data
 public record RequestPaths(
-    ReadExecutor reads, RangeDestroyer destroyer, RawWriteGate rawWrites, RequestLimiter limiter) {
+    ReadExecutor reads,
+    RangeDestroyer destroyer,
+    RawWriteGate rawWrites,
+    RequestLimiter limiter,
+    WriteGuard guard) {
   /// The paths of a store without extensions.
   public RequestPaths(ReadExecutor reads, RangeDestroyer destroyer) {
-    this(reads, destroyer, RawWriteGate.OPEN, RequestLimiter.NONE);
+    this(reads, destroyer, RawWriteGate.OPEN, RequestLimiter.NONE, WriteGuard.OPEN);
   }
 
   public ReplicatedKv kv() {
@@ -25,14 +31,18 @@ public record RequestPaths(
   }
 
   public RequestPaths withKv(ReplicatedKv kv, RangeDestroyer other) {
-    return new RequestPaths(reads.withKv(kv), other, rawWrites, limiter);
+    return new RequestPaths(reads.withKv(kv), other, rawWrites, limiter, guard);
   }
 
   public RequestPaths withRawWrites(RawWriteGate other) {
-    return new RequestPaths(reads, destroyer, other, limiter);
+    return new RequestPaths(reads, destroyer, other, limiter, guard);
   }
 
   public RequestPaths withLimiter(RequestLimiter other) {
-    return new RequestPaths(reads, destroyer, rawWrites, other);
+    return new RequestPaths(reads, destroyer, rawWrites, other, guard);
+  }
+
+  public RequestPaths withGuard(WriteGuard other) {
+    return new RequestPaths(reads, destroyer, rawWrites, limiter, other);
   }
 }

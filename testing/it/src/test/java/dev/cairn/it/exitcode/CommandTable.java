@@ -195,6 +195,10 @@ final class CommandTable {
                 "ctl quota", (c, out) -> out.contains("4321") == c.pdMentions("/quotas", "4321")),
             change("ctl quota delete --name app", (c, _) -> c.pd("/quotas").isEmpty())),
         List.of(
+            report("ctl fence", (c, out) -> out.contains("DEFAULT") == c.hasFence())
+                .given(ObservedCluster::fenceKeyspace),
+            change("ctl fence remove --keyspace DEFAULT", (c, _) -> !c.hasFence())),
+        List.of(
             change("ctl gc owner client", (c, _) -> c.pdHas("/gc", "/scopes/0/owner", "client")),
             change("ctl gc remove-barrier abandoned", (c, _) -> !c.pdMentions("/gc", "abandoned"))
                 .given(c -> c.holdGc("abandoned"))),

@@ -9,6 +9,8 @@ import dev.cairn.backup.cluster.LogTaskAdmin;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.WriteFence;
+import dev.cairn.client.internal.WriteFences;
 import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Http;
@@ -198,6 +200,10 @@ final class ObservedCluster implements AutoCloseable {
         .anyMatch(function -> function.getDefinition().getName().equals(name));
   }
 
+  boolean hasFence() {
+    return new WriteFences(connection).find(0).isPresent();
+  }
+
   boolean backupIsIntact(String name) {
     return Command.cairn(List.of("backup", "verify", "--storage", output(name).toString())).code()
         == 0;
@@ -243,6 +249,14 @@ final class ObservedCluster implements AutoCloseable {
             .setTTL(3600)
             .setSafePoint(client.txn().timestamp());
     var _ = cluster.pdView().longDeadlineStub().updateServiceGCSafePoint(request.build());
+  }
+
+  /// On API V1, this refuses no write.
+  void fenceKeyspace() {
+    if (!hasFence()) {
+      var fence = WriteFence.of(0, WriteFence.Reason.STANDBY, 0, ByteString.EMPTY);
+      var _ = new WriteFences(connection).put(fence);
+    }
   }
 
   void recordUnfinishedRestore() {

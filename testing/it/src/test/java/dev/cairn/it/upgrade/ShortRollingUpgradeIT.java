@@ -1,9 +1,14 @@
 package dev.cairn.it.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.WriteFenceException;
+import dev.cairn.client.internal.WriteFences;
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.RealCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
@@ -33,7 +38,10 @@ final class ShortRollingUpgradeIT {
       load.awaitProgress();
       assertThat(mixed.increment()).isEqualTo(1);
       mixed.upgrade(first, load);
-      cluster.pds().forEach(pd -> mixed.upgrade(pd, load));
+      for (var pd : cluster.pds()) {
+        assertFencesNeedAnUpgradeOf("PD");
+        mixed.upgrade(pd, load);
+      }
       assertThat(mixed.increment()).isEqualTo(2);
 
       // The release reads what this build has written, and alone keeps the level from rising.
@@ -41,16 +49,32 @@ final class ShortRollingUpgradeIT {
       cluster.stores().stream().skip(1).forEach(store -> mixed.upgrade(store, load));
       assertThat(mixed.increment()).isEqualTo(3);
       mixed.assertReleasedLevel();
+      assertFencesNeedAnUpgradeOf(first.address());
 
       mixed.upgrade(first, load);
       mixed.awaitActiveLevel(FormatLevel.SUPPORTED);
       load.awaitProgress();
       assertThat(mixed.increment()).isEqualTo(4);
+      awaitFences();
       load.stop();
       load.verify(cluster);
       mixed.ctl("region --check");
       mixed.assertAllAlive();
       reporter.publishEntry("load", load.toString());
+    }
+  }
+
+  private static void assertFencesNeedAnUpgradeOf(String server) {
+    assertThatExceptionOfType(WriteFenceException.class)
+        .isThrownBy(ShortRollingUpgradeIT::awaitFences)
+        .matches(e -> e.kind() == WriteFenceException.Kind.UNSUPPORTED)
+        .withMessageContaining(server);
+  }
+
+  private static void awaitFences() {
+    var pds = List.of(CLUSTER.cluster().pdAddresses().split(","));
+    try (var connection = ClusterConnection.connect(pds, RealCluster.DEADLINE, 1)) {
+      new WriteFences(connection).awaitEnforced(RealCluster.DEADLINE);
     }
   }
 }

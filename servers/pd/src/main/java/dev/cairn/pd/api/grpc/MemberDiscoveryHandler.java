@@ -35,7 +35,7 @@ record MemberDiscoveryHandler(Membership membership, String version) {
       var proto = PdpbCodec.toProto(leader, version);
       out.setLeader(proto).setEtcdLeader(proto);
     }
-    return out.addAllCairnAddresses(membership.peerAddresses()).build();
+    return out.addAllCairnAddresses(membership.peerAddresses()).setCairnHasFences(true).build();
   }
 
   GetClusterInfoResponse getClusterInfo() {

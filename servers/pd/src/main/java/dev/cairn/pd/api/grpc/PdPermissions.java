@@ -129,6 +129,8 @@ final class PdPermissions {
           .with(Permission.MEMBER, "cairnpb.ClusterTime/", "TimeHeartbeat")
           .with(Permission.INSPECT, "cairnpb.History/", "ListBreaks")
           .with(Permission.MEMBER, "cairnpb.History/", "ReportBreak")
+          .with(Permission.INSPECT, "cairnpb.Fences/", "GetFences")
+          .with(Permission.MEMBER, "cairnpb.Fences/", "FenceHeartbeat")
           .with(Permission.CLIENT, "cairnpb.ClusterTime/", "GetClusterTime")
           .with(Permission.MEMBER, "cairnpb.LogBackupTask/", "LogTaskHeartbeat");
 

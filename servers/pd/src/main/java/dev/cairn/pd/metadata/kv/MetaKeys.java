@@ -46,6 +46,7 @@ import java.util.HexFormat;
 /// cluster/keyspace-id-floor  number   no new keyspace gets a lower id
 /// region-label/<id>       JSON      a Region label rule
 /// break/<id>              cairnpb.BreakInfo   a break in history
+/// write-fences            cairnpb.FenceSet
 /// log-backup/task         cairnpb.LogTaskInfo   with its checkpoint and storage credentials
 /// rescue/finished         number   when unsafe recovery finished, Unix ms
 /// rescue/store/<id>       number   when a store was declared failed, Unix ms
@@ -130,6 +131,9 @@ public final class MetaKeys {
 
   /// The breaks in history.
   public static final KeyRange BREAKS = prefixRange("break");
+
+  /// All write fences; absent before the first.
+  public static final Key WRITE_FENCES = Key.of("write-fences");
 
   /// The log backup task; absent if there is none.
   public static final Key LOG_BACKUP_TASK = Key.of("log-backup/task");

@@ -54,6 +54,7 @@ public final class BackupExtension implements StoreExtension {
     this.restore =
         new RestoreService(
             guard,
+            paths.guard(),
             paths.reads().quota(),
             paths.reads().diskPool(),
             context.rawRules(),

@@ -9,6 +9,8 @@ import dev.cairn.server.grpc.NetworkMemory;
 import dev.cairn.server.handler.BulkWrites;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.ResponseCallback;
+import dev.cairn.server.handler.WriteGuard;
+import dev.cairn.server.handler.WrittenKeys;
 import dev.cairn.server.raw.RawRules;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -26,11 +28,13 @@ import kvproto.cairnpb.RestoreWriteRequest;
 import kvproto.cairnpb.RestoreWriteResponse;
 import kvproto.cairnpb.SyncSafePointsRequest;
 import kvproto.cairnpb.SyncSafePointsResponse;
+import kvproto.kvrpcpb.Context;
 
 /// Implements `cairnpb.Restore`, through which `cairn restore` writes and verifies data.
 final class RestoreService extends RestoreGrpc.RestoreImplBase {
   private final RestoreWrite write;
   private final RestoreChecksum checksum;
+  private final WriteGuard guard;
   private final Supplier<CompletableFuture<GcSafePoints>> safePoints;
   private final Consumer<RuntimeException> onUnexpected;
 
@@ -39,6 +43,7 @@ final class RestoreService extends RestoreGrpc.RestoreImplBase {
   /// @param onUnexpected receives exceptions that a call threw; the call fails with INTERNAL
   RestoreService(
       ReplicatedKv kv,
+      WriteGuard guard,
       MemoryQuota quota,
       Loops.Pool pool,
       RawRules rules,
@@ -48,6 +53,7 @@ final class RestoreService extends RestoreGrpc.RestoreImplBase {
     var reads = new ReadExecutor(kv, pool, pool, new QueueLoad(clock, 1), quota, clock);
     this.write = new RestoreWrite(kv, quota, pool, rules.format(), rules.keyBytesMax());
     this.checksum = new RestoreChecksum(reads, rules.format());
+    this.guard = guard;
     this.safePoints = safePoints;
     this.onUnexpected = onUnexpected;
   }
@@ -71,7 +77,8 @@ final class RestoreService extends RestoreGrpc.RestoreImplBase {
 
   @Override
   public void write(RestoreWriteRequest request, StreamObserver<RestoreWriteResponse> observer) {
-    serve(observer, callback -> write.handle(request, callback));
+    var keys = WrittenKeys.of(request.getRecordsList(), record -> record.getKey());
+    serveWrite(observer, request.getContext(), keys, callback -> write.handle(request, callback));
   }
 
   @Override
@@ -82,7 +89,8 @@ final class RestoreService extends RestoreGrpc.RestoreImplBase {
 
   @Override
   public void clear(RestoreClearRequest request, StreamObserver<RestoreWriteResponse> observer) {
-    serve(observer, callback -> write.clear(request, callback));
+    var keys = WrittenKeys.between(request.getStartKey(), request.getEndKey());
+    serveWrite(observer, request.getContext(), keys, callback -> write.clear(request, callback));
   }
 
   @Override
@@ -104,6 +112,23 @@ final class RestoreService extends RestoreGrpc.RestoreImplBase {
                               .asRuntimeException());
                     }
                   });
+        });
+  }
+
+  private void serveWrite(
+      StreamObserver<RestoreWriteResponse> observer,
+      Context context,
+      WrittenKeys keys,
+      Consumer<ResponseCallback<RestoreWriteResponse>> handler) {
+    serve(
+        observer,
+        callback -> {
+          switch (guard.admit(context, keys)) {
+            case WriteGuard.Admitted admitted -> admitted.run(callback, handler);
+            case WriteGuard.Refused(var reason) ->
+                callback.send(RestoreWriteResponse.newBuilder().setError(reason).build());
+            case WriteGuard.NotReady(var error) -> callback.send(RestoreWrite.refusal(error));
+          }
         });
   }
 

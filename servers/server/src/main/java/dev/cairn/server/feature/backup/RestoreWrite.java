@@ -101,7 +101,7 @@ record RestoreWrite(
         : RestoreWriteResponse.getDefaultInstance();
   }
 
-  private static RestoreWriteResponse refusal(RegionError error) {
+  static RestoreWriteResponse refusal(RegionError error) {
     return RestoreWriteResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build();
   }
 

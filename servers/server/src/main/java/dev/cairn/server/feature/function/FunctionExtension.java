@@ -22,6 +22,8 @@ import dev.cairn.server.extension.StoreExtension;
 import dev.cairn.server.grpc.CallerNames;
 import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.handler.Rpc;
+import dev.cairn.server.handler.WriteGuard;
+import dev.cairn.server.handler.WrittenKeys;
 import dev.cairn.server.raw.RawRpcs;
 import dev.cairn.server.txn.TxnRpcs;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -41,6 +43,7 @@ public final class FunctionExtension implements StoreExtension {
   private static final long HEAP_BYTES_PER_THREAD = 128L << 20;
 
   private final StoreContext context;
+  private final WriteGuard guard;
   private final Loop loader;
   private final FunctionScheduler scheduler;
   private final DeployedFunctions deployed;
@@ -54,6 +57,7 @@ public final class FunctionExtension implements StoreExtension {
     long heapBytes = context.memory().heap();
     int threads = Math.clamp(heapBytes / HEAP_BYTES_PER_THREAD, 1, threadsMax);
     this.context = context;
+    this.guard = paths.guard();
     // The watchdog closes last, since only it can end an endless loop.
     var watchdog = loops.open("function-watchdog", context.onFatal());
     context.teardown().push("function watchdog", watchdog::close);
@@ -142,14 +146,36 @@ public final class FunctionExtension implements StoreExtension {
                     Key.of(WireBytes.of(range.getStartKey())),
                     Key.of(WireBytes.of(range.getEndKey()))))
             .toList();
-    scheduler.submit(
-        RegionRequests.leaderContext(request.getContext()),
-        new Call(name, function, ranges, input, CallerNames.current(), onExpired),
+    var call = new Call(name, function, ranges, input, CallerNames.current(), onExpired, null);
+    submit(
+        request,
+        call,
         isCancelled,
         outcome -> {
           calls.labelValues(metricName, label(outcome)).inc();
           done.accept(outcome);
         });
+  }
+
+  /// A refused call still runs: it may only read, or be the repetition of one that has a receipt.
+  private void submit(
+      RawCoprocessorRequest request,
+      Call call,
+      BooleanSupplier isCancelled,
+      Consumer<CallOutcome> done) {
+    var leader = RegionRequests.leaderContext(request.getContext());
+    if (call.input().getReadOnly()) {
+      scheduler.submit(leader, call, isCancelled, done);
+      return;
+    }
+    switch (guard.admit(request.getContext(), WrittenKeys.of(request.getRanges(0).getStartKey()))) {
+      case WriteGuard.Admitted admitted ->
+          admitted.<CallOutcome>run(
+              done::accept, answer -> scheduler.submit(leader, call, isCancelled, answer::send));
+      case WriteGuard.Refused(var reason) ->
+          scheduler.submit(leader, call.withWriteRefusal(reason), isCancelled, done);
+      case WriteGuard.NotReady(var error) -> done.accept(new CallOutcome.Refused(error));
+    }
   }
 
   private StoreFunction resolve(String name, String version) {

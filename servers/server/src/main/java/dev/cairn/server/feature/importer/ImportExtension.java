@@ -19,6 +19,7 @@ public final class ImportExtension implements StoreExtension {
         SstImporter.open(
             new SstImporter.Dependencies(
                 reads.kv(),
+                paths.guard(),
                 reads.pool(),
                 loop,
                 reads.quota(),

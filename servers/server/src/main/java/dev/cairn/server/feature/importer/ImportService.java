@@ -3,7 +3,6 @@ package dev.cairn.server.feature.importer;
 import static java.util.Comparator.comparing;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.server.handler.RegionRequests;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -142,7 +141,7 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
   private void ingest(
       Context context, List<SSTMeta> files, StreamObserver<IngestResponse> observer) {
     importer.ingest(
-        RegionRequests.leaderContext(context),
+        context,
         // Values go in before the write records that make them visible.
         files.stream()
             .map(ImportStream::fileName)

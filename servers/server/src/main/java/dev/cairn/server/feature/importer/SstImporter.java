@@ -1,15 +1,20 @@
 package dev.cairn.server.feature.importer;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
-import dev.cairn.engine.replicated.RegionContext;
+import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.BulkWrites;
+import dev.cairn.server.handler.RegionRequests;
+import dev.cairn.server.handler.WriteGuard;
+import dev.cairn.server.handler.WrittenKeys;
 import dev.cairn.store.ingest.IngestSubmitter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import kvproto.errorpb.Error;
+import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +53,7 @@ final class SstImporter {
   /// @param directory owned by the importer
   record Dependencies(
       ReplicatedKv kv,
+      WriteGuard guard,
       Loops.Pool pool,
       Loop loop,
       MemoryQuota quota,
@@ -132,7 +139,7 @@ final class SstImporter {
   }
 
   /// Ingests the files. `done` receives null on success, or the error.
-  void ingest(RegionContext context, Collection<String> names, Consumer<@Nullable Error> done) {
+  void ingest(Context context, Collection<String> names, Consumer<@Nullable Error> done) {
     long ingestBytes = BulkWrites.ingestBytes(dependencies.kv(), dependencies.quota());
     long reserved = Math.max(StagedFile.BATCH_BYTES, ingestBytes);
     if (!dependencies.quota().tryAcquireWrite(reserved)) {
@@ -150,15 +157,24 @@ final class SstImporter {
         .scheduleNext();
   }
 
+  private static ByteString keyOf(Mutation change) {
+    return UnsafeByteOperations.unsafeWrap(
+        switch (change) {
+          case Mutation.Put put -> put.key();
+          case Mutation.Delete delete -> delete.key();
+          case Mutation.DeleteRange range -> range.start();
+        });
+  }
+
   /// Ingests the files of one request, one write at a time.
   private final class IngestTask implements Runnable {
-    private final RegionContext context;
+    private final Context context;
     private final ArrayDeque<String> remaining;
     private final long ingestBytes;
     private final Consumer<@Nullable Error> done;
 
     IngestTask(
-        RegionContext context,
+        Context context,
         ArrayDeque<String> remaining,
         long ingestBytes,
         Consumer<@Nullable Error> done) {
@@ -195,15 +211,29 @@ final class SstImporter {
           deleteFile(name, staged);
           scheduleNext();
         } else {
-          BulkWrites.write(
-              dependencies.kv(),
-              context,
-              batch.changes(),
-              !staged.timedOut && file.size() > BulkWrites.WRITE_BYTES_MAX,
-              outcome -> onWritten(outcome, staged, batch.next()));
+          write(batch, staged, !staged.timedOut && file.size() > BulkWrites.WRITE_BYTES_MAX);
         }
       } catch (IOException failure) {
         fail("cannot read import file " + name + ": " + failure);
+      }
+    }
+
+    /// Each write is admitted on its own, so that a long import does not delay a write fence.
+    private void write(StagedFile.StagedBatch batch, StagedState staged, boolean asFiles) {
+      var keys = WrittenKeys.of(batch.changes(), SstImporter::keyOf);
+      switch (dependencies.guard().admit(context, keys)) {
+        case WriteGuard.Admitted admitted ->
+            admitted.<WriteOutcome>run(
+                outcome -> onWritten(outcome, staged, batch.next()),
+                written ->
+                    BulkWrites.write(
+                        dependencies.kv(),
+                        RegionRequests.leaderContext(context),
+                        batch.changes(),
+                        asFiles,
+                        written::send));
+        case WriteGuard.Refused(var reason) -> fail(reason);
+        case WriteGuard.NotReady(var error) -> done.accept(ErrorMapper.regionError(error));
       }
     }
 

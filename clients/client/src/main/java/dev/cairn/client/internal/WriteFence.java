@@ -1,0 +1,55 @@
+package dev.cairn.client.internal;
+
+import com.google.protobuf.ByteString;
+import kvproto.cairnpb.FenceInfo;
+
+/// A record in PD that makes the stores refuse writes.
+///
+/// @param keyspace the id of the keyspace that it covers, or [#WHOLE_CLUSTER]
+/// @param token lets the writes of a client with this token pass; 0 lets none pass. That client can
+///   write nowhere else, and not after the fence is gone
+/// @param note the state of whoever sets the fence; at most 8 KiB
+/// @param version changes with every [WriteFences#put]; 0 for a fence that PD does not have yet
+public record WriteFence(int keyspace, Reason reason, long token, ByteString note, long version) {
+  /// Stands for all keys, including those of later keyspaces.
+  public static final int WHOLE_CLUSTER = -1;
+
+  /// Decides what the stores' error says.
+  public enum Reason {
+    STANDBY,
+    /// The old primary of a cut-over.
+    CUT_OVER
+  }
+
+  /// A fence that PD does not have yet.
+  public static WriteFence of(int keyspace, Reason reason, long token, ByteString note) {
+    return new WriteFence(keyspace, reason, token, note, 0);
+  }
+
+  /// What to put in place of this fence.
+  public WriteFence replacedBy(Reason newReason, long newToken, ByteString newNote) {
+    return new WriteFence(keyspace, newReason, newToken, newNote, version);
+  }
+
+  static WriteFence decode(FenceInfo info) {
+    return new WriteFence(
+        info.hasKeyspaceId() ? info.getKeyspaceId() : WHOLE_CLUSTER,
+        info.getReason() == FenceInfo.Reason.STANDBY ? Reason.STANDBY : Reason.CUT_OVER,
+        info.getToken(),
+        info.getNote(),
+        info.getVersion());
+  }
+
+  FenceInfo encode() {
+    var info =
+        FenceInfo.newBuilder()
+            .setReason(FenceInfo.Reason.valueOf(reason.name()))
+            .setToken(token)
+            .setNote(note)
+            .setVersion(version);
+    if (keyspace != WHOLE_CLUSTER) {
+      info.setKeyspaceId(keyspace);
+    }
+    return info.build();
+  }
+}

@@ -1,0 +1,101 @@
+package dev.cairn.pd.api.grpc;
+
+import dev.cairn.pd.service.fence.FenceStore;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import kvproto.cairnpb.ChangeFenceRequest;
+import kvproto.cairnpb.ChangeFenceResponse;
+import kvproto.cairnpb.FenceHeartbeatRequest;
+import kvproto.cairnpb.FenceHeartbeatResponse;
+import kvproto.cairnpb.FenceSet;
+import kvproto.cairnpb.FencesGrpc;
+import kvproto.cairnpb.GetFencesRequest;
+import kvproto.cairnpb.GetFencesResponse;
+
+/// The `cairnpb.Fences` service. Thread-safe.
+public final class FenceService extends FencesGrpc.FencesImplBase {
+  private final RpcDispatcher dispatcher;
+  private final FenceStore fences;
+  private final BooleanSupplier hasLease;
+
+  /// @param hasLease whether this member is certainly still the leader
+  /// @param onFatal receives failures that must stop PD
+  public FenceService(
+      FenceStore fences,
+      BooleanSupplier hasLease,
+      long clusterId,
+      PdService.Threads threads,
+      Consumer<Throwable> onFatal) {
+    this.dispatcher = new RpcDispatcher(clusterId, () -> true, threads, onFatal);
+    this.fences = fences;
+    this.hasLease = hasLease;
+  }
+
+  @Override
+  public void getFences(GetFencesRequest request, StreamObserver<GetFencesResponse> out) {
+    dispatcher.respond(
+        request.getHeader(),
+        out,
+        () ->
+            GetFencesResponse.newBuilder()
+                .setHeader(dispatcher.okHeader())
+                .setFences(read())
+                .build());
+  }
+
+  @Override
+  public void changeFence(ChangeFenceRequest request, StreamObserver<ChangeFenceResponse> out) {
+    dispatcher.respondOnCommitPool(
+        request.getHeader(),
+        out,
+        () -> {
+          long revision =
+              fences.change(request.getFence(), request.getRemove(), request.getChangeId());
+          // A conflict commits nothing.
+          requireLease();
+          return ChangeFenceResponse.newBuilder()
+              .setHeader(dispatcher.okHeader())
+              .setRevision(revision)
+              .build();
+        });
+  }
+
+  @Override
+  public void fenceHeartbeat(
+      FenceHeartbeatRequest request, StreamObserver<FenceHeartbeatResponse> out) {
+    if (!request.hasCopy()) {
+      dispatcher.respond(request.getHeader(), out, () -> heartbeatResponse(request));
+      return;
+    }
+    dispatcher.respondOnCommitPool(
+        request.getHeader(),
+        out,
+        () -> {
+          fences.restore(request.getStoreId(), request.getCopy());
+          return heartbeatResponse(request);
+        });
+  }
+
+  private FenceHeartbeatResponse heartbeatResponse(FenceHeartbeatRequest request) {
+    var current = read();
+    var response = FenceHeartbeatResponse.newBuilder().setHeader(dispatcher.okHeader());
+    if (current.getRevision() != request.getRevision()) {
+      response.setFences(current);
+    }
+    return response.build();
+  }
+
+  private FenceSet read() {
+    var current = fences.current();
+    requireLease();
+    return current;
+  }
+
+  private void requireLease() {
+    if (!hasLease.getAsBoolean()) {
+      throw Status.UNAVAILABLE.withDescription("not leader").asRuntimeException();
+    }
+  }
+}
