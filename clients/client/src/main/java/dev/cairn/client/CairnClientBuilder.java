@@ -47,6 +47,7 @@ public final class CairnClientBuilder {
   private @Nullable MeterRegistry registry;
   private String name = "default";
   private long fenceToken;
+  private boolean allowsDisabledKeyspace;
   private Tracer tracer = TracerProvider.noop().get("");
 
   CairnClientBuilder(String pdAddresses) {
@@ -185,6 +186,12 @@ public final class CairnClientBuilder {
     return this;
   }
 
+  /// Not a public API. Lets a tool that copies a cluster connect to a disabled keyspace.
+  public CairnClientBuilder allowDisabledKeyspace() {
+    this.allowsDisabledKeyspace = true;
+    return this;
+  }
+
   /// Connects to PD. Throws `UnavailableException` if it does not respond, and `RejectedException`
   /// if the keyspace cannot be used. Stores are contacted on first use.
   public CairnClient connect() {
@@ -215,7 +222,8 @@ public final class CairnClientBuilder {
       client =
           new CairnClient(
               connection,
-              Keyspace.load(connection, keyspaceName, connectWithin).withFenceToken(fenceToken),
+              Keyspace.load(connection, keyspaceName, allowsDisabledKeyspace, connectWithin)
+                  .withFenceToken(fenceToken),
               txnConfig,
               retryPolicy,
               tracer);

@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// @param safePoint asks PD for the GC safe point of these keys
 record Keyspace(KeyCodec raw, KeyCodec txn, Supplier<CompletableFuture<Long>> safePoint) {
   /// Asks PD for the cluster id, and for the keyspace unless `name` is null.
-  static Keyspace load(ClusterConnection connection, @Nullable String name, Duration timeout) {
+  static Keyspace load(
+      ClusterConnection connection,
+      @Nullable String name,
+      boolean allowsDisabled,
+      Duration timeout) {
     var pd = connection.pd();
     var deadline = connection.router().deadlineIn(timeout);
     long cluster = connection.awaitPd(pd.clusterId(), deadline.remaining());
@@ -28,7 +32,7 @@ record Keyspace(KeyCodec raw, KeyCodec txn, Supplier<CompletableFuture<Long>> sa
       return new Keyspace(
           KeyCodec.RAW.inCluster(cluster), KeyCodec.TXN.inCluster(cluster), pd::gcSafePoint);
     }
-    int id = loadEnabled(connection, name, deadline.remaining()).getId();
+    int id = loadUsable(connection, name, allowsDisabled, deadline.remaining()).getId();
     return new Keyspace(
         KeyCodec.raw(id).inCluster(cluster),
         KeyCodec.txn(id).inCluster(cluster),
@@ -48,8 +52,8 @@ record Keyspace(KeyCodec raw, KeyCodec txn, Supplier<CompletableFuture<Long>> sa
                 : CompletableFuture.failedFuture(failure));
   }
 
-  private static KeyspaceMeta loadEnabled(
-      ClusterConnection connection, String name, Duration timeout) {
+  private static KeyspaceMeta loadUsable(
+      ClusterConnection connection, String name, boolean allowsDisabled, Duration timeout) {
     KeyspaceMeta meta;
     try {
       meta = connection.awaitPd(connection.pd().keyspace(name), timeout);
@@ -59,7 +63,8 @@ record Keyspace(KeyCodec raw, KeyCodec txn, Supplier<CompletableFuture<Long>> sa
           ? new UnavailableException(message, e)
           : new RejectedException(message, e);
     }
-    if (meta.getState() != KeyspaceState.ENABLED) {
+    if (meta.getState() != KeyspaceState.ENABLED
+        && !(allowsDisabled && meta.getState() == KeyspaceState.DISABLED)) {
       throw new RejectedException("the keyspace '" + name + "' is " + meta.getState(), null);
     }
     return meta;

@@ -10,6 +10,7 @@ import dev.cairn.benchmarks.operations.LogBackupBenchmark;
 import dev.cairn.benchmarks.operations.PdBenchmark;
 import dev.cairn.benchmarks.operations.QuotaBenchmark;
 import dev.cairn.benchmarks.operations.SlowReadsBenchmark;
+import dev.cairn.benchmarks.operations.StandbyBenchmark;
 import dev.cairn.benchmarks.ready.ReadyBenchmark;
 import dev.cairn.benchmarks.regions.ManyRegionsBenchmark;
 import dev.cairn.benchmarks.regions.MergeBenchmark;
@@ -45,6 +46,7 @@ import picocli.CommandLine.Option;
       OverloadBenchmark.class,
       QuotaBenchmark.class,
       FeedBenchmark.class,
+      StandbyBenchmark.class,
       FunctionBenchmark.class,
       SqlBenchmark.class,
       ClientBenchmark.class,

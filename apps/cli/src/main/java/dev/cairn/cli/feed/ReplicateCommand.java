@@ -4,12 +4,13 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.DurationConverter;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.placement.BreakClient;
-import dev.cairn.tools.io.PdHttpClient;
-import dev.cairn.tools.replicate.CutOver;
+import dev.cairn.tools.replicate.CutOverResult;
+import dev.cairn.tools.replicate.ForcedCutOver;
+import dev.cairn.tools.replicate.Inspection;
+import dev.cairn.tools.replicate.PlannedCutOver;
+import dev.cairn.tools.replicate.Replication;
 import dev.cairn.tools.replicate.Replicator;
-import dev.cairn.tools.replicate.Standby;
+import dev.cairn.tools.replicate.Site;
 import java.time.Duration;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Option;
     description = {
       "Keeps a standby cluster up to date with a primary.",
       "",
-      "It copies the transactional keys, and then their changes until the cut-over. Raw keys are not copied. A new standby must be empty, and nothing else may write to it. Run the command again to resume.",
+      "It copies the transactional and raw keys, and then their changes until the cut-over. Without --keyspace it also copies all keyspaces, functions and quotas. A new standby must be empty, and refuses other writers from then on. Run the command again to resume.",
       ""
     },
     footer = {
@@ -30,7 +31,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  cairn replicate --from a:2379 --to b:2379",
       "  cairn replicate --to b:2379 --status",
-      "  cairn replicate --from a:2379 --to b:2379 --cut-over",
+      "  cairn replicate --from a:2379 --to b:2379 --cut-over --reverse",
       "  cairn replicate --to b:2379 --cut-over --force"
     })
 public final class ReplicateCommand extends CliCommand {
@@ -46,8 +47,14 @@ public final class ReplicateCommand extends CliCommand {
   @Option(
       names = "--cut-over",
       description =
-          "Copy what the primary has committed so far, compare all keys, and end the replication. Stop its writers first.")
+          "Stop the primary's writers, copy their last writes, compare all keys, and let the standby accept writes. Run it again if it was interrupted.")
   private boolean cutOver;
+
+  @Option(
+      names = "--reverse",
+      description =
+          "With --cut-over: make the old primary a standby of the new one, without a new copy.")
+  private boolean reverse;
 
   @Option(
       names = "--verify",
@@ -60,7 +67,7 @@ public final class ReplicateCommand extends CliCommand {
   @Option(
       names = "--force",
       description =
-          "With --cut-over: do not ask the primary. Commits that have not arrived are left out.")
+          "With --cut-over: do not wait for the primary. Writes that have not arrived are left out. With --from, it fences the primary if it can.")
   private boolean force;
 
   @Option(
@@ -68,6 +75,12 @@ public final class ReplicateCommand extends CliCommand {
       description =
           "With --cut-over: advance the standby's timestamps past the primary's even by more than a day.")
   private boolean forceTimestamp;
+
+  @Option(
+      names = "--replace-raw-keys",
+      description =
+          "Copy raw keys to a standby that was begun without them, even if that deletes its own.")
+  private boolean replaceRawKeys;
 
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Option(
@@ -83,97 +96,75 @@ public final class ReplicateCommand extends CliCommand {
     require(!verify || !(status || cutOver), "specify --verify without --status and --cut-over");
     require(!skipVerify || cutOver, "--skip-verify requires --cut-over");
     require(!force || cutOver, "--force requires --cut-over");
+    require(!reverse || (cutOver && !force), "--reverse requires --cut-over without --force");
+    require(
+        !replaceRawKeys || !(status || verify || cutOver),
+        "specify --replace-raw-keys without --status, --verify and --cut-over");
     require(!forceTimestamp || cutOver, "--force-timestamp requires --cut-over");
     require(
         status || force || clusters.hasPrimary(),
         cutOver ? "specify --from, or --force if the primary is lost" : "specify --from");
     require(gcTtl.toSeconds() >= 10, "--gc-ttl must be at least 10s");
     long bufferBytes = buffer.bytes();
-    try (var client = clusters.connectStandby()) {
-      var standby = new Standby(client);
+    try (var standby = clusters.openStandby()) {
       if (status) {
         return printStatus(standby, bufferBytes);
       }
-      return cutOver
-          ? cutOver(standby, bufferBytes)
-          : withPrimary(standby, bufferBytes, verify ? this::verify : this::replicate);
-    }
-  }
-
-  private int printStatus(Standby standby, long bufferBytes) {
-    var found = standby.status();
-    if (clusters.hasPrimary()) {
-      try {
-        found = withPrimary(standby, bufferBytes, Replicator::status);
-      } catch (CairnException e) {
-        say("not checked against the primary: " + found.describe());
-        throw e;
+      if (force) {
+        return cutOverByForce(standby);
       }
+      return withPrimary(standby, bufferBytes, this::run);
     }
-    say(found.describe());
-    found.advice().ifPresent(this::warn);
-    if (found.needsPrimaryCheck() && !clusters.hasPrimary()) {
-      warn(
-          "the primary's GC or a change outside transactions may have passed the standby; add --from to check that");
-    }
-    return found.isHealthy() ? Exit.OK : Exit.FAILED;
   }
 
-  private int replicate(Replicator replicator) {
-    replicator.run();
+  private int run(Replication replication) {
+    if (cutOver) {
+      var options = new PlannedCutOver.Options(!skipVerify, reverse, forceTimestamp);
+      return print(new PlannedCutOver(replication, options).run());
+    }
+    if (verify) {
+      return print(Inspection.verify(replication));
+    }
+    new Replicator(replication, replaceRawKeys).run();
     say("the standby was cut over");
     return Exit.OK;
   }
 
-  private int verify(Replicator replicator) {
-    say(replicator.verify() + " keys are equal");
-    var found = replicator.status();
-    if (!found.isHealthy()) {
-      warn("that is as of the standby's checkpoint: " + found.describe());
+  private int printStatus(Site standby, long bufferBytes) {
+    var own = Inspection.of(standby);
+    if (!clusters.hasPrimary()) {
+      return print(own);
     }
-    replicator.checkRawKeys().ifPresent(this::warn);
+    try {
+      return print(this.<Inspection>withPrimary(standby, bufferBytes, Inspection::of));
+    } catch (CairnException e) {
+      say("not checked against the primary: " + String.join("\n", own.lines()));
+      throw e;
+    }
+  }
+
+  private int cutOverByForce(Site standby) {
+    try (var primary = clusters.hasPrimary() ? clusters.openLostPrimary() : null) {
+      return print(new ForcedCutOver(standby, primary, forceTimestamp, this::note).run());
+    }
+  }
+
+  private <T> T withPrimary(Site standby, long bufferBytes, Function<Replication, T> work) {
+    try (var primary = clusters.openPrimary()) {
+      return work.apply(new Replication(primary, standby, bufferBytes, gcTtl, this::note));
+    }
+  }
+
+  private int print(Inspection inspection) {
+    inspection.lines().forEach(this::say);
+    inspection.warnings().forEach(this::warn);
+    return inspection.isHealthy() ? Exit.OK : Exit.FAILED;
+  }
+
+  private int print(CutOverResult result) {
+    result.summary().forEach(line -> say("cut over: " + line));
+    result.warnings().forEach(this::warn);
     return Exit.OK;
-  }
-
-  private int cutOver(Standby standby, long bufferBytes) {
-    var target = clusters.standby();
-    try (var http = new JsonHttpClient(target.timeout(), target.tls());
-        var connection = target.connect(1)) {
-      var ending =
-          new CutOver(
-              standby,
-              new PdHttpClient(target.pd(), http),
-              new BreakClient(connection.pd()),
-              forceTimestamp,
-              this::note);
-      if (force) {
-        var result = ending.force();
-        say("cut over: " + result.summary());
-        result.warnings().forEach(this::warn);
-        return Exit.OK;
-      }
-      return withPrimary(
-          standby,
-          bufferBytes,
-          replicator -> {
-            say("cut over: " + replicator.cutOver(ending, !skipVerify));
-            // Afterwards, since in API V1 this reads the keys of all long values.
-            replicator.checkRawKeys().ifPresent(this::warn);
-            return Exit.OK;
-          });
-    }
-  }
-
-  private <T> T withPrimary(Standby standby, long bufferBytes, Function<Replicator, T> work) {
-    try (var client = clusters.connectPrimary();
-        var connection = clusters.primary().connect(1)) {
-      return work.apply(
-          new Replicator(
-              new Replicator.Primary(client, connection, clusters.keyspace(), gcTtl),
-              standby,
-              bufferBytes,
-              this::note));
-    }
   }
 
   private void warn(String text) {

@@ -2,9 +2,11 @@ package dev.cairn.cli.feed;
 
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.raw.RawCommand;
-import dev.cairn.client.CairnClient;
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.tools.replicate.Site;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -12,6 +14,9 @@ import picocli.CommandLine.Option;
 /// The connection flags for a primary and its standby.
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 final class ReplicationFlags {
+  /// A forced cut-over must not wait long for a primary that is probably down.
+  private static final Duration LOST_PRIMARY_TIMEOUT = Duration.ofSeconds(2);
+
   @Option(
       names = "--from",
       paramLabel = "HOST:PORT[,...]",
@@ -32,7 +37,7 @@ final class ReplicationFlags {
   @Option(
       names = "--keyspace",
       paramLabel = "NAME",
-      description = "Use API V2 and this keyspace. Default: API V1.")
+      description = "Copy only this keyspace of API V2. Default: the whole cluster.")
   private @Nullable String keyspace;
 
   @Option(
@@ -88,28 +93,26 @@ final class ReplicationFlags {
     return !from.isEmpty();
   }
 
-  @Nullable String keyspace() {
-    return keyspace;
+  Site openPrimary() {
+    return openPrimary(timeout);
   }
 
-  ClusterFlags primary() {
-    return new ClusterFlags(from, timeout, new TlsConfig(caPath, certPath, keyPath, List.of()));
+  private Site openPrimary(Duration limit) {
+    var tls = new TlsConfig(caPath, certPath, keyPath, List.of());
+    return open(new ClusterFlags(from, limit, tls), keyspace);
   }
 
-  CairnClient connectPrimary() {
-    return connect(primary(), keyspace);
+  Site openLostPrimary() {
+    return openPrimary(Collections.min(List.of(timeout, LOST_PRIMARY_TIMEOUT)));
   }
 
-  ClusterFlags standby() {
-    return new ClusterFlags(to, timeout, new TlsConfig(toCaPath, toCertPath, toKeyPath, List.of()));
+  Site openStandby() {
+    var tls = new TlsConfig(toCaPath, toCertPath, toKeyPath, List.of());
+    return open(new ClusterFlags(to, timeout, tls), toKeyspace == null ? keyspace : toKeyspace);
   }
 
-  CairnClient connectStandby() {
-    return connect(standby(), toKeyspace == null ? keyspace : toKeyspace);
-  }
-
-  private static CairnClient connect(ClusterFlags cluster, @Nullable String name) {
-    return (name == null ? cluster.clientBuilder() : cluster.clientBuilder().keyspace(name))
-        .connect();
+  private static Site open(ClusterFlags cluster, @Nullable String name) {
+    var http = new JsonHttpClient(cluster.timeout(), cluster.tls());
+    return new Site(cluster.pd(), cluster.connect(1), http, cluster::clientBuilder, name);
   }
 }

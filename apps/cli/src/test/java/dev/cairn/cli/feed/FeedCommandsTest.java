@@ -174,16 +174,19 @@ final class FeedCommandsTest {
           standby.watch(Range.prefix("k999"), WatchOptions.fromNow().withSnapshot())) {
         while (copied.next().changes().isEmpty()) {}
       }
-      standby.txn().execute(txn -> txn.delete("k998"));
+      StandbyPair.withToken(
+          cluster, "f", client -> client.txn().execute(txn -> txn.delete("k998")));
       assertThat(cairn(command + " --cut-over")).contains("the standby lacks the key k998");
-      standby.txn().execute(txn -> txn.put("k998", "other"));
+      StandbyPair.withToken(
+          cluster, "f", client -> client.txn().execute(txn -> txn.put("k998", "other")));
       assertThat(cairn(command + " --verify")).contains("has another value for the key k998");
-      standby.txn().execute(txn -> txn.put("k998", "v"));
+      StandbyPair.withToken(
+          cluster, "f", client -> client.txn().execute(txn -> txn.put("k998", "v")));
       assertThat(cairn(command + " --verify")).startsWith("0 ").contains("5000 keys are equal");
-      standby.txn().execute(txn -> txn.put("z", "v"));
+      StandbyPair.withToken(cluster, "f", client -> client.txn().execute(txn -> txn.put("z", "v")));
       assertThat(cairn(command + " --cut-over")).contains("has the extra key z");
       assertThat(cairn(command + " --cut-over --skip-verify")).contains("has the extra key z");
-      standby.txn().execute(txn -> txn.delete("z"));
+      StandbyPair.withToken(cluster, "f", client -> client.txn().execute(txn -> txn.delete("z")));
       assertThat(cairn(command + " --verify")).startsWith("0 ");
       assertThat(cairn(command + " --cut-over --skip-verify")).startsWith("0 ");
       assertThat(running.join()).startsWith("0 ");

@@ -1,33 +1,30 @@
 package dev.cairn.cli.feed;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static dev.cairn.cli.feed.StandbyPair.STATE_KEY;
+import static dev.cairn.cli.feed.StandbyPair.TIMEOUT;
+import static dev.cairn.cli.feed.StandbyPair.await;
+import static dev.cairn.cli.feed.StandbyPair.cairn;
+import static dev.cairn.cli.feed.StandbyPair.flags;
+import static dev.cairn.cli.feed.StandbyPair.identity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.cli.Main;
-import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
+import dev.cairn.client.internal.WriteFence;
+import dev.cairn.client.internal.WriteFences;
 import dev.cairn.embedded.EmbeddedCluster;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.placement.PdCall;
-import dev.cairn.net.tls.TlsConfig;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
 import java.time.Duration;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.UpdateGCSafePointRequest;
@@ -42,9 +39,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(240)
 @Tag("full")
 final class StandbyTest {
-  private static final byte[] STATE_KEY = "\377\377cairn/replication".getBytes(ISO_8859_1);
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
-
   private static EmbeddedCluster from;
   private static EmbeddedCluster to;
 
@@ -67,10 +61,10 @@ final class StandbyTest {
   }
 
   @Test
-  void aPlannedCutOverKeepsTheOrderOfTimestampsAndNamesRawKeys() {
+  void aPlannedCutOverKeepsTheOrderOfTimestampsAndCopiesRawKeys() {
     try (var ahead = EmbeddedCluster.builder().stores(1).start();
         var behind = EmbeddedCluster.builder().stores(1).start();
-        var pair = new Pair(ahead, behind, null)) {
+        var pair = new StandbyPair(ahead, behind, null)) {
       advance(ahead, pair.primary, Duration.ofHours(30));
       pair.put("long", "x".repeat(1_000));
       pair.replicate("");
@@ -87,9 +81,9 @@ final class StandbyTest {
       assertThat(pair.run("--cut-over"))
           .startsWith("1 ")
           .contains("the standby was not cut over", "--force-timestamp");
-      assertThat(pair.run("--cut-over --force-timestamp"))
-          .startsWith("0 ")
-          .contains("raw keys that the standby lacks, such as counter");
+      assertThat(StandbyPair.isWritable(pair.primary)).isTrue();
+      assertThat(pair.run("--cut-over --force-timestamp")).startsWith("0 ");
+      assertThat(pair.standby.raw().get("counter")).contains("1");
       assertThat(pair.standby.txn().timestamp()).isGreaterThan(token);
       pair.assertEqual();
     }
@@ -98,7 +92,7 @@ final class StandbyTest {
   @Test
   void aDeadReplicatorIsReportedAndAForcedCutOverPassesThePrimarysLaterTimestamps()
       throws IOException {
-    try (var pair = new Pair(from, to, "dead")) {
+    try (var pair = new StandbyPair(from, to, "dead")) {
       advance(from, pair.primary, Duration.ofMinutes(10));
       pair.replicate("");
       await(() -> pair.run("--status").startsWith("0 consistent at "));
@@ -120,12 +114,14 @@ final class StandbyTest {
 
   @Test
   void aForcedCutOverLeavesTheGcHoldAndSaysHowToRemoveIt() {
-    try (var pair = new Pair(from, to, "held")) {
+    try (var pair = new StandbyPair(from, to, "held")) {
       pair.replicate("");
       var hold = "cairn-replicate-" + identity(pair.standby);
       assertThat(pair.run("--cut-over --force"))
           .startsWith("0 ")
           .contains("cairn watch --from ", "cairn ctl gc remove-barrier " + hold);
+      assertThat(StandbyPair.isWritable(pair.primary)).isFalse();
+      assertThat(StandbyPair.isWritable(pair.standby)).isTrue();
       assertThat(pair.exit.join()).isZero();
       assertThat(cairn("ctl gc --pd " + from.pdAddresses())).contains(hold);
     }
@@ -133,10 +129,10 @@ final class StandbyTest {
 
   @Test
   void aDifferenceIsRememberedUntilAComparisonFindsNone() {
-    try (var pair = new Pair(from, to, "differs")) {
+    try (var pair = new StandbyPair(from, to, "differs")) {
       pair.put("order", "open");
       pair.replicate("");
-      pair.standby.txn().execute(txn -> txn.put("order", "paid"));
+      pair.tamper(standby -> standby.txn().execute(txn -> txn.put("order", "paid")));
       var verified = pair.run("--verify");
       pair.put("later", "1");
       await(() -> pair.standby.txn().snapshot().get("later").isPresent());
@@ -145,7 +141,7 @@ final class StandbyTest {
           .doesNotContain("consistent");
       assertThat(verified).startsWith("1 ").contains("may have the only copy");
       assertThat(pair.run("--cut-over --skip-verify")).startsWith("1 ").contains("not cut over");
-      pair.standby.txn().execute(txn -> txn.put("order", "open"));
+      pair.tamper(standby -> standby.txn().execute(txn -> txn.put("order", "open")));
       assertThat(pair.run("--verify")).startsWith("0 2 keys are equal");
       await(() -> pair.run("--status").startsWith("0 consistent at "));
     }
@@ -153,7 +149,7 @@ final class StandbyTest {
 
   @Test
   void aCheckpointThatGcHasPassedCannotResume() {
-    try (var pair = new Pair(from, to, "collected");
+    try (var pair = new StandbyPair(from, to, "collected");
         var connection = flags(from).connect(1)) {
       long now = pair.primary.txn().timestamp();
       long safePoint = now - Timestamps.ofMillis(3_600_000);
@@ -174,8 +170,8 @@ final class StandbyTest {
 
   @Test
   void aRangeDeletionWhileTheReplicatorIsStoppedIsNamedAtOnce() {
-    try (var pair = new Pair(from, to, "deleted");
-        var other = new Pair(from, to, "untouched")) {
+    try (var pair = new StandbyPair(from, to, "deleted");
+        var other = new StandbyPair(from, to, "untouched")) {
       pair.put("k", "1");
       pair.replicate("");
       other.replicate("");
@@ -204,7 +200,7 @@ final class StandbyTest {
 
   @Test
   void afterACutOverTheStandbyRefusesThePrimarysCheckpointButNotItsOwn() {
-    try (var pair = new Pair(from, to, "history")) {
+    try (var pair = new StandbyPair(from, to, "history")) {
       pair.replicate("");
       pair.stopReplicator();
       var watch = "watch order --keyspace history --pd %s --until %d --from %s";
@@ -235,30 +231,44 @@ final class StandbyTest {
   }
 
   @Test
-  void aPlannedCutOverIsRefusedWhileThePrimaryHasWriters() {
-    try (var pair = new Pair(from, to, "writers")) {
+  void aPlannedCutOverIsRefusedWhileAPrimaryThatItCannotFenceHasWriters() {
+    try (var pair = new StandbyPair(from, to, "writers");
+        var connection = flags(from).connect(1)) {
       pair.replicate("");
+      // As if the primary were the standby of a third cluster.
+      var fences = new WriteFences(connection);
+      fences.put(
+          WriteFence.of(
+              StandbyPair.keyspaceId(from, "writers"),
+              WriteFence.Reason.STANDBY,
+              7,
+              ByteString.EMPTY));
+      fences.awaitEnforced(TIMEOUT);
       // The command's report of the comparison comes after it has copied the primary's commits.
       var output =
           new StringWriter() {
             @Override
             public void write(String text, int offset, int length) {
               if (text.contains("comparing the clusters")) {
-                pair.put("late", "1");
+                StandbyPair.withToken(
+                    from, "writers", primary -> primary.txn().execute(txn -> txn.put("late", "1")));
               }
               super.write(text, offset, length);
             }
           };
       assertThat(cairn(pair.command + "--cut-over", output)).isEqualTo(1);
       assertThat(output.toString()).contains("the primary still has writers");
-      assertThat(pair.run("--cut-over")).startsWith("0 ");
+      assertThat(pair.run("--cut-over --reverse"))
+          .startsWith("1 ")
+          .contains("--reverse needs a fence");
+      assertThat(pair.run("--cut-over")).startsWith("0 ").contains("the old primary is not fenced");
       pair.assertEqual();
     }
   }
 
   @Test
   void aCheckpointThatThePrimaryHasNotReachedCannotResume() {
-    try (var pair = new Pair(from, to, "future")) {
+    try (var pair = new StandbyPair(from, to, "future")) {
       pair.storeVersion1(pair.primary.txn().timestamp() + Timestamps.ofMillis(3_600_000));
       assertThat(pair.run("")).startsWith("1 ").contains("timestamps have gone back");
       assertThat(pair.run("--status")).startsWith("1 cannot resume after ");
@@ -267,7 +277,7 @@ final class StandbyTest {
 
   @Test
   void aTransactionLargerThanTheBufferAndTheStandbysEntriesArrivesAtomically() {
-    try (var pair = new Pair(from, to, "large");
+    try (var pair = new StandbyPair(from, to, "large");
         var applied = pair.standby.watch(Range.prefix("k"))) {
       to.txnRegions("large").splitAt("k3");
       pair.replicate("--buffer 64KiB");
@@ -289,7 +299,7 @@ final class StandbyTest {
 
   @Test
   void aBatchIsSplitForTheStandbysLimitsAndAKeyBeyondThemIsNamed() {
-    try (var pair = new Pair(from, to, "limits")) {
+    try (var pair = new StandbyPair(from, to, "limits")) {
       IntStream.range(0, 10).forEach(i -> pair.put("k" + i, "x".repeat(100_000)));
       pair.replicate("");
       assertThat(pair.run("--verify")).startsWith("0 10 keys are equal");
@@ -303,7 +313,7 @@ final class StandbyTest {
 
   @Test
   void aUsersValueOfTheProgressKeySurvivesTheCutOver() {
-    try (var pair = new Pair(from, to, "reserved")) {
+    try (var pair = new StandbyPair(from, to, "reserved")) {
       pair.primary.txn().execute(txn -> txn.put(STATE_KEY, new byte[] {-1, '\n', 0}));
       pair.storeVersion1(pair.primary.txn().timestamp());
       pair.replicate("");
@@ -314,30 +324,6 @@ final class StandbyTest {
       pair.assertEqual();
       assertThat(pair.exit.join()).isZero();
     }
-  }
-
-  private static String cairn(String line) {
-    var text = new StringWriter();
-    return cairn(line, text) + " " + text;
-  }
-
-  private static int cairn(String line, StringWriter text) {
-    return Main.run(new Console(new PrintWriter(text), new PrintWriter(text)), line.split(" "));
-  }
-
-  private static void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      try {
-        Thread.sleep(200);
-      } catch (InterruptedException e) {
-        throw new AssertionError("the condition did not come true", e);
-      }
-    }
-  }
-
-  private static ClusterFlags flags(EmbeddedCluster cluster) {
-    return new ClusterFlags(
-        List.of(cluster.pdAddresses()), TIMEOUT, new TlsConfig("", "", "", List.of()));
   }
 
   private static void advance(EmbeddedCluster cluster, CairnClient client, Duration lead) {
@@ -353,104 +339,6 @@ final class StandbyTest {
     try (var http = new JsonHttpClient(TIMEOUT, flags(cluster).tls())) {
       return http.send("GET", URI.create("http://" + cluster.pdAddresses() + "/metrics"), null)
           .body();
-    }
-  }
-
-  private static String identity(CairnClient client) {
-    var codec = client.txn().context().codec();
-    return Long.toUnsignedString(codec.clusterId())
-        + "-"
-        + HexFormat.of().formatHex(codec.prefix().toByteArray());
-  }
-
-  /// A primary and its standby, in new keyspaces unless the name is null.
-  private static final class Pair implements AutoCloseable {
-    private static final Pattern CHECKPOINT = Pattern.compile("consistent at (\\d+)");
-
-    final CairnClient primary;
-    final CairnClient standby;
-    CompletableFuture<Integer> exit;
-    private final String command;
-    private final StringWriter output = new StringWriter();
-    private Thread replicator;
-
-    Pair(EmbeddedCluster source, EmbeddedCluster target, String keyspace) {
-      primary = connect(source, keyspace);
-      standby = connect(target, keyspace);
-      command =
-          "replicate --from %s --to %s %s"
-              .formatted(
-                  source.pdAddresses(),
-                  target.pdAddresses(),
-                  keyspace == null ? "" : "--keyspace " + keyspace + " ");
-    }
-
-    private static CairnClient connect(EmbeddedCluster cluster, String keyspace) {
-      var builder = flags(cluster).clientBuilder();
-      if (keyspace == null) {
-        return builder.connect();
-      }
-      cluster.createKeyspace(keyspace);
-      return builder.keyspace(keyspace).connect();
-    }
-
-    String run(String flags) {
-      return cairn(command + flags);
-    }
-
-    void put(String key, String value) {
-      primary.txn().execute(txn -> txn.put(key, value));
-    }
-
-    /// Writes the state as release 0.3 did.
-    void storeVersion1(long checkpoint) {
-      var state = "cairn-replication 1 " + identity(primary) + " " + checkpoint + " complete";
-      standby.txn().execute(txn -> txn.put(STATE_KEY, state.getBytes(UTF_8)));
-    }
-
-    /// Starts a replicator, and waits for its first copy.
-    void replicate(String flags) {
-      exit =
-          CompletableFuture.supplyAsync(
-              () -> cairn(command + flags, output), task -> replicator = new Thread(task));
-      replicator.start();
-      awaitReport(0);
-    }
-
-    /// Waits until the replicator has reported everything committed so far.
-    void awaitCurrent() {
-      awaitReport(primary.txn().timestamp());
-    }
-
-    private void awaitReport(long timestamp) {
-      await(() -> {
-        assertThat(exit.isDone()).as(output.toString()).isFalse();
-        return CHECKPOINT
-            .matcher(output.toString())
-            .results()
-            .anyMatch(found -> Long.parseLong(found.group(1)) >= timestamp);
-      });
-    }
-
-    void stopReplicator() {
-      await(() -> {
-        replicator.interrupt();
-        return exit.isDone();
-      });
-    }
-
-    void assertEqual() {
-      assertThat(standby.txn().snapshot().scan(Range.all()).toList())
-          .isEqualTo(primary.txn().snapshot().scan(Range.all()).toList());
-    }
-
-    @Override
-    public void close() {
-      if (replicator != null) {
-        stopReplicator();
-      }
-      primary.close();
-      standby.close();
     }
   }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the primary, and cuts what it reads into the standby's transactions. Not thread-safe.
@@ -21,9 +22,16 @@ import org.jspecify.annotations.Nullable;
 /// The watch runs during the first copy too, and each part is read at its current checkpoint. So no
 /// changes pile up, and GC is held for seconds, however long the copy takes.
 final class BatchReader implements AutoCloseable {
-  private static final int BATCH_KEYS = 4_096;
-  private static final int BATCH_BYTES = 2 << 20;
-  private static final Duration WAIT = Duration.ofSeconds(1);
+  private static final int BATCH_KEYS = 16_384;
+  private static final int BATCH_BYTES = 8 << 20;
+
+  /// What the first copy adds to a batch.
+  private static final int COPY_KEYS = 4_096;
+
+  private static final int COPY_BYTES = 2 << 20;
+  private static final long IDLE_NANOS = 1_000_000_000L;
+  private static final Duration IDLE_POLL = Duration.ofMillis(50);
+  private static final Duration BUSY_POLL = Duration.ofMillis(5);
 
   private final CairnClient primary;
   private final Watch watch;
@@ -62,28 +70,37 @@ final class BatchReader implements AutoCloseable {
     return watch.obstacle().orElse("");
   }
 
-  /// Returns within about a second while nothing changes.
-  Batch next() {
+  /// Keeps adding commits while `isWriterBusy`, so that a batch is as large as the standby's speed
+  /// requires. While nothing changes it returns after a second, or sooner if `isAwaited`.
+  Batch next(BooleanSupplier isWriterBusy, BooleanSupplier isAwaited) {
     if (part == null) {
-      return nextCommits();
+      return nextCommits(isWriterBusy, isAwaited);
     }
     userValue = userValueAt(part.timestamp());
     position = position.at(part.timestamp(), position.nextKey(), userValue);
     return new Batch(position, true, new Parts());
   }
 
-  /// Takes whole commits, and in the room that they leave the next part of the first copy.
-  private Batch nextCommits() {
+  /// Takes whole commits, and the next part of the first copy.
+  private Batch nextCommits(BooleanSupplier isWriterBusy, BooleanSupplier isAwaited) {
     startChanges();
     var nextKey = position.nextKey();
-    var set = watch.poll(nextKey == null ? WAIT : Duration.ZERO);
-    for (int sets = 1; set.isPresent(); sets++) {
-      if (set.get().checkpoint().isEmpty()) {
-        part = set.get();
+    long idleUntil = System.nanoTime() + IDLE_NANOS;
+    boolean isReady = false;
+    for (int sets = 0; part == null && !isFull() && sets < BATCH_KEYS; ) {
+      boolean isBusy = isWriterBusy.getAsBoolean();
+      boolean isDue = nextKey != null || (isReady && !isBusy);
+      var set = watch.poll(isDue ? Duration.ZERO : isReady ? BUSY_POLL : IDLE_POLL);
+      if (set.isEmpty() && isDue) {
         break;
       }
-      add(set.get());
-      set = isFull() || sets == BATCH_KEYS ? Optional.empty() : watch.poll(Duration.ZERO);
+      if (set.isPresent() && set.get().checkpoint().isEmpty()) {
+        part = set.get();
+      } else if (set.isPresent()) {
+        add(set.get());
+        sets++;
+      }
+      isReady = sets > 0 || isAwaited.getAsBoolean() || System.nanoTime() - idleUntil >= 0;
     }
     long checkpoint = watch.checkpoint().orElseThrow();
     var copiedUntil = nextKey == null ? null : copy(nextKey, checkpoint);
@@ -93,9 +110,11 @@ final class BatchReader implements AutoCloseable {
 
   /// Returns the first key that did not fit, or null.
   private @Nullable Key copy(Key from, long timestamp) {
+    int keysMax = changes.size() + COPY_KEYS;
+    long bytesMax = changeBytes + COPY_BYTES;
     for (var pair : primary.txn().snapshotAt(timestamp).scan(Range.from(from.bytes()))) {
       var key = Key.of(pair.key());
-      if (isFull()) {
+      if (changes.size() >= keysMax || changeBytes >= bytesMax) {
         return key;
       }
       add(key, Optional.of(pair.value()));

@@ -11,7 +11,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.stream.Gatherers;
 
-/// Finds a raw key that only the primary has. No feed copies those.
+/// Finds a raw key that only one cluster has, for a standby whose raw keys are not followed.
 final class RawKeyCheck {
   private static final int BATCH_KEYS = 64;
 
@@ -31,10 +31,11 @@ final class RawKeyCheck {
     }
   }
 
-  private static Optional<Key> findMissing(CairnClient primary, CairnClient standby) {
-    boolean isApiV1 = primary.txn().context().codec().prefix().isEmpty();
+  /// A raw key of `first` that `second` lacks.
+  static Optional<Key> findMissing(CairnClient first, CairnClient second) {
+    boolean isApiV1 = first.txn().context().codec().prefix().isEmpty();
     var batches =
-        primary.raw().scanKeys(Range.all()).stream()
+        first.raw().scanKeys(Range.all()).stream()
             .map(KeyValue::key)
             .filter(key -> !isApiV1 || !isVersionKey(key))
             .gather(Gatherers.windowFixed(BATCH_KEYS))
@@ -42,7 +43,7 @@ final class RawKeyCheck {
     while (batches.hasNext()) {
       var keys = batches.next();
       var present = new HashSet<Key>();
-      standby.raw().batchGet(keys).forEach(pair -> present.add(Key.of(pair.key())));
+      second.raw().batchGet(keys).forEach(pair -> present.add(Key.of(pair.key())));
       var missing = keys.stream().map(Key::of).filter(key -> !present.contains(key)).findFirst();
       if (missing.isPresent()) {
         return missing;

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// state    = "cairn-replication " ("1 " position [" gap"] | "2 " position "\n" details ["\n" value])
 /// position = primary " " checkpoint " " ("complete" | "copying:" hex)
-/// details  = {"gap"?, "difference"?, "heartbeat"?: {"primary", "standby", "obstacle", "failed"}}
+/// details  = {"gap"?, "difference"?, "heartbeat"?: {"primary", "standby", "obstacle", "failed"},
+///             "coverage"?: {"raw", "rawCheckpoint", "caveats"}}
 /// ```
 ///
 /// @param primary see [Standby#identity]
@@ -41,7 +42,8 @@ record ReplicationState(
     @Nullable ByteString userValue,
     @Nullable String gap,
     @Nullable String difference,
-    @Nullable Heartbeat heartbeat) {
+    @Nullable Heartbeat heartbeat,
+    Coverage coverage) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final ByteString MARK = ByteString.copyFromUtf8("cairn-replication ");
   private static final String VERSION_1_GAP = "the primary had a change outside transactions";
@@ -49,6 +51,18 @@ record ReplicationState(
       Pattern.compile(
           "cairn-replication ([12]) ([-0-9a-f]+) ([1-9][0-9]{0,17}|[1-8][0-9]{18}) (?:complete|copying:((?:[0-9a-f]{2})*+))(?:( gap)|\n([^\n]++)(?:\n(.*+))?)?",
           Pattern.DOTALL);
+
+  /// A state without raw keys.
+  ReplicationState(
+      String primary,
+      long checkpoint,
+      @Nullable Key nextKey,
+      @Nullable ByteString userValue,
+      @Nullable String gap,
+      @Nullable String difference,
+      @Nullable Heartbeat heartbeat) {
+    this(primary, checkpoint, nextKey, userValue, gap, difference, heartbeat, Coverage.NONE);
+  }
 
   /// Tells a state, of any version, from a user's value.
   static boolean isState(ByteString value) {
@@ -86,7 +100,16 @@ record ReplicationState(
                 beat.path("primary").asLong(),
                 beat.path("standby").asLong(),
                 beat.path("obstacle").asText(),
-                beat.path("failed").asBoolean()));
+                beat.path("failed").asBoolean()),
+        decodeCoverage(details.path("coverage")));
+  }
+
+  private static Coverage decodeCoverage(JsonNode json) {
+    try {
+      return Coverage.decode(json);
+    } catch (IllegalArgumentException e) {
+      throw damaged(e);
+    }
   }
 
   private static JsonNode parse(String details) {
@@ -114,6 +137,7 @@ record ReplicationState(
     if (userValue == null
         && difference == null
         && heartbeat == null
+        && coverage.equals(Coverage.NONE)
         && (gap == null || gap.equals(VERSION_1_GAP))) {
       return ("cairn-replication 1 " + position + (gap == null ? "" : " gap")).getBytes(UTF_8);
     }
@@ -132,6 +156,9 @@ record ReplicationState(
           .put("obstacle", heartbeat.obstacle())
           .put("failed", heartbeat.hasFailed());
     }
+    if (!coverage.equals(Coverage.NONE)) {
+      coverage.encode(details.putObject("coverage"));
+    }
     var text = "cairn-replication 2 " + position + "\n" + details;
     return userValue == null
         ? text.getBytes(UTF_8)
@@ -139,20 +166,28 @@ record ReplicationState(
   }
 
   ReplicationState at(long timestamp, @Nullable Key next, @Nullable ByteString value) {
-    return new ReplicationState(primary, timestamp, next, value, gap, difference, heartbeat);
+    return new ReplicationState(
+        primary, timestamp, next, value, gap, difference, heartbeat, coverage);
   }
 
   ReplicationState withGap(String cause) {
     return new ReplicationState(
-        primary, checkpoint, nextKey, userValue, cause, difference, heartbeat);
+        primary, checkpoint, nextKey, userValue, cause, difference, heartbeat, coverage);
   }
 
   ReplicationState withDifference(@Nullable String found) {
-    return new ReplicationState(primary, checkpoint, nextKey, userValue, gap, found, heartbeat);
+    return new ReplicationState(
+        primary, checkpoint, nextKey, userValue, gap, found, heartbeat, coverage);
   }
 
   ReplicationState withHeartbeat(Heartbeat beat) {
-    return new ReplicationState(primary, checkpoint, nextKey, userValue, gap, difference, beat);
+    return new ReplicationState(
+        primary, checkpoint, nextKey, userValue, gap, difference, beat, coverage);
+  }
+
+  ReplicationState withCoverage(Coverage current) {
+    return new ReplicationState(
+        primary, checkpoint, nextKey, userValue, gap, difference, heartbeat, current);
   }
 
   /// Whether the two describe the same data.
@@ -168,7 +203,28 @@ record ReplicationState(
 
   /// Whether the standby has everything up to `timestamp`.
   boolean hasReached(long timestamp) {
-    return nextKey == null && checkpoint >= timestamp;
+    return nextKey == null
+        && checkpoint >= timestamp
+        && (!coverage.followsRawKeys() || coverage.rawCheckpoint() >= timestamp);
+  }
+
+  /// Whether the first copy of the transactional or the raw keys is incomplete.
+  boolean isCopying() {
+    return !hasReached(1);
+  }
+
+  /// Throws [RejectedException] unless the first copy of the transactional keys is complete.
+  void requireCopied() {
+    if (nextKey != null) {
+      throw new RejectedException(
+          "the first copy is incomplete, so the standby has no consistent state", null);
+    }
+  }
+
+  /// The error for a state with a gap.
+  RejectedException cannotResume() {
+    return new RejectedException(
+        "the standby " + describe() + "; " + StandbyStatus.KEEP_ADVICE, null);
   }
 
   /// Whether it is known to differ or to lack a change.
@@ -176,9 +232,19 @@ record ReplicationState(
     return gap != null || difference != null;
   }
 
+  static String describe(long timestamp) {
+    return timestamp + " (" + Timestamps.toInstant(timestamp) + ")";
+  }
+
+  /// Like [#describe()], with the raw keys.
+  String summarize() {
+    long raw = coverage.rawCheckpoint();
+    return describe() + (raw == 0 ? "" : "; raw keys up to " + describe(raw));
+  }
+
   /// One line for an operator.
   String describe() {
-    var time = checkpoint + " (" + Timestamps.toInstant(checkpoint) + ")";
+    var time = describe(checkpoint);
     if (gap != null) {
       return "cannot resume after %s: %s%s"
           .formatted(time, gap, difference == null ? "" : "; it also differs: " + difference);

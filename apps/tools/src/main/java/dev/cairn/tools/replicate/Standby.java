@@ -18,9 +18,9 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster that receives the changes. Every transaction also writes its [ReplicationState], so
-/// two replicators, or one and a cut-over, conflict.
-public record Standby(CairnClient client) {
+/// The transactional keys of one keyspace of the standby. Every transaction also writes its
+/// [ReplicationState], so two replicators, or one and a cut-over, conflict even without a fence.
+record Standby(CairnClient client) {
   static final Key STATE_KEY =
       Key.of("\377\377cairn/replication".getBytes(StandardCharsets.ISO_8859_1));
 
@@ -49,9 +49,13 @@ public record Standby(CairnClient client) {
   }
 
   /// Throws [RejectedException] if this is no standby.
-  public StandbyStatus status() {
+  StandbyStatus status() {
+    return findStatus().orElseThrow(Standby::noStandby);
+  }
+
+  Optional<StandbyStatus> findStatus() {
     var snapshot = client.txn().snapshot();
-    return new StandbyStatus(read(snapshot).orElseThrow(Standby::noStandby), snapshot.timestamp());
+    return read(snapshot).map(state -> new StandbyStatus(state, snapshot.timestamp()));
   }
 
   /// Returns the existing state, or else stores `first`.
@@ -59,14 +63,36 @@ public record Standby(CairnClient client) {
     return client.transact(txn ->
         read(txn)
             .orElseGet(() -> {
-              if (txn.scan(Range.all()).limit(1).iterator().hasNext()) {
-                throw new RejectedException(
-                    "the cluster of --to has transactional keys and is no standby, or was cut over; a new standby must be empty. Save its data before you delete it, since the primary may lack it",
-                    null);
+              if (!isEmpty(txn)) {
+                throw notEmpty("transactional", "");
               }
               txn.put(STATE_KEY.bytes(), first.encode());
               return first;
             }));
+  }
+
+  /// Makes a cluster whose keys equal the new primary's a standby. A user's value of the state's
+  /// key moves into the state.
+  void resumeAt(ReplicationState first) {
+    client
+        .txn()
+        .execute(txn -> {
+          var stored = read(txn);
+          var value = stored.isPresent() ? stored.get().userValue() : userValue(txn);
+          txn.put(STATE_KEY.bytes(), first.at(first.checkpoint(), null, value).encode());
+        });
+  }
+
+  static boolean isEmpty(KvReader reader) {
+    return !reader.scan(Range.all()).limit(1).iterator().hasNext();
+  }
+
+  /// @param label see [Site#label]
+  static RejectedException notEmpty(String kind, String label) {
+    return new RejectedException(
+        "the cluster of --to has %s keys and is no standby, or was cut over; a new standby must be empty. Save its data before you delete it, since the primary may lack it%s"
+            .formatted(kind, label),
+        null);
   }
 
   /// Changes only the state. Returns the new one; empty if nothing was written.
@@ -141,32 +167,30 @@ public record Standby(CairnClient client) {
     return client.txn().context().codec().toWire(ByteString.copyFrom(key.bytes()));
   }
 
-  /// Makes this an ordinary cluster, to which no replicator writes any more. Returns its last
-  /// state.
+  /// Removes the state, so that no replicator writes any more. Returns it; empty if there was none.
   ///
   /// @param check throws if that state must not be cut over
-  ReplicationState cutOver(Consumer<ReplicationState> check) {
+  Optional<ReplicationState> cutOver(Consumer<ReplicationState> check) {
     return client
         .txn()
         .transactPessimistic(txn -> {
-          var state = copiedState(txn);
-          check.accept(state);
-          if (state.userValue() == null) {
-            txn.delete(STATE_KEY.bytes());
-          } else {
-            txn.put(STATE_KEY.bytes(), state.userValue().toByteArray());
-          }
-          return state;
+          var found = read(txn);
+          found.ifPresent(state -> {
+            check.accept(state);
+            if (state.userValue() == null) {
+              txn.delete(STATE_KEY.bytes());
+            } else {
+              txn.put(STATE_KEY.bytes(), state.userValue().toByteArray());
+            }
+          });
+          return found;
         });
   }
 
   /// Throws [RejectedException] unless the first copy is complete.
   static ReplicationState copiedState(KvReader reader) {
     var state = read(reader).orElseThrow(Standby::noStandby);
-    if (state.nextKey() != null) {
-      throw new RejectedException(
-          "the first copy is incomplete, so the standby has no consistent state", null);
-    }
+    state.requireCopied();
     return state;
   }
 
@@ -182,7 +206,7 @@ public record Standby(CairnClient client) {
         .map(ReplicationState::decode);
   }
 
-  private static RejectedException noStandby() {
+  static RejectedException noStandby() {
     return new RejectedException(
         "the cluster of --to is no standby: replication has not started, or it was cut over", null);
   }

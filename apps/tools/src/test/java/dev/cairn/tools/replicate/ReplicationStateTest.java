@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,9 @@ final class ReplicationStateTest {
     var beat = new Heartbeat(1L << 60, 3, text, true);
     var state = new ReplicationState("7", 9, Key.EMPTY, null, text, text, beat);
     assertThat(ReplicationState.decode(state.encode())).isEqualTo(state);
+    var withRawKeys =
+        state.withCoverage(Coverage.followedUpTo(1L << 60).withCaveats(List.of(text)));
+    assertThat(ReplicationState.decode(withRawKeys.encode())).isEqualTo(withRawKeys);
     for (var value : new byte[][] {{}, {'\n', -1, 0, '\r'}}) {
       var withValue = state.at(10, null, ByteString.copyFrom(value));
       assertThat(ReplicationState.decode(withValue.encode())).isEqualTo(withValue);

@@ -39,14 +39,24 @@ final class StandbyStatusTest {
   void everyOtherStateIsUnhealthyAndSaysWhyFirst() {
     var good = state(WRITTEN, 1, "");
     Map.of(
-            "differs from the primary: x", good.withDifference("x"),
-            "cannot resume after ", good.withGap("x"),
-            "copying, not consistent yet", good.at(good.checkpoint(), Key.EMPTY, null),
-            "lagging; ", state(WRITTEN, 61, "a lock"),
+            "differs from the primary: x",
+            good.withDifference("x"),
+            "cannot resume after ",
+            good.withGap("x"),
+            "copying, not consistent yet",
+            good.at(good.checkpoint(), Key.EMPTY, null),
+            "lagging; ",
+            state(WRITTEN, 61, "a lock"),
+            "lagging; consistent at",
+            good.withCoverage(Coverage.followedUpTo(WRITTEN - seconds(61))),
+            "copying raw keys; ",
+            good.withCoverage(Coverage.followedUpTo(0)),
+            "raw keys have stopped at ",
+            good.withCoverage(Coverage.followedUpTo(WRITTEN).unfollowed()),
             "the replicator has failed: x",
-                good.withHeartbeat(new Heartbeat(WRITTEN, WRITTEN, "x", true)),
+            good.withHeartbeat(new Heartbeat(WRITTEN, WRITTEN, "x", true)),
             "no replicator is known to run",
-                new ReplicationState("7", WRITTEN, null, null, null, null, null))
+            new ReplicationState("7", WRITTEN, null, null, null, null, null))
         .forEach((start, state) -> {
           var status = new StandbyStatus(state, WRITTEN);
           assertThat(status.describe()).startsWith(start);

@@ -53,7 +53,10 @@ final class RawBatchPut implements RequestHandler<RawBatchPutRequest, RawBatchPu
     for (int i = 0; i < request.getPairsCount(); i++) {
       KvPair pair = request.getPairs(i);
       byte[] key = rules.storedKey(pair.getKey());
-      byte[] value = rules.storedValue(pair.getValue(), ttl(request, i), now);
+      byte[] value =
+          pair.getCairnExpiry() == 0
+              ? rules.storedValue(pair.getValue(), ttl(request, i), now)
+              : rules.format().encode(pair.getValue().toByteArray(), pair.getCairnExpiry());
       bytes += (long) key.length + value.length;
       puts.add(new Mutation.Put(family, key, value));
     }
@@ -77,6 +80,9 @@ final class RawBatchPut implements RequestHandler<RawBatchPutRequest, RawBatchPu
     invalid = rules.validateTtl(request.getTtl());
     for (int i = 0; i < ttls && invalid == null; i++) {
       invalid = rules.validateTtl(request.getTtls(i));
+    }
+    for (int i = 0; i < request.getPairsCount() && invalid == null; i++) {
+      invalid = rules.validateTtl(request.getPairs(i).getCairnExpiry());
     }
     return invalid;
   }

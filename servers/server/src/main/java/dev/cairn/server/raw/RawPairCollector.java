@@ -3,6 +3,7 @@ package dev.cairn.server.raw;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.mvcc.read.RawPairScan;
 import dev.cairn.net.channel.WireBytes;
 import dev.cairn.server.admission.MemoryPermit;
 import java.util.ArrayList;
@@ -60,11 +61,37 @@ final class RawPairCollector implements RawRangeScan.Sink {
         expired.add(cursor.key());
       }
     }
+    return hasRoom();
+  }
+
+  /// Like [#accept], with the fields that a standby needs. The value of a transaction counts
+  /// towards the limit, which bounds the work of a request.
+  boolean acceptForReplication(RawPairScan scan) {
+    if (scan.isRaw()) {
+      byte[] stored = scan.value();
+      var format = rules.format();
+      if (format.isLive(stored, nowSeconds)) {
+        add(
+            KvPair.newBuilder().setCairnExpiry(format.expiry(stored)),
+            rules.clientKey(scan.key()),
+            keyOnly ? EMPTY : format.value(stored));
+      }
+    } else {
+      add(KvPair.newBuilder().setCairnIsTxnValue(true), scan.key(), EMPTY);
+    }
+    return hasRoom();
+  }
+
+  private boolean hasRoom() {
     return remaining > 0 && !isTooLarge() && quotaError == null;
   }
 
   private void add(byte[] key, byte[] value) {
-    var pair = KvPair.newBuilder().setKey(WireBytes.wrap(key));
+    add(KvPair.newBuilder(), key, value);
+  }
+
+  private void add(KvPair.Builder pair, byte[] key, byte[] value) {
+    pair.setKey(WireBytes.wrap(key));
     bytes += (long) key.length + value.length + PAIR_OVERHEAD_BYTES;
     if (value.length > 0) {
       pair.setValue(WireBytes.wrap(value));

@@ -5,9 +5,12 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Reads;
+import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.mvcc.read.RawPairScan;
+import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.server.handler.ScanRange;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +55,23 @@ record RawRangeScan(ScanRange range) {
       }
     }
     view.countRead(from, to, sink.bytes() - before);
+  }
+
+  /// A forward scan that tells raw pairs from the values of transactions.
+  void runForReplication(
+      RegionView view, Reads reads, ColumnFamily family, RawFormat format, RawPairCollector sink) {
+    var region = view.region().range();
+    var part = range.within(region);
+    if (part == null) {
+      return;
+    }
+    try (var pairs = new RawPairScan(reads, family, part, region, new PairClassifier(format))) {
+      boolean more = pairs.next();
+      while (more && sink.acceptForReplication(pairs)) {
+        more = pairs.next();
+      }
+      view.countRead(part.start(), more ? Key.of(pairs.key()) : part.end(), sink.bytes());
+    }
   }
 
   /// Receives the scanned pairs.

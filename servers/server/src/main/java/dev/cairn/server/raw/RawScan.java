@@ -43,6 +43,9 @@ final class RawScan implements RequestHandler<RawScanRequest, RawScanResponse> {
           RawRangeScan.validate(
               rules, name(), request.getStartKey(), request.getEndKey(), request.getReverse());
     }
+    if (invalid == null && request.getCairnForReplication() && request.getReverse()) {
+      invalid = name() + " with cairn_for_replication cannot be reverse";
+    }
     var family = rules.family(request.getCf());
     if (invalid != null || family == null) {
       String text = invalid != null ? invalid : rules.unknownFamily(request.getCf());
@@ -72,7 +75,11 @@ final class RawScan implements RequestHandler<RawScanRequest, RawScanResponse> {
           return RawScanResponse.getDefaultInstance();
         }
         var sink = new RawPairCollector(rules, request.getLimit(), request.getKeyOnly(), permit);
-        scan.run(view, snapshot, family, sink);
+        if (request.getCairnForReplication()) {
+          scan.runForReplication(view, snapshot, family, rules.format(), sink);
+        } else {
+          scan.run(view, snapshot, family, sink);
+        }
         remover.remove(request.getContext(), family, sink.expired());
         var refusal = sink.regionError(view.region().id());
         return refusal != null

@@ -225,7 +225,17 @@ public final class RawCommands {
 
   /// Reads up to `limit` pairs from the next Region of an unfinished cursor.
   public RawOperation<ScanPage> scanPage(ScanCursor cursor, int limit, boolean keysOnly) {
-    var source = new PageRequest(cursor, limit, keysOnly);
+    return scanPage(new PageRequest(cursor, limit, keysOnly, /* forReplication= */ false));
+  }
+
+  /// Like [#scanPage(ScanCursor, int, boolean)], with the expiry of each pair. It marks the values
+  /// of transactions, which a scan in API V1 also returns.
+  public RawOperation<ScanPage> scanForReplication(ScanCursor cursor, int limit) {
+    return scanPage(
+        new PageRequest(cursor, limit, /* keysOnly= */ false, /* forReplication= */ true));
+  }
+
+  private RawOperation<ScanPage> scanPage(PageRequest source) {
     return new RawOperation<>(
         "scan",
         call ->
@@ -248,12 +258,14 @@ public final class RawCommands {
   private static final class PageRequest implements RawSender.RequestSource<RawScanRequest> {
     private final ScanCursor cursor;
     private final boolean keysOnly;
+    private final boolean forReplication;
     private int limit;
 
-    PageRequest(ScanCursor cursor, int limit, boolean keysOnly) {
+    PageRequest(ScanCursor cursor, int limit, boolean keysOnly, boolean forReplication) {
       this.cursor = cursor;
       this.limit = limit;
       this.keysOnly = keysOnly;
+      this.forReplication = forReplication;
     }
 
     @Override
@@ -275,6 +287,7 @@ public final class RawCommands {
           .setReverse(cursor.isReverse())
           .setLimit(limit)
           .setKeyOnly(keysOnly)
+          .setCairnForReplication(forReplication)
           .build();
     }
 

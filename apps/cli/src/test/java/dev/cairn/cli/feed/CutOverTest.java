@@ -1,0 +1,233 @@
+package dev.cairn.cli.feed;
+
+import static dev.cairn.cli.feed.StandbyPair.await;
+import static dev.cairn.cli.feed.StandbyPair.cairn;
+import static dev.cairn.cli.feed.StandbyPair.isWritable;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.tso.Timestamps;
+import dev.cairn.client.ApiVersion;
+import dev.cairn.client.CairnClient;
+import dev.cairn.embedded.EmbeddedCluster;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import kvproto.kvrpcpb.APIVersion;
+import kvproto.kvrpcpb.CommitRequest;
+import kvproto.kvrpcpb.CommitResponse;
+import kvproto.kvrpcpb.Mutation;
+import kvproto.kvrpcpb.Op;
+import kvproto.kvrpcpb.PrewriteRequest;
+import kvproto.tikvpb.TikvGrpc;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Cut-overs with write fences: other commands at the same time, and all keyspaces at once.
+@Timeout(240)
+@Tag("full")
+final class CutOverTest {
+  private static EmbeddedCluster from;
+  private static EmbeddedCluster to;
+
+  @BeforeAll
+  static void start() {
+    from = EmbeddedCluster.builder().stores(1).apiVersion(ApiVersion.V2).start();
+    to = EmbeddedCluster.builder().stores(1).apiVersion(ApiVersion.V2).start();
+  }
+
+  @AfterAll
+  static void stop() {
+    from.close();
+    to.close();
+  }
+
+  /// Runs `action` when the command has printed `trigger`, and holds the command up meanwhile.
+  private static String pausing(String line, String trigger, Runnable action) {
+    var isDone = new AtomicBoolean();
+    var output =
+        new StringWriter() {
+          @Override
+          public void write(String text, int offset, int length) {
+            super.write(text, offset, length);
+            if (text.contains(trigger) && isDone.compareAndSet(false, true)) {
+              action.run();
+            }
+          }
+        };
+    var result = cairn(line, output) + " " + output;
+    assertThat(isDone).as(result).isTrue();
+    return result;
+  }
+
+  private static String back(String keyspace) {
+    return "replicate --from %s --to %s --keyspace %s "
+        .formatted(to.pdAddresses(), from.pdAddresses(), keyspace);
+  }
+
+  @Test
+  void aCommandThatResumesAfterACutOverAndBackChangesNothing() {
+    try (var pair = new StandbyPair(from, to, "stale")) {
+      pair.primary.txn().execute(txn -> txn.put(StandbyPair.STATE_KEY, new byte[] {1}));
+      pair.replicate("");
+      for (int step : new int[] {1, 4, 5, 6}) {
+        var value = "after step " + step;
+        var stale =
+            pausing(
+                pair.command + "--cut-over --reverse",
+                "step " + step + "/",
+                () -> {
+                  assertThat(pair.run("--cut-over --reverse")).startsWith("0 ");
+                  assertThat(isWritable(pair.primary)).isFalse();
+                  pair.standby.txn().execute(txn -> txn.put("k", value));
+                  pair.standby.raw().put("k", value);
+                  assertThat(cairn(back("stale") + "--cut-over --reverse")).startsWith("0 ");
+                });
+        assertThat(stale).startsWith("1 ");
+        assertThat(isWritable(pair.primary)).as(stale).isTrue();
+        assertThat(isWritable(pair.standby)).as(stale).isFalse();
+        assertThat(pair.primary.txn().snapshot().get("k")).contains(value);
+        assertThat(pair.primary.raw().get("k")).contains(value);
+        assertThat(pair.primary.txn().snapshot().get(StandbyPair.STATE_KEY))
+            .contains(new byte[] {1});
+      }
+    }
+  }
+
+  @Test
+  void aFailedCutOverUnfencesThePrimaryUnlessTheStandbyWasChosenMeanwhile() {
+    try (var pair = new StandbyPair(from, to, "failed")) {
+      pair.replicate("");
+      pair.tamper(standby -> standby.txn().execute(txn -> txn.put("extra", "1")));
+      var failed =
+          pausing(
+              pair.command + "--cut-over",
+              "step 2/",
+              () -> assertThat(isWritable(pair.primary)).isFalse());
+      assertThat(failed).startsWith("1 ").contains("extra key", "The primary accepts writes again");
+      assertThat(isWritable(pair.primary)).isTrue();
+      assertThat(isWritable(pair.standby)).isFalse();
+
+      var force = "replicate --cut-over --force --keyspace failed --to " + to.pdAddresses();
+      var overtaken =
+          pausing(
+              pair.command + "--cut-over",
+              "step 2/",
+              () -> assertThat(cairn(force)).startsWith("0 ").contains("could not fence"));
+      assertThat(overtaken).startsWith("1 ").contains("The primary refuses writes");
+      assertThat(isWritable(pair.primary)).isFalse();
+      assertThat(isWritable(pair.standby)).isTrue();
+    }
+  }
+
+  @Test
+  void aTransactionThatCommitsBehindTheFenceArrives() {
+    try (var pair = new StandbyPair(from, to, "open");
+        var connection = StandbyPair.flags(from).connect(1)) {
+      pair.storeVersion1(pair.primary.txn().timestamp());
+      var key = wire(pair.primary, "late");
+      var stored = ByteString.copyFrom(pair.primary.txn().context().codec().toStored(key).bytes());
+      var route = connection.regions().locate(stored).join();
+      var context = route.context().toBuilder().setApiVersion(APIVersion.V2);
+      var store = TikvGrpc.newBlockingStub(connection.channels().channel(route.address()));
+      long startTs = pair.primary.txn().timestamp();
+      var prewrite =
+          PrewriteRequest.newBuilder()
+              .setContext(context)
+              .setStartVersion(startTs)
+              .setPrimaryLock(key)
+              .setLockTtl(600_000)
+              .addMutations(Mutation.newBuilder().setOp(Op.Put).setKey(key).setValue(key));
+      var commit =
+          CommitRequest.newBuilder().setContext(context).setStartVersion(startTs).addKeys(key);
+      var command = pair.command + "--cut-over --skip-verify";
+
+      var committed = new CompletableFuture<CommitResponse>();
+      Supplier<CommitResponse> commitLate =
+          () -> {
+            await(() -> cairn("ctl fence --pd " + from.pdAddresses()).contains("open"));
+            // Later than the timestamp of a cut-over that would not wait.
+            long late = pair.primary.txn().timestamp() + Timestamps.ofMillis(500);
+            await(() -> pair.primary.txn().timestamp() > late);
+            return store.kvCommit(commit.setCommitVersion(pair.primary.txn().timestamp()).build());
+          };
+      var result =
+          pausing(
+              command,
+              "step 1/",
+              () -> {
+                assertThat(store.kvPrewrite(prewrite.build()).getErrorsList()).isEmpty();
+                committed.completeAsync(commitLate, task -> new Thread(task).start());
+              });
+      assertThat(committed.join().hasError()).isFalse();
+      assertThat(result).startsWith("0 ");
+      assertThat(pair.standby.txn().snapshot().get("late")).isPresent();
+    }
+  }
+
+  private static ByteString wire(CairnClient client, String key) {
+    return client.txn().context().codec().toWire(ByteString.copyFromUtf8(key));
+  }
+
+  @Test
+  void oneCommandFollowsAllKeyspacesWithTheirDefinitionsAndReverses(@TempDir Path directory)
+      throws IOException {
+    var module =
+        Files.writeString(
+            directory.resolve("f.wat"), "(module (memory 1) (func (export \"call\")))");
+    try (var source = EmbeddedCluster.builder().stores(1).apiVersion(ApiVersion.V2).start();
+        var target = EmbeddedCluster.builder().stores(1).apiVersion(ApiVersion.V2).start()) {
+      var a = " --pd " + source.pdAddresses();
+      var b = " --pd " + target.pdAddresses();
+      // It takes the first id, so the two clusters' ids differ.
+      target.createKeyspace("spare");
+      try (var one = new StandbyPair(source, target, "shop");
+          var all = new StandbyPair(source, target, null)) {
+        one.put("k", "1");
+        one.replicate("");
+        one.stopReplicator();
+        succeed("function deploy old " + module + a, "ctl quota set --keyspace shop 500000" + a);
+        all.replicate("");
+        succeed("ctl keyspace create late" + a, "raw put r 2 --keyspace late" + a);
+        await(() -> cairn("function list" + b).contains("old"));
+        succeed("function deploy new " + module + a, "function delete old" + a);
+        await(() -> cairn("raw get r --keyspace late" + b).startsWith("0 2"));
+        all.awaitHealthy();
+        assertThat(all.run("--status")).contains("; keyspace late", "not copied: old versions");
+        assertThat(cairn("raw put r 3 --keyspace late" + b)).startsWith("1 ").contains("standby");
+        assertThat(cairn("ctl quota" + b)).containsPattern("shop +- +500000");
+        assertThat(one.run("--cut-over")).startsWith("1 ");
+        succeed("ctl quota delete --keyspace shop" + a, "ctl keyspace set late disabled" + a);
+
+        assertThat(all.run("--cut-over --reverse")).startsWith("0 ").contains("; keyspace late");
+
+        assertThat(all.exit.join()).isZero();
+        assertThat(cairn("function list" + b)).contains("new").doesNotContain("old");
+        assertThat(cairn("ctl quota" + b)).doesNotContain("shop");
+        assertThat(cairn("ctl keyspace" + b)).containsPattern("late +disabled");
+        assertThat(isWritable(one.primary)).isFalse();
+        one.standby.txn().execute(txn -> txn.put("k", "2"));
+        succeed(
+            "replicate --cut-over --from %s --to %s"
+                .formatted(target.pdAddresses(), source.pdAddresses()));
+        assertThat(one.primary.txn().snapshot().get("k")).contains("2");
+        assertThat(isWritable(one.primary)).isTrue();
+        assertThat(isWritable(one.standby)).isFalse();
+      }
+    }
+  }
+
+  private static void succeed(String... lines) {
+    for (var line : lines) {
+      assertThat(cairn(line)).as(line).startsWith("0 ");
+    }
+  }
+}

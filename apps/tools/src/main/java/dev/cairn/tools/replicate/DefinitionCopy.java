@@ -1,0 +1,228 @@
+package dev.cairn.tools.replicate;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.client.error.InterruptedCallException;
+import dev.cairn.net.placement.FunctionCatalogClient;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.tools.io.ErrorLine;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import kvproto.cairnpb.Definition;
+import kvproto.cairnpb.GetDefinitionsResponse;
+import kvproto.keyspacepb.KeyspaceMeta;
+import kvproto.keyspacepb.KeyspaceState;
+
+/// Gives a standby that is a whole cluster the primary's keyspaces, functions and quotas. Keyspaces
+/// are matched by name, so their ids may differ. Not thread-safe.
+final class DefinitionCopy {
+  private static final String KEYSPACES = "/pd/api/v2/keyspaces";
+  private static final String FUNCTION = "function";
+  private static final String QUOTA = "quota";
+  private static final String KEYSPACE_QUOTA = "keyspace/";
+
+  /// Begins the keys of a keyspace's configuration that are fixed at its creation.
+  private static final String GC_CONFIG = "gc_management_type";
+
+  private final Replication replication;
+  private final Site standby;
+  private final Claim claim;
+
+  /// What the primary has had during this run.
+  private final Set<Name> seen = new HashSet<>();
+
+  private final List<String> caveats = new ArrayList<>();
+  private List<String> keyspaces = List.of();
+
+  /// @param keyspaces those of the standby that are to be followed
+  /// @param hasAllKeyspaces whether they include all of the primary's
+  record Result(List<String> keyspaces, boolean hasAllKeyspaces, List<String> caveats) {}
+
+  /// A function or quota. A keyspace's quota has the keyspace's name in its id.
+  private record Name(String kind, String id) {
+    @Override
+    public String toString() {
+      return "the " + kind + " " + id;
+    }
+  }
+
+  DefinitionCopy(Replication replication, Claim claim) {
+    this.replication = replication;
+    this.standby = replication.standby();
+    this.claim = claim;
+  }
+
+  /// Copies what differs now.
+  Result run() {
+    caveats.clear();
+    boolean hasAll = true;
+    if (standby.hasAllKeyspaces()) {
+      hasAll = attempt("some keyspaces", this::copyKeyspaces);
+    } else {
+      keyspaces = List.of(standby.keyspace());
+    }
+    if (standby.isWholeCluster() && claim.isFenced()) {
+      var _ = attempt("functions and quotas", this::copyFunctionsAndQuotas);
+    }
+    return new Result(keyspaces, hasAll, List.copyOf(caveats));
+  }
+
+  private boolean attempt(String subject, Runnable copy) {
+    try {
+      copy.run();
+      return true;
+    } catch (InterruptedCallException e) {
+      throw e;
+    } catch (CairnException e) {
+      caveats.add(subject + " are not copied: " + ErrorLine.of(e));
+      return false;
+    }
+  }
+
+  private void copyKeyspaces() {
+    var originals = replication.primary().definitions().getKeyspacesList();
+    var copies = new HashMap<String, KeyspaceMeta>();
+    standby.definitions().getKeyspacesList().forEach(meta -> copies.put(meta.getName(), meta));
+    var followed = new ArrayList<String>();
+    for (var original : originals) {
+      var copy = copies.get(original.getName());
+      if (copy != null && !Site.isArchived(copy)) {
+        update(original, copy);
+      }
+      if (!Site.isArchived(original)) {
+        if (copy == null) {
+          create(original);
+        } else if (Site.isArchived(copy)) {
+          caveats.add(
+              "keyspace %s is not copied: the standby has archived it".formatted(copy.getName()));
+          continue;
+        }
+        followed.add(original.getName());
+      }
+    }
+    keyspaces = List.copyOf(followed);
+  }
+
+  private void create(KeyspaceMeta original) {
+    var body = withConfig(original.getConfigMap()).put("name", original.getName());
+    change("created keyspace " + original.getName(), () -> send("POST", "", body));
+    update(original, original.toBuilder().setState(KeyspaceState.ENABLED).build());
+  }
+
+  /// Archiving cannot be undone, so the standby only disables a keyspace.
+  private void update(KeyspaceMeta original, KeyspaceMeta copy) {
+    var name = original.getName();
+    var config = new HashMap<>(original.getConfigMap());
+    config.keySet().removeIf(key -> key.startsWith(GC_CONFIG));
+    if (!copy.getConfigMap().entrySet().containsAll(config.entrySet())) {
+      change(
+          "configured keyspace " + name,
+          () -> send("PATCH", "/" + name + "/config", withConfig(config)));
+    }
+    boolean isEnabled = original.getState() == KeyspaceState.ENABLED;
+    if (isEnabled != (copy.getState() == KeyspaceState.ENABLED)) {
+      var state = isEnabled ? "enabled" : "disabled";
+      var body = JsonNodeFactory.instance.objectNode().put("state", state);
+      change(state + " keyspace " + name, () -> send("PUT", "/" + name + "/state", body));
+    }
+  }
+
+  private static ObjectNode withConfig(Map<String, String> config) {
+    var body = JsonNodeFactory.instance.objectNode();
+    config.forEach(body.putObject("config")::put);
+    return body;
+  }
+
+  private void send(String method, String path, JsonNode body) {
+    var _ = standby.pdHttp().send(method, KEYSPACES + path, body);
+  }
+
+  private void copyFunctionsAndQuotas() {
+    var originals = byName(replication.primary().definitions());
+    var current = standby.definitions();
+    var copies = byName(current);
+    seen.addAll(originals.keySet());
+    for (var name : copies.keySet()) {
+      if (originals.containsKey(name)) {
+        continue;
+      }
+      // A standby of API V1 may be of release 0.3, whose owner has deployed functions there.
+      if (standby.hasAllKeyspaces() || seen.contains(name)) {
+        change("deleted " + name, () -> delete(name));
+      } else {
+        caveats.add("the standby keeps " + name + ", which the primary lacks");
+      }
+    }
+    originals.forEach((name, value) -> {
+      if (!value.equals(copies.get(name))) {
+        storedId(name, current).ifPresent(id -> put(name, id, value));
+      }
+    });
+  }
+
+  private static Map<Name, String> byName(GetDefinitionsResponse all) {
+    var names = new HashMap<String, String>();
+    all.getKeyspacesList()
+        .forEach(meta -> names.put(KEYSPACE_QUOTA + meta.getId(), KEYSPACE_QUOTA + meta.getName()));
+    var found = new LinkedHashMap<Name, String>();
+    for (var one : all.getDefinitionsList()) {
+      if (one.getKind().equals(FUNCTION) || one.getKind().equals(QUOTA)) {
+        found.put(
+            new Name(one.getKind(), names.getOrDefault(one.getId(), one.getId())), one.getValue());
+      }
+    }
+    return found;
+  }
+
+  /// Empty for the quota of a keyspace that the standby lacks.
+  private static Optional<String> storedId(Name name, GetDefinitionsResponse standby) {
+    return name.id.startsWith(KEYSPACE_QUOTA)
+        ? standby.getKeyspacesList().stream()
+            .filter(meta -> name.id.equals(KEYSPACE_QUOTA + meta.getName()))
+            .map(meta -> KEYSPACE_QUOTA + meta.getId())
+            .findAny()
+        : Optional.of(name.id);
+  }
+
+  private void put(Name name, String id, String value) {
+    claim.requireCurrent();
+    var definition = Definition.newBuilder().setKind(name.kind).setId(id).setValue(value).build();
+    var refusals =
+        PdClient.await(standby.definitionsClient().put(List.of(definition)))
+            .orElseThrow()
+            .getRefusalsList();
+    refusals.forEach(refusal -> caveats.add("a definition is not copied: " + refusal));
+    if (refusals.isEmpty()) {
+      replication.reports().accept("copied " + name);
+    }
+  }
+
+  private void delete(Name name) {
+    if (name.kind.equals(FUNCTION)) {
+      var _ = PdClient.await(new FunctionCatalogClient(standby.connection().pd()).delete(name.id));
+      return;
+    }
+    // The id is name/NAME, keyspace/NAME, function/NAME or function/NAME/name/NAME.
+    var parts = name.id.split("/", name.id.startsWith(FUNCTION) ? 4 : 2);
+    var tenant = JsonNodeFactory.instance.objectNode();
+    for (int i = 0; i < parts.length; i += 2) {
+      tenant.put(parts[i], parts[i + 1]);
+    }
+    var _ = standby.pdHttp().send("POST", "/quotas/delete", tenant);
+  }
+
+  /// No fence covers PD's definitions, so each change checks the claim first.
+  private void change(String description, Runnable change) {
+    claim.requireCurrent();
+    change.run();
+    replication.reports().accept(description);
+  }
+}

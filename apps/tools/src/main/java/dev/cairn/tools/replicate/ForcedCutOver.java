@@ -1,0 +1,187 @@
+package dev.cairn.tools.replicate;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.tso.Timestamps;
+import dev.cairn.client.error.InterruptedCallException;
+import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.internal.WriteFence;
+import dev.cairn.tools.io.ErrorLine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import kvproto.keyspacepb.KeyspaceState;
+import org.jspecify.annotations.Nullable;
+
+/// Makes a standby the primary with the data that it has. It needs nothing from the old primary,
+/// and fences that if it can. It may be killed at any point and run again.
+public final class ForcedCutOver {
+  /// For what the primary's timestamps may have skipped unseen, as at a change of its PD leader.
+  private static final long MARGIN = Timestamps.ofMillis(3_000);
+
+  private final Site standby;
+  private final @Nullable Site primary;
+  private final boolean forcesTimestamp;
+  private final Consumer<String> reports;
+
+  /// @param primary null if its address is unknown; its timeout should be short
+  /// @param forcesTimestamp whether the standby's timestamps may advance by more than a day
+  public ForcedCutOver(
+      Site standby, @Nullable Site primary, boolean forcesTimestamp, Consumer<String> reports) {
+    this.standby = standby;
+    this.primary = primary;
+    this.forcesTimestamp = forcesTimestamp;
+    this.reports = reports;
+  }
+
+  public CutOverResult run() {
+    var seen = standby.fence().read();
+    var states = standby.states();
+    var peer = primaryIdentity(seen, states);
+    var promotion = new Promotion(standby, peer, forcesTimestamp, reports);
+    if (!seen.isChosen()) {
+      requireCopied(states);
+      promotion.passTimestamp(estimatePrimaryTime(states) + MARGIN, "the standby was not cut over");
+    }
+    var claim = choose(promotion);
+    fencePrimary(claim, peer, promotion);
+    var last =
+        promotion.removeProgress(
+            claim.fence(), claim.isFenced() ? _ -> {} : ReplicationState::requireCopied);
+    promotion.acceptWrites(claim.fence());
+    last.forEach((keyspace, state) ->
+        describeLosses(keyspace, state, promotion.sharesTimestamps())
+            .forEach(warning -> promotion.warn(warning + standby.label(keyspace))));
+    return promotion.result();
+  }
+
+  private String primaryIdentity(Fence fence, Map<String, ReplicationState> states) {
+    var note = fence.note();
+    if (note != null && note.phase().isChosen()) {
+      return note.peer();
+    }
+    var source = states.values().stream().findFirst().orElseThrow(Standby::noStandby).primary();
+    return standby.hasAllKeyspaces() ? source.split("-", 2)[0] : source;
+  }
+
+  /// No client can use a disabled keyspace, so that one may be incomplete.
+  private void requireCopied(Map<String, ReplicationState> states) {
+    if (states.isEmpty()) {
+      throw Standby.noStandby();
+    }
+    if (!standby.hasAllKeyspaces()) {
+      states.values().forEach(ReplicationState::requireCopied);
+      return;
+    }
+    for (var meta : standby.definitions().getKeyspacesList()) {
+      var state = states.get(meta.getName());
+      if (state != null && state.nextKey() != null && meta.getState() == KeyspaceState.ENABLED) {
+        throw new RejectedException(
+            "the first copy of keyspace %1$s is incomplete, so it has no consistent state. To cut over without it, stop the replicator, and run on the standby: cairn ctl keyspace set %1$s disabled"
+                .formatted(meta.getName()),
+            null);
+      }
+    }
+  }
+
+  private long estimatePrimaryTime(Map<String, ReplicationState> states) {
+    long now = standby.timestamp();
+    return states.values().stream()
+        .mapToLong(state ->
+            state.heartbeat() == null ? state.checkpoint() : state.heartbeat().primaryNow(now))
+        .max()
+        .orElseThrow();
+  }
+
+  /// The point of no return, for a standby that can be fenced.
+  private Claim choose(Promotion promotion) {
+    while (true) {
+      var seen = standby.fence().read();
+      var earlier = seen.note();
+      var phase = FenceNote.Phase.CHOSEN_BY_FORCE;
+      Optional<Claim> claim;
+      if (earlier != null && seen.isChosen()) {
+        var note = new FenceNote(phase, earlier.peer(), earlier.timestamp(), earlier.hasRawKeys());
+        claim = Claim.take(standby, seen, note, () -> {});
+      } else {
+        var states = standby.states();
+        requireCopied(states);
+        var note = promotion.note(phase, states.values());
+        claim = Claim.take(standby, seen, note, () -> requireCopied(standby.states()));
+      }
+      if (claim.isPresent()) {
+        return claim.get();
+      }
+    }
+  }
+
+  private void fencePrimary(Claim claim, String peer, Promotion promotion) {
+
+    if (primary == null) {
+      promotion.warn(
+          "could not fence the old primary without --from, so keep clients away from it");
+      return;
+    }
+    long primaryNow = 0;
+    try {
+      if (!primary.identity().equals(peer)) {
+        throw PrimaryHistory.followsAnother(peer, primary.identity());
+      }
+      promotion.warn(fence(primary, claim));
+      primaryNow = primary.timestamp();
+    } catch (InterruptedCallException e) {
+      throw e;
+    } catch (CairnException e) {
+      promotion.warn(
+          "could not fence the old primary, so keep clients away from it: " + ErrorLine.of(e));
+    }
+    promotion.passTimestamp(primaryNow, "the cut-over is unfinished, so run it again");
+  }
+
+  /// Returns what it has observed.
+  private String fence(Site old, Claim claim) {
+    var slot = old.fence();
+    var note = new FenceNote(FenceNote.Phase.ABANDONED, standby.identity());
+    while (true) {
+      var seen = slot.read();
+      claim.requireCurrent();
+      boolean isForUs =
+          seen.names(note.peer()) && (seen.isChosen() || seen.has(WriteFence.Reason.CUT_OVER));
+      if (seen.isUnderClusterFence() || (seen.isSet() && !isForUs)) {
+        return "the old primary keeps the write fence that it had; see 'cairn ctl fence'";
+      }
+      if (slot.replace(seen, note).isPresent()) {
+        return slot.confirm()
+            .map(cause -> "the old primary has a write fence, but may accept writes: " + cause)
+            .orElse(
+                "the old primary refuses writes until you run '%s' on it"
+                    .formatted(slot.removal()));
+      }
+    }
+  }
+
+  private List<String> describeLosses(
+      String keyspace, ReplicationState last, boolean sharesTimestamps) {
+    var warnings = new ArrayList<String>();
+    if (last.heartbeat() == null && !sharesTimestamps) {
+      warnings.add(
+          "a replicator of release 0.3 does not record the primary's time, so new timestamps are only known to exceed those in the standby's data");
+    }
+    warnings.add(
+        "the primary's commits after %d are left out, and it has the only copy of them. If it returns, save them with 'cairn watch --from %d' before you empty it"
+            .formatted(last.checkpoint(), last.checkpoint()));
+    long raw = last.coverage().rawCheckpoint();
+    warnings.add(
+        (raw == 0
+                ? "the primary's raw keys were not copied, or only in part"
+                : "the primary's raw writes after " + raw + " may be missing")
+            + ". If it returns, save its raw keys with 'cairn export --raw'");
+    if (last.gap() == null) {
+      warnings.add(
+          "the primary's GC stays held until --gc-ttl has passed. To end the hold, run on the primary, with --keyspace for a keyspace that has its own GC: cairn ctl gc remove-barrier "
+              + new Standby(standby.client(keyspace)).gcHoldId());
+    }
+    return warnings;
+  }
+}

@@ -1,0 +1,153 @@
+package dev.cairn.tools.replicate;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.client.Range;
+import dev.cairn.client.RawChange;
+import dev.cairn.client.RawChangeSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the changes of a raw watch to the standby. It collects the last change of each key while
+/// a second thread writes the previous batch, so the changes of a key stay in order. For one
+/// calling thread.
+final class RawApplier implements AutoCloseable {
+  private static final int BATCH_KEYS = 16_384;
+  private static final int BATCH_BYTES = 8 << 20;
+
+  private final RawKeys standby;
+  private final Runnable beforeRepair;
+  private final AtomicLong writtenKeys = new AtomicLong();
+  private NavigableMap<Key, Optional<RawValue>> pending = new TreeMap<>();
+  private NavigableMap<Key, Optional<RawValue>> inFlight = new TreeMap<>();
+  private long pendingBytes;
+  private boolean repairs;
+  private long pendingCheckpoint;
+  private @Nullable Worker writing;
+  private volatile long checkpoint;
+
+  /// @param beforeRepair runs before an image overwrites or deletes keys, and may throw
+  RawApplier(RawKeys standby, Runnable beforeRepair) {
+    this.standby = standby;
+    this.beforeRepair = beforeRepair;
+  }
+
+  /// The watch's last checkpoint whose changes are all written; 0 for none. Any thread.
+  long checkpoint() {
+    return checkpoint;
+  }
+
+  /// Counts the keys and ranges that it has written. Any thread.
+  long writtenKeys() {
+    return writtenKeys.get();
+  }
+
+  boolean isBusy() {
+    return writing != null && !writing.isDone();
+  }
+
+  void add(RawChangeSet set) {
+    for (var change : set.changes()) {
+      switch (change) {
+        case RawChange.Put put -> add(Key.of(put.key()), Optional.of(RawValue.of(put)));
+        case RawChange.Delete delete -> add(Key.of(delete.key()), Optional.empty());
+        case RawChange.DeleteRange deletion -> deleteRange(deletion.range());
+        case RawChange.Image image -> addDifferences(image.range(), image.pairs());
+      }
+    }
+    pendingCheckpoint = set.checkpoint().orElse(pendingCheckpoint);
+  }
+
+  private void add(Key key, Optional<RawValue> value) {
+    pending.put(key, value);
+    pendingBytes += (long) key.length() + value.map(present -> present.bytes().size()).orElse(0);
+    if (pending.size() >= BATCH_KEYS || pendingBytes >= BATCH_BYTES) {
+      flush();
+    }
+  }
+
+  private void deleteRange(Range range) {
+    if (standby.sharesKeysWithTransactions()) {
+      addDifferences(range, List.of());
+    } else {
+      supersede(range);
+      standby.deleteRange(range);
+      writtenKeys.incrementAndGet();
+    }
+  }
+
+  private void addDifferences(Range range, List<RawChange.Put> pairs) {
+    supersede(range);
+    var missing = new HashMap<Key, RawValue>();
+    pairs.forEach(put -> missing.put(Key.of(put.key()), RawValue.of(put)));
+    standby
+        .scan(range)
+        .forEachRemaining(stored -> {
+          var wanted = missing.remove(stored.getKey());
+          if (!stored.getValue().equals(wanted)) {
+            repairs = true;
+            add(stored.getKey(), Optional.ofNullable(wanted));
+          }
+        });
+    missing.forEach((key, value) -> add(key, Optional.of(value)));
+  }
+
+  /// Ensures that no earlier change of the range is written from here on.
+  private void supersede(Range range) {
+    within(pending, range).clear();
+    if (!within(inFlight, range).isEmpty()) {
+      awaitWrite();
+    }
+  }
+
+  private static Map<Key, Optional<RawValue>> within(
+      NavigableMap<Key, Optional<RawValue>> changes, Range range) {
+    var tail = changes.tailMap(Key.of(range.start()), true);
+    return range.end().map(end -> tail.headMap(Key.of(end), false)).orElse(tail);
+  }
+
+  /// Waits for the previous batch, throws its failure, and starts to write what it has collected.
+  void flush() {
+    awaitWrite();
+    if (pending.isEmpty()) {
+      checkpoint = pendingCheckpoint;
+      return;
+    }
+    if (repairs) {
+      beforeRepair.run();
+    }
+    var batch = pending;
+    long reached = pendingCheckpoint;
+    inFlight = batch;
+    pending = new TreeMap<>();
+    pendingBytes = 0;
+    repairs = false;
+    writing =
+        new Worker(
+            "replicate-raw-write",
+            () -> {
+              standby.write(batch);
+              writtenKeys.addAndGet(batch.size());
+              checkpoint = reached;
+            });
+  }
+
+  private void awaitWrite() {
+    if (writing != null) {
+      writing.await();
+    }
+  }
+
+  /// A write may still take effect afterwards, until the fence has another token.
+  @Override
+  public void close() {
+    if (writing != null) {
+      writing.close();
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package dev.cairn.tools.replicate;
+
+import com.google.common.collect.AbstractIterator;
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.client.Range;
+import dev.cairn.client.internal.raw.RawCommands;
+import dev.cairn.client.internal.raw.RawExecutor;
+import dev.cairn.client.internal.raw.RawOptions;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.routing.ScanCursor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import kvproto.kvrpcpb.KvPair;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and writes the raw keys of one keyspace with their absolute expiry times. In API V1 its
+/// scans leave out the records of transactions. Thread-safe; every method blocks.
+final class RawKeys {
+  private static final int PAGE_KEYS = 2_048;
+
+  /// Longer than a client's, since a write without a response costs a new image of all keys.
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
+  private final KeyCodec codec;
+  private final RawCommands commands;
+  private final RawExecutor executor;
+
+  /// @param token of the fence that its writes pass, or 0
+  RawKeys(Site site, String keyspace, long token) {
+    var client = site.client(keyspace);
+    var connection = site.connection();
+    this.codec =
+        (keyspace.equals(Site.NO_KEYSPACE) ? KeyCodec.RAW : KeyCodec.raw(Site.keyspaceId(client)))
+            .inCluster(client.txn().context().codec().clusterId())
+            .withFenceToken(token);
+    this.commands = new RawCommands(connection, codec);
+    this.executor =
+        new RawExecutor(
+            connection.router(), new RawOptions(connection.timeout(), REQUEST_TIMEOUT, false));
+  }
+
+  /// The keys as PD's Regions and breaks name them.
+  KeyRange storedRange() {
+    return codec.storedRange();
+  }
+
+  /// Whether no range can be deleted as a whole, as it may hold the records of transactions.
+  boolean sharesKeysWithTransactions() {
+    return codec.prefix().isEmpty();
+  }
+
+  /// The live pairs in key order, read page by page.
+  Iterator<Map.Entry<Key, RawValue>> scan(Range range) {
+    var cursor = cursor(range);
+    return new AbstractIterator<>() {
+      private Iterator<KvPair> page = Collections.emptyIterator();
+
+      @Override
+      protected Map.@Nullable Entry<Key, RawValue> computeNext() {
+        while (!page.hasNext()) {
+          if (cursor.isDone()) {
+            return endOfData();
+          }
+          page =
+              executor
+                  .await(commands.scanForReplication(cursor, PAGE_KEYS))
+                  .consume(cursor)
+                  .stream()
+                  .filter(pair -> !pair.getCairnIsTxnValue())
+                  .iterator();
+        }
+        var pair = page.next();
+        return Map.entry(
+            Key.of(codec.toUser(pair.getKey()).toByteArray()),
+            new RawValue(pair.getValue(), pair.getCairnExpiry()));
+      }
+    };
+  }
+
+  Optional<RawValue> get(Key key) {
+    var pairs = scan(Range.key(key.bytes()));
+    return pairs.hasNext() ? Optional.of(pairs.next().getValue()) : Optional.empty();
+  }
+
+  /// Writes the Regions in parallel; empty is a deletion.
+  void write(Map<Key, Optional<RawValue>> changes) {
+    var puts = new ArrayList<KvPair>();
+    var deletions = new ArrayList<ByteString>();
+    changes.forEach((key, value) ->
+        value.ifPresentOrElse(
+            present ->
+                puts.add(
+                    KvPair.newBuilder()
+                        .setKey(toWire(key.bytes()))
+                        .setValue(present.bytes())
+                        .setCairnExpiry(present.expiry())
+                        .build()),
+            () -> deletions.add(toWire(key.bytes()))));
+    executor.await(commands.batchPut(puts, 0));
+    executor.await(commands.batchDelete(deletions));
+  }
+
+  void deleteRange(Range range) {
+    executor.await(commands.deleteRange(cursor(range)));
+  }
+
+  private ScanCursor cursor(Range range) {
+    var end = range.end().map(ByteString::copyFrom);
+    var cursor =
+        new ScanCursor(
+            codec,
+            toWire(range.start()),
+            codec.upperBoundToWire(end.orElse(ByteString.EMPTY)),
+            false);
+    if (end.filter(ByteString::isEmpty).isPresent()) {
+      cursor.finish();
+    }
+    return cursor;
+  }
+
+  private ByteString toWire(byte[] key) {
+    return codec.toWire(ByteString.copyFrom(key));
+  }
+}

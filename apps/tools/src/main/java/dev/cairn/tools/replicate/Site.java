@@ -1,0 +1,208 @@
+package dev.cairn.tools.replicate;
+
+import com.google.common.base.Suppliers;
+import dev.cairn.base.error.ReleasedMessages;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.CairnClientBuilder;
+import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.WriteFence;
+import dev.cairn.client.internal.WriteFences;
+import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.placement.DefinitionsClient;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.placement.PdRetries;
+import dev.cairn.tools.io.PdHttpClient;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import kvproto.cairnpb.GetDefinitionsResponse;
+import kvproto.keyspacepb.KeyspaceMeta;
+import kvproto.keyspacepb.KeyspaceState;
+import org.jspecify.annotations.Nullable;
+
+/// One of the two clusters, or one keyspace of it, with the command's connections. Thread-safe.
+///
+/// The keys of API V1 count as one keyspace, named [#NO_KEYSPACE].
+public final class Site implements AutoCloseable {
+  static final String NO_KEYSPACE = "";
+
+  private final ClusterConnection connection;
+  private final JsonHttpClient http;
+  private final PdHttpClient pdHttp;
+  private final Supplier<CairnClientBuilder> builders;
+  private final String keyspace;
+  private final Map<String, CairnClient> clients = new ConcurrentHashMap<>();
+  private final Supplier<Boolean> hasAllKeyspaces = Suppliers.memoize(this::probe);
+  private volatile GetDefinitionsResponse definitions = GetDefinitionsResponse.getDefaultInstance();
+
+  /// Takes over `connection` and `http`.
+  ///
+  /// @param keyspace null for the whole cluster
+  public Site(
+      List<String> pd,
+      ClusterConnection connection,
+      JsonHttpClient http,
+      Supplier<CairnClientBuilder> builders,
+      @Nullable String keyspace) {
+    this.connection = connection;
+    this.http = http;
+    this.pdHttp = new PdHttpClient(pd, http);
+    this.builders = builders;
+    this.keyspace = keyspace == null ? NO_KEYSPACE : keyspace;
+  }
+
+  ClusterConnection connection() {
+    return connection;
+  }
+
+  PdHttpClient pdHttp() {
+    return pdHttp;
+  }
+
+  /// The keyspace that the user has named, or [#NO_KEYSPACE].
+  String keyspace() {
+    return keyspace;
+  }
+
+  boolean isWholeCluster() {
+    return keyspace.equals(NO_KEYSPACE);
+  }
+
+  /// Whether this is a whole cluster of API V2. The first call may ask a store. Throws
+  /// [RejectedException] for a cluster without transactions.
+  boolean hasAllKeyspaces() {
+    return hasAllKeyspaces.get();
+  }
+
+  /// A store names its format when it refuses a transactional read.
+  private boolean probe() {
+    if (!isWholeCluster()) {
+      return false;
+    }
+    try {
+      var _ = client(NO_KEYSPACE).txn().snapshot().get(new byte[] {0});
+      return false;
+    } catch (RejectedException e) {
+      var message = String.valueOf(e.getMessage());
+      if (message.toLowerCase(Locale.ROOT).contains("v1ttl")) {
+        throw new RejectedException(
+            "cannot replicate from or to stores with API V1 and TTL: they have no transactions, which a standby needs for its progress. Move the keys to a cluster with API V2, with 'cairn export' and 'cairn import'",
+            e);
+      }
+      if (message.contains(ReleasedMessages.API_V1_KEYS)) {
+        return true;
+      }
+      throw e;
+    }
+  }
+
+  /// The names of its keyspaces, without those that no client can use again.
+  List<String> keyspaces() {
+    return hasAllKeyspaces()
+        ? definitions().getKeyspacesList().stream()
+            .filter(meta -> !isArchived(meta))
+            .map(KeyspaceMeta::getName)
+            .toList()
+        : List.of(keyspace);
+  }
+
+  static boolean isArchived(KeyspaceMeta meta) {
+    return meta.getState() != KeyspaceState.ENABLED && meta.getState() != KeyspaceState.DISABLED;
+  }
+
+  /// PD's current keyspaces, functions, quotas and other definitions.
+  GetDefinitionsResponse definitions() {
+    var known = definitions;
+    var current =
+        PdClient.await(definitionsClient().get(known.getDigest()))
+            .orElseThrow(() ->
+                new RejectedException(
+                    "PD cannot list its keyspaces, functions and quotas; upgrade it, or name a --keyspace",
+                    null));
+    if (current.getDigest().equals(known.getDigest())) {
+      return known;
+    }
+    definitions = current;
+    return current;
+  }
+
+  DefinitionsClient definitionsClient() {
+    return new DefinitionsClient(
+        connection.pd(),
+        PdRetries.forJob(connection.timeout(), connection.router().attemptTimeout()));
+  }
+
+  /// A client without a fence's token, which this site closes.
+  CairnClient client(String name) {
+    var known = clients.get(name);
+    if (known != null) {
+      return known;
+    }
+    var opened = connect(name, 0);
+    var first = clients.putIfAbsent(name, opened);
+    if (first == null) {
+      return opened;
+    }
+    opened.close();
+    return first;
+  }
+
+  /// A client that the caller closes.
+  ///
+  /// @param token of the fence that its writes pass, or 0
+  CairnClient connect(String name, long token) {
+    var builder = builders.get().fenceToken(token);
+    if (name.equals(NO_KEYSPACE)) {
+      return builder.connect();
+    }
+    return (isWholeCluster() ? builder.allowDisabledKeyspace() : builder).keyspace(name).connect();
+  }
+
+  /// The cluster id and, if the user has named a keyspace, its prefix.
+  String identity() {
+    return Standby.identity(client(keyspace));
+  }
+
+  long timestamp() {
+    return client(keyspace).txn().timestamp();
+  }
+
+  /// The fence that covers exactly this site.
+  FenceSlot fence() {
+    return new FenceSlot(
+        new WriteFences(connection),
+        isWholeCluster() ? WriteFence.WHOLE_CLUSTER : keyspaceId(client(keyspace)),
+        isWholeCluster() ? "" : " --keyspace " + keyspace);
+  }
+
+  /// For a client of API V2.
+  static int keyspaceId(CairnClient client) {
+    return client.txn().context().codec().prefix().asReadOnlyByteBuffer().getInt() & 0xff_ffff;
+  }
+
+  /// The progress of each keyspace that is a standby.
+  Map<String, ReplicationState> states() {
+    var states = new LinkedHashMap<String, ReplicationState>();
+    for (var name : keyspaces()) {
+      new Standby(client(name)).find().ifPresent(state -> states.put(name, state));
+    }
+    return states;
+  }
+
+  /// Ends a line about one of several keyspaces.
+  String label(String name) {
+    return name.equals(keyspace) ? "" : "; keyspace " + name;
+  }
+
+  @Override
+  public void close() {
+    try (connection;
+        http) {
+      clients.values().forEach(CairnClient::close);
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package dev.cairn.tools.replicate;
+
+import dev.cairn.client.Range;
+import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.internal.WriteFence;
+import java.util.Map;
+import java.util.Set;
+
+/// The checks that keep a command from fencing or overwriting a cluster that is not the primary's
+/// standby. Each throws [RejectedException].
+final class StandbyChecks {
+  private StandbyChecks() {}
+
+  /// Requires that the standby's fence and every keyspace with progress name this primary.
+  static void requireFollower(
+      Replication replication, Fence fence, Map<String, ReplicationState> states) {
+    var note = fence.note();
+    var primary = replication.primary().identity();
+    if (note != null && fence.has(WriteFence.Reason.STANDBY) && !note.peer().equals(primary)) {
+      throw PrimaryHistory.followsAnother(note.peer(), primary);
+    }
+    // The fence of a whole cluster also stands for keyspaces that the primary has archived.
+    if (note == null || !replication.standby().hasAllKeyspaces()) {
+      states.forEach((keyspace, state) -> replication.history(keyspace).requireFollower(state));
+    }
+  }
+
+  /// Requires that a new standby can follow the primary.
+  static void requireSuitablePrimary(Replication replication) {
+    var primary = replication.primary();
+    if (primary.hasAllKeyspaces() != replication.standby().hasAllKeyspaces()) {
+      throw new RejectedException(
+          primary.hasAllKeyspaces()
+              ? "the primary has API V2, so it needs a --keyspace, or a whole standby with API V2"
+              : "the standby has API V2 and the primary has API V1, so name a --to-keyspace",
+          null);
+    }
+    var fence = primary.fence().read();
+    if (fence.has(WriteFence.Reason.CUT_OVER) && fence.names(replication.standby().identity())) {
+      throw new RejectedException(
+          "the cluster of --to was cut over from this primary, and a new standby must be empty and unused",
+          null);
+    }
+  }
+
+  /// Requires that every keyspace without progress is empty.
+  ///
+  /// @param withRawKeys whether raw keys count, as they do in a site that is to be fenced
+  static void requireEmpty(Site standby, Set<String> withProgress, boolean withRawKeys) {
+    for (var keyspace : standby.keyspaces()) {
+      if (!withProgress.contains(keyspace)) {
+        if (!Standby.isEmpty(standby.client(keyspace).txn().snapshot())) {
+          throw Standby.notEmpty("transactional", standby.label(keyspace));
+        }
+        if (withRawKeys) {
+          requireNoRawKeys(standby, keyspace);
+        }
+      }
+    }
+  }
+
+  static void requireNoRawKeys(Site standby, String keyspace) {
+    if (new RawKeys(standby, keyspace, 0).scan(Range.all()).hasNext()) {
+      throw Standby.notEmpty("raw", standby.label(keyspace));
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package dev.cairn.client.txn;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.client.internal.TxnContext;
+import dev.cairn.client.routing.CallDeadline;
+import dev.cairn.client.routing.ScanCursor;
+import io.opentelemetry.api.trace.TracerProvider;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import kvproto.kvrpcpb.LockInfo;
+import kvproto.kvrpcpb.Op;
+import kvproto.kvrpcpb.ScanLockRequest;
+
+/// Not a public API. Finds the prewritten changes of a keyspace, and commits or rolls back those of
+/// transactions that have finished or expired. Thread-safe.
+public final class LockSweep {
+  private static final int PAGE_LOCKS = 1_024;
+
+  private final RegionRequestSender sender;
+  private final LockResolver resolver;
+  private final Duration timeout;
+
+  public LockSweep(TxnContext context) {
+    this.sender =
+        new RegionRequestSender(
+            context.cluster(), context.router(), context.codec(), TracerProvider.noop().get(""));
+    this.resolver = new LockResolver(sender);
+    this.timeout = context.timeout();
+  }
+
+  /// Passes over all Regions once. Returns a user key that had a prewritten change, which may be
+  /// resolved by now; empty if none had.
+  public Optional<Key> run() {
+    var codec = sender.codec();
+    var range =
+        new ScanCursor(
+            codec, codec.toWire(ByteString.EMPTY), codec.upperBoundToWire(ByteString.EMPTY), false);
+    Optional<Key> found = Optional.empty();
+    while (!range.isDone()) {
+      var deadline = sender.deadlineIn(timeout);
+      var page = new ScanCursor(codec, range.low(), range.high(), false);
+      var change =
+          nextPage(range, deadline).stream()
+              .filter(lock -> lock.getLockType() == Op.Put || lock.getLockType() == Op.Del)
+              .findFirst();
+      if (change.isPresent()) {
+        found = Optional.of(Key.of(codec.toUser(change.get().getKey()).toByteArray()));
+        resolver.resolveInRegion(page, deadline);
+      }
+    }
+    return found;
+  }
+
+  /// Moves the cursor past the returned locks.
+  private List<LockInfo> nextPage(ScanCursor range, CallDeadline deadline) {
+    var request =
+        ScanLockRequest.newBuilder()
+            .setStartKey(range.low())
+            .setEndKey(range.high())
+            .setMaxVersion(sender.timestamp(deadline))
+            .setLimit(PAGE_LOCKS);
+    var backoff = sender.backoff();
+    while (true) {
+      var location = sender.locate(range, deadline);
+      var response =
+          sender
+              .sendOnce(
+                  location, Rpc.SCAN_LOCK, context -> request.setContext(context).build(), deadline)
+              .response();
+      if (response == null) {
+        sender.sleepBeforeRetry(backoff.next(), deadline);
+        continue;
+      }
+      if (response.hasError()) {
+        throw KeyErrorMapper.toException(response.getError());
+      }
+      if (response.getLocksCount() < PAGE_LOCKS) {
+        range.skipRegion(location);
+      } else {
+        range.skipThrough(response.getLocks(PAGE_LOCKS - 1).getKey());
+      }
+      return response.getLocksList();
+    }
+  }
+}
