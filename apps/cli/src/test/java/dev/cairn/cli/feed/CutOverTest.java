@@ -194,6 +194,10 @@ final class CutOverTest {
         one.put("k", "1");
         one.replicate("");
         one.stopReplicator();
+        assertThat(all.run("--cut-over")).startsWith("1 ").contains("no standby as a whole");
+        assertThat(all.run("--cut-over --force"))
+            .startsWith("1 ")
+            .contains("no standby as a whole");
         succeed("function deploy old " + module + a, "ctl quota set --keyspace shop 500000" + a);
         all.replicate("");
         succeed("ctl keyspace create late" + a, "raw put r 2 --keyspace late" + a);

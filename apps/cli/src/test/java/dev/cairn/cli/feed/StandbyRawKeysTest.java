@@ -141,6 +141,9 @@ final class StandbyRawKeysTest {
           .startsWith("0 ")
           .contains("raw keys that the standby lacks, such as copied");
       pair.stopReplicator();
+      assertThat(pair.run("--cut-over --reverse --skip-verify"))
+          .startsWith("1 ")
+          .contains("raw keys are not current");
       assertThat(pair.standby.raw().get("own")).contains("2");
       pair.replicate("--replace-raw-keys");
       await(() -> pairsWithExpiry(pair.standby).equals(pairsWithExpiry(pair.primary)));

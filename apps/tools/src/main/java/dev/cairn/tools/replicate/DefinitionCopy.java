@@ -41,10 +41,11 @@ final class DefinitionCopy {
 
   private final List<String> caveats = new ArrayList<>();
   private List<String> keyspaces = List.of();
+  private boolean isComplete;
 
   /// @param keyspaces those of the standby that are to be followed
-  /// @param hasAllKeyspaces whether they include all of the primary's
-  record Result(List<String> keyspaces, boolean hasAllKeyspaces, List<String> caveats) {}
+  /// @param isComplete false if a standby of all keyspaces lacks one, or the latest definitions
+  record Result(List<String> keyspaces, boolean isComplete, List<String> caveats) {}
 
   /// A function or quota. A keyspace's quota has the keyspace's name in its id.
   private record Name(String kind, String id) {
@@ -63,27 +64,26 @@ final class DefinitionCopy {
   /// Copies what differs now.
   Result run() {
     caveats.clear();
-    boolean hasAll = true;
+    isComplete = true;
     if (standby.hasAllKeyspaces()) {
-      hasAll = attempt("some keyspaces", this::copyKeyspaces);
+      attempt("some keyspaces", this::copyKeyspaces);
     } else {
       keyspaces = List.of(standby.keyspace());
     }
     if (standby.isWholeCluster() && claim.isFenced()) {
-      var _ = attempt("functions and quotas", this::copyFunctionsAndQuotas);
+      attempt("functions and quotas", this::copyFunctionsAndQuotas);
     }
-    return new Result(keyspaces, hasAll, List.copyOf(caveats));
+    return new Result(keyspaces, isComplete || !standby.hasAllKeyspaces(), List.copyOf(caveats));
   }
 
-  private boolean attempt(String subject, Runnable copy) {
+  private void attempt(String subject, Runnable copy) {
     try {
       copy.run();
-      return true;
     } catch (InterruptedCallException e) {
       throw e;
     } catch (CairnException e) {
       caveats.add(subject + " are not copied: " + ErrorLine.of(e));
-      return false;
+      isComplete = false;
     }
   }
 
@@ -103,6 +103,7 @@ final class DefinitionCopy {
         } else if (Site.isArchived(copy)) {
           caveats.add(
               "keyspace %s is not copied: the standby has archived it".formatted(copy.getName()));
+          isComplete = false;
           continue;
         }
         followed.add(original.getName());

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param peer the [identity][Site#identity] of the other site
 /// @param timestamp in a chosen standby, the lowest checkpoint of its keyspaces; in another
 ///   standby, its own timestamp when the note was written
-/// @param hasRawKeys whether a chosen standby has the raw keys of all its keyspaces
-record FenceNote(Phase phase, String peer, long timestamp, boolean hasRawKeys) {
+record FenceNote(Phase phase, String peer, long timestamp) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /// The names are stored.
@@ -54,7 +53,7 @@ record FenceNote(Phase phase, String peer, long timestamp, boolean hasRawKeys) {
   }
 
   FenceNote(Phase phase, String peer) {
-    this(phase, peer, 0, false);
+    this(phase, peer, 0);
   }
 
   /// Null for the note of another command or of a later release.
@@ -64,8 +63,7 @@ record FenceNote(Phase phase, String peer, long timestamp, boolean hasRawKeys) {
       return new FenceNote(
           Phase.valueOf(json.path("phase").asText()),
           json.path("peer").asText(),
-          json.path("timestamp").asLong(),
-          json.path("raw").asBoolean());
+          json.path("timestamp").asLong());
     } catch (JsonProcessingException | IllegalArgumentException _) {
       return null;
     }
@@ -77,7 +75,6 @@ record FenceNote(Phase phase, String peer, long timestamp, boolean hasRawKeys) {
             .put("phase", phase.name())
             .put("peer", peer)
             .put("timestamp", timestamp)
-            .put("raw", hasRawKeys)
             .toString());
   }
 }

@@ -39,6 +39,7 @@ public final class ForcedCutOver {
     var seen = standby.fence().read();
     var states = standby.states();
     var peer = primaryIdentity(seen, states);
+    StandbyChecks.requireSameScope(standby, seen);
     var promotion = new Promotion(standby, peer, forcesTimestamp, reports);
     if (!seen.isChosen()) {
       requireCopied(states);
@@ -102,7 +103,7 @@ public final class ForcedCutOver {
       var phase = FenceNote.Phase.CHOSEN_BY_FORCE;
       Optional<Claim> claim;
       if (earlier != null && seen.isChosen()) {
-        var note = new FenceNote(phase, earlier.peer(), earlier.timestamp(), earlier.hasRawKeys());
+        var note = new FenceNote(phase, earlier.peer(), earlier.timestamp());
         claim = Claim.take(standby, seen, note, () -> {});
       } else {
         var states = standby.states();

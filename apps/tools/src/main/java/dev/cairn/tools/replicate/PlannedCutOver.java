@@ -1,6 +1,7 @@
 package dev.cairn.tools.replicate;
 
 import dev.cairn.base.error.CairnException;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.tools.io.ErrorLine;
 import java.util.List;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// and run again; docs/internals/standby.md explains why.
 public final class PlannedCutOver {
   private static final int STEPS = 7;
+
+  /// How far a store's max_ts, and so a commit ts, may be ahead of PD.
+  private static final long COMMIT_LEAD = Timestamps.ofMillis(100);
 
   private final Replication replication;
   private final Site standby;
@@ -47,6 +51,7 @@ public final class PlannedCutOver {
     if (!fence.isSet() && states.isEmpty()) {
       return new Retirement(replication).describeFinished(options.reverses);
     }
+    StandbyChecks.requireSameScope(standby, fence);
     StandbyChecks.requireFollower(replication, fence, states);
     if (fence.is(FenceNote.Phase.CHOSEN_BY_FORCE)) {
       throw new RejectedException("a forced cut-over is unfinished; run it again", null);
@@ -70,7 +75,7 @@ public final class PlannedCutOver {
       session.catchUp(replication.primary().timestamp(), null);
       step(1, "the standby has caught up");
       if (!options.verifies) {
-        standby.states().forEach(this::requireIntact);
+        states(session).forEach(this::requireIntact);
       }
       if (unfenced.isEmpty()) {
         setUnfenced(stop.stop(taken));
@@ -80,7 +85,7 @@ public final class PlannedCutOver {
           unfenced.isEmpty()
               ? "the primary refuses writes, and its transactions have ended"
               : "the primary cannot be fenced, so its writers must have stopped: " + unfenced);
-      long stoppedTs = replication.primary().timestamp();
+      long stoppedTs = replication.primary().timestamp() + (unfenced.isEmpty() ? COMMIT_LEAD : 0);
       session.catchUp(stoppedTs, unfenced.isEmpty() ? standby.connection().timeout() : null);
       step(3, "the standby has every write up to " + ReplicationState.describe(stoppedTs));
       var states = check(session, stoppedTs);
@@ -110,14 +115,16 @@ public final class PlannedCutOver {
       StandbyChecks.requireFollower(replication, seen, standby.states());
       var note =
           new FenceNote(
-              FenceNote.Phase.CUTTING_OVER,
-              replication.primary().identity(),
-              standby.timestamp(),
-              false);
+              FenceNote.Phase.CUTTING_OVER, replication.primary().identity(), standby.timestamp());
       claim = Claim.take(standby, seen, note, this::requireStandby).orElse(null);
     }
     if (!claim.isFenced()) {
       setUnfenced(Optional.of("that needs a fence on the standby: " + claim.fence().unavailable()));
+    }
+    if (!claim.unconfirmed().isEmpty()) {
+      // Until then, a replicator's late raw write could follow the cut-over's image.
+      claim.slot().fences().awaitEnforced(standby.connection().timeout());
+      claim = new Claim(claim.slot(), claim.fence(), "");
     }
     return claim;
   }
@@ -154,10 +161,15 @@ public final class PlannedCutOver {
         throw PrimaryStop.hasWriters("change raw keys");
       }
     }
-    var states = standby.states();
-    states.keySet().retainAll(keyspaces);
+    var states = states(session);
     states.forEach(this::requireIntact);
     return List.copyOf(states.values());
+  }
+
+  private Map<String, ReplicationState> states(Session session) {
+    var states = standby.states();
+    states.keySet().retainAll(session.copies().keySet());
+    return states;
   }
 
   private static long writtenRawKeys(Session session) {
@@ -169,6 +181,13 @@ public final class PlannedCutOver {
       throw new RejectedException(
           "%s%s. See --status, or accept it with --force"
               .formatted(state.describe(), standby.label(keyspace)),
+          null);
+    }
+    var coverage = state.coverage();
+    if (!coverage.followsRawKeys() && (coverage.rawCheckpoint() != 0 || options.reverses)) {
+      throw new RejectedException(
+          "its raw keys are not current%s. See --status, or accept that with --force"
+              .formatted(standby.label(keyspace)),
           null);
     }
   }

@@ -1,5 +1,6 @@
 package dev.cairn.tools.replicate;
 
+import com.google.common.collect.Comparators;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.ChangeSet;
@@ -12,7 +13,6 @@ import dev.cairn.client.internal.WriteFenceException;
 import dev.cairn.client.txn.LockSweep;
 import dev.cairn.tools.io.ErrorLine;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// [Claim] was current. So it may remove that version until it chooses the standby.
 final class PrimaryStop {
   private static final Duration LOCK_PAUSE = Duration.ofMillis(20);
+  private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(50);
 
   private final Site primary;
@@ -37,18 +38,16 @@ final class PrimaryStop {
   }
 
   /// Why the primary cannot be fenced, as far as that is known without trying. Throws
-  /// [RejectedException] if another standby has replaced it, or is about to.
+  /// [RejectedException] if a third cluster takes writes in its place, or may soon.
   Optional<String> findObstacle() {
     var fence = slot.read();
     var all = Stream.concat(Stream.ofNullable(fence.stored()), fence.others().stream()).toList();
     for (var one : all) {
       var note = FenceNote.decode(one.note());
-      boolean isEnding =
-          note != null && (note.phase().isChosen() || one.reason() == WriteFence.Reason.CUT_OVER);
-      if (isEnding && !(one.equals(fence.stored()) && isResumable(fence))) {
+      if (note != null && !(one.equals(fence.stored()) && isResumable(fence))) {
         throw new RejectedException(
-            "the primary takes part in another cut-over, with cluster %s; see 'cairn ctl fence'"
-                .formatted(Objects.requireNonNull(note).peer()),
+            "the primary is fenced for cluster %s, as its standby or in a cut-over, so two clusters could accept writes; see 'cairn ctl fence', or accept that with --force"
+                .formatted(note.peer()),
             null);
       }
     }
@@ -62,18 +61,17 @@ final class PrimaryStop {
       return Optional.of("it is a standby itself, or has another write fence");
     }
     try {
-      slot.confirm().ifPresent(PrimaryStop::failUnconfirmed);
+      slot.fences().awaitEnforced(Comparators.min(primary.connection().timeout(), CONFIRM_TIMEOUT));
       return Optional.empty();
     } catch (WriteFenceException e) {
+      if (e.kind() == WriteFenceException.Kind.NOT_ENFORCED) {
+        throw new UnavailableException(
+            "cannot stop the primary's writers: %s. Or use --force, which fences the servers that answer"
+                .formatted(ErrorLine.of(e)),
+            e);
+      }
       return Optional.of(ErrorLine.of(e));
     }
-  }
-
-  private static void failUnconfirmed(String cause) {
-    throw new UnavailableException(
-        "cannot stop the primary's writers: %s. Or use --force, which fences the servers that answer"
-            .formatted(cause),
-        null);
   }
 
   private boolean isResumable(Fence fence) {

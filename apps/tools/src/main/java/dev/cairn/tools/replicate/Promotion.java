@@ -47,8 +47,7 @@ final class Promotion {
     return new FenceNote(
         phase,
         primary,
-        states.stream().mapToLong(ReplicationState::checkpoint).min().orElseThrow(),
-        states.stream().allMatch(state -> state.coverage().followsRawKeys()));
+        states.stream().mapToLong(ReplicationState::checkpoint).min().orElseThrow());
   }
 
   void warn(String warning) {

@@ -75,14 +75,14 @@ final class RawApplier implements AutoCloseable {
     if (standby.sharesKeysWithTransactions()) {
       addDifferences(range, List.of());
     } else {
-      supersede(range);
+      awaitEarlierChanges(range);
       standby.deleteRange(range);
       writtenKeys.incrementAndGet();
     }
   }
 
   private void addDifferences(Range range, List<RawChange.Put> pairs) {
-    supersede(range);
+    awaitEarlierChanges(range);
     var missing = new HashMap<Key, RawValue>();
     pairs.forEach(put -> missing.put(Key.of(put.key()), RawValue.of(put)));
     standby
@@ -98,8 +98,11 @@ final class RawApplier implements AutoCloseable {
   }
 
   /// Ensures that no earlier change of the range is written from here on.
-  private void supersede(Range range) {
-    within(pending, range).clear();
+  private void awaitEarlierChanges(Range range) {
+    // They cannot be dropped, since the pending checkpoint counts on them.
+    if (!within(pending, range).isEmpty()) {
+      flush();
+    }
     if (!within(inFlight, range).isEmpty()) {
       awaitWrite();
     }

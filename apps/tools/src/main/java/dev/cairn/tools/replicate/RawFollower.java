@@ -80,7 +80,7 @@ final class RawFollower {
     var current = watch.obstacle().orElse("");
     long reached = watch.checkpoint().orElse(0);
     if (current.contains(RawFeedReader.STORE_TOO_OLD)) {
-      refusal = "the primary's " + current;
+      refusal = "a store of the primary refuses them, as " + RawFeedReader.STORE_TOO_OLD;
     } else if (reached > lastCheckpoint && !isRefused) {
       refusal = "";
     }

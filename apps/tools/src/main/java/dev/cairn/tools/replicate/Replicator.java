@@ -75,10 +75,7 @@ public final class Replicator {
     boolean mayBegin = isNew && states.isEmpty();
     var note =
         new FenceNote(
-            FenceNote.Phase.FOLLOWING,
-            replication.primary().identity(),
-            standby.timestamp(),
-            false);
+            FenceNote.Phase.FOLLOWING, replication.primary().identity(), standby.timestamp());
     var claim = Claim.take(standby, fence, note, () -> requireStandby(fence, states, mayBegin));
     if (claim.isPresent()) {
       isNew = false;

@@ -28,9 +28,9 @@ record Retirement(Replication replication) {
     if (!standby.fence().read().isSameAs(chosen)) {
       throw Claim.lost();
     }
-    if (!seen.names(standby.identity())) {
+    if (!seen.names(standby.identity()) || seen.isChosen()) {
       throw new RejectedException(
-          "the primary has lost its write fence, so it may have later writes; --force leaves those out",
+          "the primary has lost the write fence of this cut-over, so it may have later writes; --force leaves those out",
           null);
     }
     boolean isReversed = seen.has(WriteFence.Reason.STANDBY);
@@ -38,7 +38,7 @@ record Retirement(Replication replication) {
       var retired = replace(seen, FenceNote.Phase.RETIRED);
       isReversed = reverses || note.phase() == FenceNote.Phase.CHOSEN_WITH_REVERSAL;
       if (isReversed) {
-        reverse(retired, checkpoint, note.hasRawKeys());
+        reverse(retired, checkpoint);
       }
     }
     releaseGc();
@@ -62,7 +62,7 @@ record Retirement(Replication replication) {
   }
 
   /// The fence says "standby" only once every keyspace has its progress.
-  private void reverse(Fence retired, long checkpoint, boolean hasRawKeys) {
+  private void reverse(Fence retired, long checkpoint) {
     var primary = replication.primary();
     var standby = replication.standby();
     var _ = primary.fence().confirm();
@@ -80,7 +80,7 @@ record Retirement(Replication replication) {
                 null,
                 null,
                 new Heartbeat(standby.timestamp(), primary.timestamp(), "", false),
-                hasRawKeys ? Coverage.followedUpTo(checkpoint) : Coverage.NONE));
+                Coverage.followedUpTo(checkpoint)));
       }
     }
     var _ = replace(retired, FenceNote.Phase.IDLE);

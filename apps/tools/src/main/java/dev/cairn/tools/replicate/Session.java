@@ -51,7 +51,7 @@ final class Session implements AutoCloseable {
       var result = replication.retry(definitions::run);
       definitionCaveats = result.caveats();
       follow(result.keyspaces());
-      definitionsTs = result.hasAllKeyspaces() ? awaited : 0;
+      definitionsTs = result.isComplete() ? awaited : 0;
       while (awaited == awaitedTs && System.nanoTime() - due < 0) {
         Worker.pause(STEP);
       }

@@ -25,6 +25,15 @@ final class StandbyChecks {
     }
   }
 
+  /// Requires that a cut-over of all keyspaces is of a cluster that is a standby as a whole.
+  static void requireSameScope(Site standby, Fence fence) {
+    if (standby.hasAllKeyspaces() && !fence.isSet()) {
+      throw new RejectedException(
+          "the cluster of --to is no standby as a whole; name a --keyspace, or first run a replicator without one",
+          null);
+    }
+  }
+
   /// Requires that a new standby can follow the primary.
   static void requireSuitablePrimary(Replication replication) {
     var primary = replication.primary();

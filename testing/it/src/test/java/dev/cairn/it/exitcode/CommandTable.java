@@ -155,8 +155,14 @@ final class CommandTable {
         List.of(
             report("replicate --status", (c, _) -> c.standbyHasTheData()),
             report("replicate --verify", (c, _) -> c.hasQuorum() && c.standbyHasTheData()),
-            change("replicate --cut-over", (c, _) -> c.standbyHasTheData() && c.replicatorEnds())
-                .with(RETRIES_LONG)),
+            change(
+                    "replicate --cut-over",
+                    (c, _) -> c.standbyHasTheData() && c.replicatorEnds() && c.removeCutOverFence())
+                .with(RETRIES_LONG),
+            // Not beside the cut-over, which leaves a primary with another fence as it is.
+            report("ctl fence", (c, out) -> out.contains("DEFAULT") == c.hasFence())
+                .given(ObservedCluster::fenceKeyspace),
+            change("ctl fence remove --keyspace DEFAULT", (c, _) -> !c.hasFence())),
         List.of(
             change(
                 "backup full --storage $OUT/full --retry-timeout $SECONDS",
@@ -194,10 +200,6 @@ final class CommandTable {
             report(
                 "ctl quota", (c, out) -> out.contains("4321") == c.pdMentions("/quotas", "4321")),
             change("ctl quota delete --name app", (c, _) -> c.pd("/quotas").isEmpty())),
-        List.of(
-            report("ctl fence", (c, out) -> out.contains("DEFAULT") == c.hasFence())
-                .given(ObservedCluster::fenceKeyspace),
-            change("ctl fence remove --keyspace DEFAULT", (c, _) -> !c.hasFence())),
         List.of(
             change("ctl gc owner client", (c, _) -> c.pdHas("/gc", "/scopes/0/owner", "client")),
             change("ctl gc remove-barrier abandoned", (c, _) -> !c.pdMentions("/gc", "abandoned"))

@@ -180,6 +180,15 @@ final class ObservedCluster implements AutoCloseable {
     }
   }
 
+  /// Lets the later rows write. Returns false if the cluster had no such fence.
+  boolean removeCutOverFence() {
+    var fences = new WriteFences(connection);
+    var fence = fences.find(WriteFence.WHOLE_CLUSTER);
+    fence.ifPresent(fences::remove);
+    fences.awaitEnforced(TIMEOUT);
+    return fence.isPresent();
+  }
+
   boolean replicatorEnds() {
     return replicator.result().code() == 0;
   }
