@@ -49,6 +49,8 @@ public final class CairnClientBuilder {
   private int ioThreads = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 4));
   private @Nullable MeterRegistry registry;
   private String name = "default";
+  private long fenceToken;
+  private boolean allowsDisabledKeyspace;
   private Tracer tracer = TracerProvider.noop().get("");
 
   CairnClientBuilder(String pdAddresses) {
@@ -196,6 +198,18 @@ public final class CairnClientBuilder {
     return this;
   }
 
+  /// Not a public API. Lets the client's writes pass the write fence that has this token.
+  public CairnClientBuilder fenceToken(long fenceToken) {
+    this.fenceToken = fenceToken;
+    return this;
+  }
+
+  /// Not a public API. Lets a tool that copies a cluster connect to a disabled keyspace.
+  public CairnClientBuilder allowDisabledKeyspace() {
+    this.allowsDisabledKeyspace = true;
+    return this;
+  }
+
   /// Connects to PD. Throws `UnavailableException` if it does not respond, and `RejectedException`
   /// if the keyspace cannot be used. Stores are contacted on first use.
   public CairnClient connect() {
@@ -229,7 +243,8 @@ public final class CairnClientBuilder {
       client =
           new CairnClient(
               connection,
-              Keyspace.load(connection, keyspaceName, connectWithin),
+              Keyspace.load(connection, keyspaceName, allowsDisabledKeyspace, connectWithin)
+                  .withFenceToken(fenceToken),
               txnConfig,
               retryPolicy,
               tracer);
