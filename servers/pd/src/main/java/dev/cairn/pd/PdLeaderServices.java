@@ -60,7 +60,6 @@ import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.pd.service.tso.ExternalTimestamp;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import dev.cairn.pd.service.tso.TsoClock;
-import io.grpc.BindableService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -282,10 +281,13 @@ final class PdLeaderServices implements LeadershipListener {
     var http = openHttpApi(membershipService, formats, driver, service);
     var control = ResourceControl.open(etcd.store(), env.clock());
     var extraServices = new ArrayList<>(openEtcdServices(etcd, membershipService, control).all());
-    extraServices.addAll(openComponentServices(components, threads));
+    extraServices.add(new DefinitionsService(components, threads, dependencies.onFatal()));
+    extraServices.add(new FunctionCatalogService(components, threads, dependencies.onFatal()));
+    extraServices.add(new ClusterTimeService(components, threads, dependencies.onFatal()));
     extraServices.add(openLogTaskService(logTasks, driver, threads));
     var breaks = new BreakStore(meta, env.clock(), () -> oracle.next(1));
-    extraServices.addAll(openRecordServices(breaks, fences, meta, threads));
+    extraServices.add(openHistoryService(breaks, meta, threads));
+    extraServices.add(openFenceService(fences, meta, threads));
     extraServices.add(
         new KeyspaceService(
             keyspaces, service, components, threads, jobLoop, dependencies.onFatal()));
@@ -304,12 +306,9 @@ final class PdLeaderServices implements LeadershipListener {
     scheduleRepeating(timer, TICK, () -> tickFormats(formats));
     scheduleRepeating(timer, TSO_TICK, oracle::updateBoundIfNeeded);
     scheduleStatistics(timer, control.tokens().usage(), http);
-    var gcController = new GcWorker(gcDependencies, meta);
-    scheduleRepeating(timer, TICK, gcController::tick);
-    scheduleRepeating(timer, TICK, clientGc::tick);
+    var gcController = scheduleGc(timer, new GcWorker(gcDependencies, meta), clientGc);
     var lockResolver = scheduleLogBackup(timer, logTasks, driver, oracle);
-    var hold = new RecoveryHold(meta, driver, gc);
-    scheduleRepeating(timer, HOLD_REMINDER, hold::remind);
+    var hold = scheduleReminder(timer, new RecoveryHold(meta, driver, gc));
     logReady(leaderTerm);
     return new RunningServices(
         meta, hold, service, etcd, gcController, clientGc, lockResolver, List.of(jobLoop, timer));
@@ -344,22 +343,27 @@ final class PdLeaderServices implements LeadershipListener {
         tasks, verifier, dependencies.membership().clusterId(), threads, dependencies.onFatal());
   }
 
-  private List<BindableService> openComponentServices(
-      PdService.Components components, PdService.Threads threads) {
-    var onFatal = dependencies.onFatal();
-    return List.of(
-        new DefinitionsService(components, threads, onFatal),
-        new FunctionCatalogService(components, threads, onFatal),
-        new ClusterTimeService(components, threads, onFatal));
+  private HistoryService openHistoryService(
+      BreakStore breaks, FencedMetaStore meta, PdService.Threads threads) {
+    long clusterId = dependencies.membership().clusterId();
+    return new HistoryService(breaks, meta::hasLease, clusterId, threads, dependencies.onFatal());
   }
 
-  private List<BindableService> openRecordServices(
-      BreakStore breaks, FenceStore fences, FencedMetaStore meta, PdService.Threads threads) {
+  private FenceService openFenceService(
+      FenceStore fences, FencedMetaStore meta, PdService.Threads threads) {
     long clusterId = dependencies.membership().clusterId();
-    var onFatal = dependencies.onFatal();
-    return List.of(
-        new HistoryService(breaks, meta::hasLease, clusterId, threads, onFatal),
-        new FenceService(fences, meta::hasLease, clusterId, threads, onFatal));
+    return new FenceService(fences, meta::hasLease, clusterId, threads, dependencies.onFatal());
+  }
+
+  private static GcWorker scheduleGc(Loop timer, GcWorker controller, ClientGcWorker clientGc) {
+    scheduleRepeating(timer, TICK, controller::tick);
+    scheduleRepeating(timer, TICK, clientGc::tick);
+    return controller;
+  }
+
+  private static RecoveryHold scheduleReminder(Loop timer, RecoveryHold hold) {
+    scheduleRepeating(timer, HOLD_REMINDER, hold::remind);
+    return hold;
   }
 
   private void scheduleStatistics(Loop timer, GroupUsage usage, HttpApi http) {
