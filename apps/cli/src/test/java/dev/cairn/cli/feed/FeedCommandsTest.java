@@ -70,6 +70,30 @@ final class FeedCommandsTest {
   }
 
   @Test
+  void watchPrintsRawKeysWithTheirExpiry(EmbeddedCluster cluster) {
+    try (var client = create(cluster, "raw");
+        var next = create(cluster, "next")) {
+      client.raw().put("k1", "\0");
+      client.raw().put("k2", "v", Duration.ofHours(1));
+      client.txn().execute(txn -> txn.put("k3", "v"));
+      next.raw().put("k4", "v");
+      var command = "watch --raw --pd " + cluster.pdAddresses();
+
+      var output =
+          cairn(command + " --snapshot --keyspace raw --until " + client.txn().timestamp());
+
+      assertThat(output.replaceAll("\\d{10,}", "N").replaceAll("cairn: waiting.*\n", ""))
+          .isEqualTo(
+"""
+0 {"op":"image","start":"","pairs":[{"key":"k1","value_base64":"AA=="},{"key":"k2","value":"v","expires_at":N}]}
+{"checkpoint":"N"}
+""");
+      assertThat(cairn(command)).contains("this cluster has API V2; name a keyspace");
+      assertThat(cairn(command + " --from 1")).contains("--raw takes neither --from");
+    }
+  }
+
+  @Test
   void keysThatChangeDuringTheFirstCopyArriveAndACutOverIsFinal(EmbeddedCluster cluster) {
     var pd = cluster.pdAddresses();
     var command = "replicate --from %s --to %s --keyspace a --to-keyspace ".formatted(pd, pd);
@@ -150,16 +174,19 @@ final class FeedCommandsTest {
           standby.watch(Range.prefix("k999"), WatchOptions.fromNow().withSnapshot())) {
         while (copied.next().changes().isEmpty()) {}
       }
-      standby.txn().execute(txn -> txn.delete("k998"));
+      StandbyPair.withToken(
+          cluster, "f", client -> client.txn().execute(txn -> txn.delete("k998")));
       assertThat(cairn(command + " --cut-over")).contains("the standby lacks the key k998");
-      standby.txn().execute(txn -> txn.put("k998", "other"));
+      StandbyPair.withToken(
+          cluster, "f", client -> client.txn().execute(txn -> txn.put("k998", "other")));
       assertThat(cairn(command + " --verify")).contains("has another value for the key k998");
-      standby.txn().execute(txn -> txn.put("k998", "v"));
+      StandbyPair.withToken(
+          cluster, "f", client -> client.txn().execute(txn -> txn.put("k998", "v")));
       assertThat(cairn(command + " --verify")).startsWith("0 ").contains("5000 keys are equal");
-      standby.txn().execute(txn -> txn.put("z", "v"));
+      StandbyPair.withToken(cluster, "f", client -> client.txn().execute(txn -> txn.put("z", "v")));
       assertThat(cairn(command + " --cut-over")).contains("has the extra key z");
       assertThat(cairn(command + " --cut-over --skip-verify")).contains("has the extra key z");
-      standby.txn().execute(txn -> txn.delete("z"));
+      StandbyPair.withToken(cluster, "f", client -> client.txn().execute(txn -> txn.delete("z")));
       assertThat(cairn(command + " --verify")).startsWith("0 ");
       assertThat(cairn(command + " --cut-over --skip-verify")).startsWith("0 ");
       assertThat(running.join()).startsWith("0 ");
