@@ -11,10 +11,12 @@ import dev.cairn.tools.drill.DrillKind;
 import dev.cairn.tools.drill.DrillReport;
 import dev.cairn.tools.drill.DrillRunner;
 import dev.cairn.tools.drill.ServerLauncher;
+import dev.cairn.tools.drill.SiteDrill;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,8 @@ import picocli.CommandLine.Parameters;
       "  rolling-restart  all stores and PD members are restarted one by one",
       "  io-hang          the disk of the store with the most leaders hangs",
       "  slow-disk        every sync of that disk is delayed",
+      "  site-down        all processes of a primary cluster are killed, and its standby",
+      "                   takes over by a forced cut-over",
       "",
       "Without --pd, the drill starts its own cluster, with one process per server on free"
           + " local ports, and removes it at the end. With --pd, only region-down is available,"
@@ -58,6 +62,10 @@ import picocli.CommandLine.Parameters;
       "Exits with 0 only if no data was lost, no client saw an error, and service resumed"
           + " within the limit. io-hang and slow-disk chart the throughput; for them, service"
           + " has resumed when 80 percent of the throughput is back.",
+      "",
+      "site-down starts two clusters and a replicator, and lists the acknowledged writes that"
+          + " the standby lacks. It fails if the cut-over claims one of them, if the standby's"
+          + " transactions are no past state of the primary, or if the outage exceeds the limit.",
       ""
     },
     footer = {
@@ -123,6 +131,9 @@ public final class DrillCommand extends CliCommand {
     }
     if (diskOptions != null && !kind.isDiskDrill()) {
       throw usageError(kind.label() + " does not take the options of io-hang and slow-disk");
+    }
+    if (kind == DrillKind.SITE_DOWN && pd.isEmpty()) {
+      return runSiteDrill();
     }
     var verdict =
         pd.isEmpty() ? runner().runOnOwnCluster(kind, repeat) : runOnExistingCluster(kind);
@@ -195,6 +206,16 @@ public final class DrillCommand extends CliCommand {
                 })
         ? Exit.OK
         : Exit.FAILED;
+  }
+
+  private int runSiteDrill() throws InterruptedException {
+    require(repeat == 1, "site-down does not take --repeat, because it destroys its primary");
+    var layout = new DrillRunner.Layout(stores, regions, dataDir);
+    var within = Duration.ofSeconds(withinSeconds);
+    var result =
+        new SiteDrill(new ChildLauncher(), layout, within, this::printProgress, this::note).run();
+    (json ? List.of(PdHttpClient.pretty(result.json())) : result.lines()).forEach(this::say);
+    return result.passed() ? Exit.OK : Exit.FAILED;
   }
 
   private DrillRunner runner() {

@@ -1,6 +1,7 @@
 package dev.cairn.cli.feed;
 
 import dev.cairn.base.error.CairnException;
+import dev.cairn.cli.server.ServerLifecycle;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.DurationConverter;
 import dev.cairn.cli.terminal.Exit;
@@ -90,8 +91,14 @@ public final class ReplicateCommand extends CliCommand {
       description = "How long the primary's GC is held after the last progress. Default: 24h.")
   private Duration gcTtl = Duration.ofDays(1);
 
+  @Option(names = "--end-with-parent", hidden = true)
+  private boolean endWithParent;
+
   @Override
   public Integer call() {
+    if (endWithParent) {
+      ServerLifecycle.exitWithParent();
+    }
     require(!status || !cutOver, "specify --status or --cut-over, not both");
     require(!verify || !(status || cutOver), "specify --verify without --status and --cut-over");
     require(!skipVerify || cutOver, "--skip-verify requires --cut-over");

@@ -14,7 +14,8 @@ public enum DrillKind {
   PARTITION("partition"),
   ROLLING_RESTART("rolling-restart"),
   IO_HANG("io-hang"),
-  SLOW_DISK("slow-disk");
+  SLOW_DISK("slow-disk"),
+  SITE_DOWN("site-down");
 
   private static final int PDS = 3;
 
@@ -46,7 +47,7 @@ public enum DrillKind {
   /// The number of PD members in the drill's own cluster.
   int pds() {
     return switch (this) {
-      case REGION_DOWN, STORE_DOWN, STORE_PAUSE, PARTITION, IO_HANG, SLOW_DISK -> 1;
+      case REGION_DOWN, STORE_DOWN, STORE_PAUSE, PARTITION, IO_HANG, SLOW_DISK, SITE_DOWN -> 1;
       case PD_DOWN, PD_PAUSE, PD_DISK_HANG, ROLLING_RESTART -> PDS;
     };
   }
