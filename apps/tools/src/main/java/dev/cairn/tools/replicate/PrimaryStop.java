@@ -106,7 +106,8 @@ final class PrimaryStop {
   /// A transaction that has prewritten all its keys can commit despite the fence.
   private void awaitTransactions(String keyspace) {
     var context = primary.client(keyspace).txn().context();
-    var sweep = new LockSweep(context);
+    var sweep =
+        new LockSweep(context.cluster(), context.router(), context.codec(), context.timeout());
     var deadline = context.router().deadlineIn(context.timeout());
     for (var locked = sweep.run(); locked.isPresent(); locked = sweep.run()) {
       if (deadline.expired()) {

@@ -2,7 +2,6 @@ package dev.cairn.tools.replicate;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.internal.WriteFence;
 import dev.cairn.tools.io.ErrorLine;
@@ -33,6 +32,11 @@ public final class Replicator {
 
   private @Nullable Claim last;
   private @Nullable ByteString userValue;
+
+  /// The standby's timestamp in the last write of another owner, and when that was first seen.
+  private long ownersLastTs;
+
+  private long ownersLastNanos;
 
   /// Doubles with each takeover, so that two replicators cannot keep interrupting a long write.
   private long silenceMillis = StandbyStatus.SILENCE_MILLIS_MAX;
@@ -117,13 +121,16 @@ public final class Replicator {
     if (note == null || !(isCuttingOver || isDisplaced)) {
       return Optional.empty();
     }
-    long lastSign =
+    long sign =
         states.values().stream()
             .flatMap(state -> Stream.ofNullable(state.heartbeat()))
             .mapToLong(Heartbeat::standbyTs)
             .reduce(note.timestamp(), Math::max);
-    if (Timestamps.physicalMillis(standby.timestamp()) - Timestamps.physicalMillis(lastSign)
-        >= silenceMillis) {
+    // By this host's clock, since a cut-over may advance the standby's timestamps.
+    if (sign != ownersLastTs) {
+      ownersLastTs = sign;
+      ownersLastNanos = System.nanoTime();
+    } else if (System.nanoTime() - ownersLastNanos >= silenceMillis * 1_000_000) {
       silenceMillis *= 2;
       return Optional.empty();
     }

@@ -2,8 +2,9 @@ package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.routing.CallDeadline;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.ScanCursor;
 import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
@@ -22,12 +23,10 @@ public final class LockSweep {
   private final LockResolver resolver;
   private final Duration timeout;
 
-  public LockSweep(TxnContext context) {
-    this.sender =
-        new RegionRequestSender(
-            context.cluster(), context.router(), context.codec(), TracerProvider.noop().get(""));
+  public LockSweep(TxnCluster cluster, Router router, KeyCodec codec, Duration timeout) {
+    this.sender = new RegionRequestSender(cluster, router, codec, TracerProvider.noop().get(""));
     this.resolver = new LockResolver(sender);
-    this.timeout = context.timeout();
+    this.timeout = timeout;
   }
 
   /// Passes over all Regions once. Returns a user key that had a prewritten change, which may be
