@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class PdCaller {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
   private static final String RATE_LIMITED = "rate limit exceeded";
+
   /// How gRPC reports that a follower failed to forward a call to the leader.
   private static final String FORWARDING_FAILED = "http status code 500";
 

@@ -1,6 +1,5 @@
 package dev.cairn.net.placement;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,6 +21,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import kvproto.metapb.Region;
 import kvproto.metapb.Store;
 import kvproto.pdpb.ErrorType;
@@ -155,8 +155,10 @@ final class PdClientTest {
     pd.setStore(1, "store:1");
     var failed = new AtomicBoolean();
     var status = Status.UNKNOWN.withDescription("HTTP status code 500");
-    pd.faults = method -> method.endsWith("GetStore") && !failed.getAndSet(true) ? status : Status.OK;
-    assertThat(client(PdClientConfig.of(List.of(pd.address()))).store(1)).succeedsWithin(WAIT_TIMEOUT);
+    pd.faults =
+        method -> method.endsWith("GetStore") && !failed.getAndSet(true) ? status : Status.OK;
+    assertThat(client(PdClientConfig.of(List.of(pd.address()))).store(1))
+        .succeedsWithin(WAIT_TIMEOUT);
     assertThat(failed).isTrue();
   }
 
