@@ -77,6 +77,7 @@ record RestorePoint(
         .allMatch(key ->
             key.startsWith(Registers.RAW)
                 || key.equals(FunctionCounter.KEY)
-                || key.startsWith(GatewayLoad.PREFIX));
+                || key.startsWith(GatewayLoad.PREFIX)
+                || (keyspace == Keyspace.FOLLOWED && key.startsWith(StandbyRawKeys.PREFIX)));
   }
 }

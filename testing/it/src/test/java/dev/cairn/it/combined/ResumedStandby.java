@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class ResumedStandby implements Runnable, AutoCloseable {
   private static final byte[] STATE_KEY = "\377\377cairn/replication".getBytes(ISO_8859_1);
   private static final Pattern STATE = Pattern.compile("cairn-replication 2 \\S+ (\\d+) complete");
+  private static final Pattern RAW_STATE = Pattern.compile("\"rawCheckpoint\":(\\d+)");
+  private static final String RAW_COMPARED = "comparisons of raw keys";
   private static final Pattern CONSISTENT = Pattern.compile("consistent at (\\d+)");
   private static final Pattern GAP = Pattern.compile("cannot resume after (\\d+) \\S+: (.*)");
   private static final Pattern THROWN =
@@ -39,6 +41,7 @@ final class ResumedStandby implements Runnable, AutoCloseable {
   private final User primary;
   private final BreakHistory breaks;
   private final Follower follower;
+  private final StandbyRawKeys rawKeys;
   private final EmbeddedCluster target =
       EmbeddedCluster.builder().stores(1).apiVersion(ApiVersion.V2).start();
   private @Nullable Generation standby;
@@ -71,14 +74,16 @@ final class ResumedStandby implements Runnable, AutoCloseable {
     }
   }
 
-  /// A snapshot of the standby: the checkpoint in it, and the names of the other values.
-  private record Copy(long checkpoint, Map<String, String> names) {}
+  /// A snapshot of the standby: the checkpoints in it, and the names of the other values.
+  private record Copy(long checkpoint, long rawCheckpoint, Map<String, String> names) {}
 
   ResumedStandby(SecuredCluster cluster, User primary, BreakHistory breaks, Follower follower) {
     this.cluster = cluster;
     this.primary = primary;
     this.breaks = breaks;
     this.follower = follower;
+    this.rawKeys = new StandbyRawKeys(primary);
+    primary.progress().expect(follower.event(RAW_COMPARED));
     follower.requireFailure(follower.event(STATUS_ALONE));
     primary.progress().expect(follower.event("cut-overs"));
   }
@@ -158,7 +163,7 @@ final class ResumedStandby implements Runnable, AutoCloseable {
       setRunning(false);
     }
     boolean isHeld = follower.isHeldStopped();
-    long before = primary.client().txn().timestamp();
+    long before = rawKeys.write();
     var status = Command.cairn(withPrimary("--status", "--timeout=5s"));
     lastOutput = status.output();
     if (hasMetFault(status)) {
@@ -225,6 +230,9 @@ final class ResumedStandby implements Runnable, AutoCloseable {
     assertThat(breaks.findDifference(copy.names, scan, before))
         .as("a difference at %d after %d and: %s%s", copy.checkpoint, before, lastOutput, breaks)
         .isEmpty();
+    if (rawKeys.assertCopied(standby.client, copy.rawCheckpoint)) {
+      primary.progress().count(follower.event(RAW_COMPARED));
+    }
     if (standby.firstCheckpoint == 0) {
       standby.firstCheckpoint = copy.checkpoint;
     }
@@ -239,7 +247,8 @@ final class ResumedStandby implements Runnable, AutoCloseable {
     var state = new String(snapshot.get(STATE_KEY).orElseThrow(), ISO_8859_1);
     var pairs =
         snapshot.scan(Range.all()).stream().filter(pair -> !Arrays.equals(pair.key(), STATE_KEY));
-    return new Copy(timestamp(STATE, state), User.names(pairs.toList()));
+    return new Copy(
+        timestamp(STATE, state), timestamp(RAW_STATE, state), User.names(pairs.toList()));
   }
 
   private static long timestamp(Pattern pattern, String text) {
