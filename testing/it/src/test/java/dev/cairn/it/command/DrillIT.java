@@ -47,6 +47,25 @@ final class DrillIT {
     }
   }
 
+  @Tag("soak")
+  @Test
+  void aStandbyHasWhatItsForcedCutOverClaimsAndTheDrillCleansUp() throws IOException {
+    var temporary = Files.createDirectory(home.resolve("tmp"));
+    var jvmOptions = List.of("-Xmx256m", "-Djava.io.tmpdir=" + temporary);
+    var arguments = List.of("drill", "site-down", "--regions", "4", "--within", "120", "--json");
+    try (var drill = new CairnProcess("drill", home.resolve("drill.log"), jvmOptions, arguments)) {
+      drill.start();
+      int code = drill.awaitExit(TIMEOUT);
+
+      assertThat(code).as(drill.output()).isZero();
+      var result = new ObjectMapper().readTree(drill.output());
+      assertThat(result.path("problems")).isEmpty();
+      assertThat(result.path("acknowledged").asInt()).isGreaterThan(result.path("missing").size());
+      assertThat(result.path("writes_s").asDouble()).isPositive();
+    }
+    assertThat(temporary).isEmptyDirectory();
+  }
+
   /// The verdict depends on the throughput, so only the rest of the result is asserted.
   @Test
   void aHungDiskIsSurvivedWithoutErrorsAndTheDrillCleansUp() throws IOException {
