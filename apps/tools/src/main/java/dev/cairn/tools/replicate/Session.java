@@ -1,7 +1,6 @@
 package dev.cairn.tools.replicate;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import dev.cairn.base.error.CairnException;
 import dev.cairn.client.error.UnavailableException;
 import java.time.Duration;
 import java.util.LinkedHashSet;

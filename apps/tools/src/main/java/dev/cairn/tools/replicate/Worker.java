@@ -2,7 +2,6 @@ package dev.cairn.tools.replicate;
 
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
-import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.internal.transport.Futures;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

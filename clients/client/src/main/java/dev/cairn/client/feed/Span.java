@@ -1,7 +1,6 @@
 package dev.cairn.client.feed;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.Target;
 import dev.cairn.net.channel.Backoff;
 import kvproto.cdcpb.ChangeDataRequest;

@@ -2,7 +2,6 @@ package dev.cairn.server.grpc;
 
 import com.google.protobuf.Message;
 import dev.cairn.base.env.Clock;
-import dev.cairn.net.channel.StreamDrain;
 import dev.cairn.server.grpc.access.ErrorResponses;
 import dev.cairn.server.handler.RequestLimiter;
 import dev.cairn.server.handler.Rpc;
