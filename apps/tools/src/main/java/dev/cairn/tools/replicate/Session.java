@@ -111,7 +111,7 @@ final class Session implements AutoCloseable {
   }
 
   /// Waits until the standby has everything that the primary had at `timestamp`. Throws
-  /// [CairnException] if a keyspace fails, or after `timeout` unless that is null.
+  /// `CairnException` if a keyspace fails, or after `timeout` unless that is null.
   void catchUp(long timestamp, @Nullable Duration timeout) {
     awaitedTs = timestamp;
     long start = System.nanoTime();

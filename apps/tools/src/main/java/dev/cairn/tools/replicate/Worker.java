@@ -21,7 +21,7 @@ final class Worker implements AutoCloseable {
             .start(task);
   }
 
-  /// Throws [InterruptedCallException] if the thread is interrupted.
+  /// Throws `InterruptedCallException` if the thread is interrupted.
   static void pause(Duration time) {
     try {
       Thread.sleep(time);

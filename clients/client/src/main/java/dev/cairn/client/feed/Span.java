@@ -64,7 +64,7 @@ abstract class Span {
   /// Forgets what the next subscription sends again, and returns where that starts.
   abstract Start onEnd();
 
-  /// Returns the obstacle if a refusal can pass. Otherwise throws [RejectedException].
+  /// Returns the obstacle if a refusal can pass. Otherwise throws `RejectedException`.
   String onRefused(Compatibility refusal) {
     throw FeedGapException.rejection(refusal);
   }

@@ -126,7 +126,7 @@ public final class TikvService implements TikvGrpc.AsyncService, BindableService
     return batchCommands.open((ServerCallStreamObserver<BatchCommandsResponse>) observer);
   }
 
-  /// Ends each BatchCommands stream once its commands are answered; see [StreamDrain]. Blocks until
+  /// Ends each BatchCommands stream once its commands are answered; see `StreamDrain`. Blocks until
   /// all have ended, for at most `timeout`.
   public void drainStreams(Duration timeout) {
     batchCommands.drain().completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS).join();
