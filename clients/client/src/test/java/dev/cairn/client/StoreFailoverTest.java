@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.client.policy.BreakerState;
+import dev.cairn.client.policy.CircuitBreakerPolicy;
 import dev.cairn.client.policy.ReadMode;
 import dev.cairn.net.channel.StreamDrain;
 import dev.cairn.net.testing.FakeServer;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -15,6 +17,7 @@ import java.util.stream.Stream;
 import kvproto.errorpb.Error;
 import kvproto.errorpb.NotLeader;
 import kvproto.kvrpcpb.RawBatchGetResponse;
+import kvproto.kvrpcpb.RawGetResponse;
 import kvproto.metapb.Peer;
 import kvproto.metapb.StoreLabel;
 import kvproto.tikvpb.BatchCommandsRequest.Request;
@@ -121,6 +124,32 @@ final class StoreFailoverTest {
     assertThat(first.requests).hasSize(10);
     assertThat(client.breakerStates()).containsEntry(1L, BreakerState.CLOSED);
     assertThat(cluster.meters.find("cairn.client.breaker.transitions").counters()).isEmpty();
+  }
+
+  @Test
+  void aStoreThatIsNamedAsLeaderAndPassesAHealthCheckNeedNotWaitForItsBreaker() {
+    first.script =
+        _ -> {
+          throw Status.UNAVAILABLE.asRuntimeException();
+        };
+    var leader = NotLeader.newBuilder().setLeader(Peer.newBuilder().setId(11).setStoreId(1));
+    var elsewhere =
+        RawGetResponse.newBuilder().setRegionError(Error.newBuilder().setNotLeader(leader));
+    second.script =
+        _ -> {
+          if (first.requests.size() >= 4) {
+            first.script = FakeStore::success;
+          }
+          return Response.newBuilder().setRawGet(elsewhere).build();
+        };
+    var client = connect(builder -> builder.circuitBreaker(new CircuitBreakerPolicy(3, NEVER)));
+
+    var read = client.raw().async().get("a");
+    FakeCluster.until(read::isDone);
+
+    assertThat(read.join()).contains("a");
+    assertThat(cluster.meters.find("cairn.client.breaker.transitions").counters()).isNotEmpty();
+    assertThat(client.breakerStates()).containsEntry(1L, BreakerState.CLOSED);
   }
 
   @Test

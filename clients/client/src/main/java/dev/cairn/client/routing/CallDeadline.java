@@ -70,7 +70,7 @@ public final class CallDeadline {
     redirected = true;
   }
 
-  /// The store that last failed to respond, or 0.
+  /// The store that last failed to respond or was too far behind, or 0.
   long unreachableStore() {
     return unreachableStore;
   }

@@ -219,6 +219,8 @@ public final class Router {
           pollForElection(call);
         }
       }
+    } else if (error.hasDataIsNotReady()) {
+      avoidUnresponsiveLeader(target, call);
     } else if (isDroppedProposal(error)) {
       pollForElection(call);
     } else if (!isTemporary(error)) {
@@ -228,6 +230,17 @@ public final class Router {
       return Outcome.TOO_LARGE;
     }
     return error.hasUndeterminedResult() ? Outcome.UNDETERMINED : Outcome.NOT_EXECUTED;
+  }
+
+  /// Before a stale read waits for a new leader, one more replica is asked.
+  private void avoidUnresponsiveLeader(Target lagging, CallDeadline call) {
+    long leader = lagging.location().leader().getStoreId();
+    boolean isFirst = call.unreachableStore() == 0 || call.unreachableStore() == leader;
+    if (isFirst && (stores.isUnresponsive(leader) || !stores.isAvailable(leader))) {
+      call.setPrefersLeader(false);
+      call.setUnreachableStore(lagging.store());
+      call.recordRedirect();
+    }
   }
 
   private synchronized void pollForElection(CallDeadline call) {
@@ -298,7 +311,6 @@ public final class Router {
         || error.hasStaleCommand()
         || error.hasUndeterminedResult()
         || error.hasReadIndexNotReady()
-        || error.hasDataIsNotReady()
         || error.hasMaxTimestampNotSynced()
         || error.hasDiskFull()
         || error.hasRaftEntryTooLarge();

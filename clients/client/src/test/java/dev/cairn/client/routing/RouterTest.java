@@ -105,6 +105,20 @@ final class RouterTest {
   }
 
   @Test
+  void aStaleReadTriesASecondFollowerBeforeItWaitsForAnUnavailableLeader() {
+    var behind = Error.newBuilder().setDataIsNotReady(DataIsNotReady.getDefaultInstance()).build();
+    Supplier<Target> next = () -> router.replica(cached(), ReadMode.STALE, call);
+    open.add(1L);
+
+    router.onResponse(new Target(location, peer(2), ReadMode.STALE), behind, call);
+    assertThat(stores(next)).containsOnly(3L);
+    assertThat(next.get().mode()).isEqualTo(ReadMode.STALE);
+
+    router.onResponse(next.get(), behind, call);
+    assertThat(next.get().mode()).isEqualTo(ReadMode.LEADER);
+  }
+
+  @Test
   void frequentAttemptsDuringAnElectionAreBoundedInNumberAndTime() {
     var wait = Duration.ofMillis(400);
     Supplier<Duration> delay =

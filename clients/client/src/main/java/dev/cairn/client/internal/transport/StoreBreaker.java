@@ -29,6 +29,9 @@ final class StoreBreaker {
   /// Counts state changes; a permit is its value.
   private final AtomicLong generation = new AtomicLong();
 
+  /// Whether [#endOpenStateEarly] has been used since the breaker was last closed.
+  private volatile boolean hasEndedEarly;
+
   StoreBreaker(CircuitBreakerPolicy policy, Clock clock, Consumer<BreakerState> onTransition) {
     if (policy.openDuration().isZero()) {
       breaker = null;
@@ -47,8 +50,12 @@ final class StoreBreaker {
     breaker
         .getEventPublisher()
         .onStateTransition(event -> {
+          var state = convert(event.getStateTransition().getToState());
           generation.incrementAndGet();
-          onTransition.accept(convert(event.getStateTransition().getToState()));
+          if (state == BreakerState.CLOSED) {
+            hasEndedEarly = false;
+          }
+          onTransition.accept(state);
         });
   }
 
@@ -85,6 +92,18 @@ final class StoreBreaker {
         breaker.releasePermission();
       }
       return admitted;
+    }
+  }
+
+  boolean mayEndOpenStateEarly() {
+    return breaker != null && !hasEndedEarly && breaker.getState() == CircuitBreaker.State.OPEN;
+  }
+
+  /// Admits the probe now. If that fails, the breaker waits for its full time until it has closed.
+  synchronized void endOpenStateEarly() {
+    if (breaker != null && mayEndOpenStateEarly()) {
+      hasEndedEarly = true;
+      breaker.transitionToHalfOpenState();
     }
   }
 

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The connection to one store and its requests in flight. Confined to one event loop, except for
-/// [#send] and [#close].
+/// [#send], [#checkRecovery] and [#close].
 ///
 /// Raw and transactional requests have separate streams. A store reports an undetermined commit by
 /// ending the stream, which transactions can retry but raw writes cannot.
@@ -35,6 +35,9 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
   /// Limits how often all requests are checked for timeouts.
   private static final long EXPIRY_INTERVAL_NANOS = 10_000_000;
 
+  private static final Duration RECOVERY_CHECK_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration RECOVERY_CHECK_PAUSE = Duration.ofMillis(100);
+
   private final KnownStore store;
   private final TransportContext context;
   private final Loop loop;
@@ -43,6 +46,7 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
   private final LeaderProber prober;
   private final Queue<PendingRequest<?, ?>> inbox = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
+  private final AtomicBoolean isCheckingRecovery = new AtomicBoolean();
   private final Map<Long, PendingRequest<?, ?>> pending = new HashMap<>();
   private final List<PendingRequest<?, ?>> held = new ArrayList<>();
   private volatile boolean closed;
@@ -110,12 +114,7 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
       resolveAddress();
       return;
     }
-    if (channel.prepare(
-        address, () -> pending.values().stream().anyMatch(request -> request.isSent))) {
-      rawStream = null;
-      txnStream = null;
-      detector.reset();
-    }
+    prepareChannel(address);
     if (store.isSilent()) {
       return;
     }
@@ -130,6 +129,43 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
     }
     held.clear();
     forEachStream(BatchStream::flush);
+  }
+
+  private void prepareChannel(String address) {
+    if (channel.prepare(
+        address, () -> pending.values().stream().anyMatch(request -> request.isSent))) {
+      rawStream = null;
+      txnStream = null;
+      detector.reset();
+    }
+  }
+
+  /// Ends the breaker's open state if the store passes a health check. Any thread.
+  void checkRecovery() {
+    if (store.breaker().mayEndOpenStateEarly() && isCheckingRecovery.compareAndSet(false, true)) {
+      loop.execute(this::startRecoveryCheck);
+    }
+  }
+
+  private void startRecoveryCheck() {
+    var address = store.address();
+    if (closed || address == null) {
+      isCheckingRecovery.set(false);
+      return;
+    }
+    prepareChannel(address);
+    HealthCheck.start(
+        channel.get(),
+        RECOVERY_CHECK_TIMEOUT,
+        result -> loop.execute(() -> onRecoveryCheck(result)));
+  }
+
+  private void onRecoveryCheck(HealthCheck.Result result) {
+    if (result == HealthCheck.Result.SERVING) {
+      detector.reset();
+      store.breaker().endOpenStateEarly();
+    }
+    loop.schedule(RECOVERY_CHECK_PAUSE, () -> isCheckingRecovery.set(false));
   }
 
   private BatchStream addTo(@Nullable BatchStream current, PendingRequest<?, ?> request) {

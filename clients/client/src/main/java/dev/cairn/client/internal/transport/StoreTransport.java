@@ -42,6 +42,8 @@ public final class StoreTransport implements AutoCloseable {
     long permit = store.breaker().tryAcquire();
     if (permit == StoreBreaker.REFUSED) {
       context.metrics().onBreakerRejection(storeId);
+      // A request is routed to such a store only if that is said to lead, so it may be back.
+      connection.checkRecovery();
       return notSent("circuit breaker open");
     }
     var pending =

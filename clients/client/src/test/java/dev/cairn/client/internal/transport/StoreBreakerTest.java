@@ -53,6 +53,22 @@ final class StoreBreakerTest {
   }
 
   @Test
+  void theOpenStateEndsEarlyOnlyOnceUntilItHasClosed() {
+    fail(4);
+    breaker.endOpenStateEarly();
+    assertThat(breaker.state()).isEqualTo(BreakerState.HALF_OPEN);
+    fail(1);
+    breaker.endOpenStateEarly();
+    assertThat(breaker.state()).isEqualTo(BreakerState.OPEN);
+
+    advance(5_001);
+    breaker.onSuccess(breaker.tryAcquire());
+    fail(4);
+    breaker.endOpenStateEarly();
+    assertThat(breaker.state()).isEqualTo(BreakerState.HALF_OPEN);
+  }
+
+  @Test
   void admitsExactlyOneProbeHoweverOftenItIsInspected() {
     fail(4);
     advance(5_001);
