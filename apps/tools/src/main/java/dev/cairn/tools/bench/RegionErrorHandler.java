@@ -23,6 +23,10 @@ final class RegionErrorHandler {
     if (regionError == null) {
       return failure.isEmpty() ? null : REFUSED + failure;
     }
+    if (regionError.hasRaftEntryTooLarge()) {
+      // Stores send this kind for every refusal that clients must not retry, such as a write fence.
+      return REFUSED + regionError.getMessage();
+    }
     if (regionError.hasServerIsBusy()) {
       // Most responses of an overloaded store, for which reflection is too slow.
       return "server_is_busy";
