@@ -4,11 +4,13 @@ import static dev.cairn.cli.feed.StandbyPair.await;
 import static dev.cairn.cli.feed.StandbyPair.cairn;
 import static dev.cairn.cli.feed.StandbyPair.isWritable;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
+import dev.cairn.client.internal.WriteFence;
+import dev.cairn.client.internal.WriteFences;
 import dev.cairn.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -24,8 +26,7 @@ import kvproto.kvrpcpb.Mutation;
 import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.tikvpb.TikvGrpc;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,19 +36,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(240)
 @Tag("full")
 final class CutOverTest {
-  private static EmbeddedCluster from;
-  private static EmbeddedCluster to;
+  @AutoClose private static final EmbeddedCluster from = StandbyPair.startCluster(1);
+  @AutoClose private static final EmbeddedCluster to = StandbyPair.startCluster(1);
 
-  @BeforeAll
-  static void start() {
-    from = EmbeddedCluster.builder().stores(1).apiVersion(ApiVersion.V2).start();
-    to = EmbeddedCluster.builder().stores(1).apiVersion(ApiVersion.V2).start();
-  }
-
-  @AfterAll
-  static void stop() {
-    from.close();
-    to.close();
+  /// The command does not clean up after an error.
+  private static void kill() {
+    throw new Error("killed");
   }
 
   /// Runs `action` when the command has printed `trigger`, and holds the command up meanwhile.
@@ -129,6 +123,71 @@ final class CutOverTest {
   }
 
   @Test
+  void aStandbyOfAPrimaryThatAnotherStandbyHasReplacedIsNotCutOver() {
+    try (var pair = new StandbyPair(from, to, "first");
+        var third = new StandbyPair(from, to, "third")) {
+      var toThird =
+          "replicate --from %s --keyspace first --to %s --to-keyspace third "
+              .formatted(from.pdAddresses(), to.pdAddresses());
+      third.storeVersion1(pair.primary, pair.primary.txn().timestamp());
+      pair.storeVersion1(pair.primary.txn().timestamp());
+      assertThat(pair.run("--cut-over --reverse")).startsWith("0 ");
+
+      assertThat(cairn(toThird + "--cut-over"))
+          .startsWith("1 ")
+          .contains("two clusters could accept writes");
+    }
+  }
+
+  @Test
+  void aResumedCutOverStopsIfAForcedOneHasChosenTheOldPrimaryMeanwhile() {
+    try (var pair = new StandbyPair(from, to, "both")) {
+      pair.storeVersion1(pair.primary.txn().timestamp());
+      assertThatThrownBy(
+              () -> pausing(pair.command + "--cut-over --reverse", "step 6/", CutOverTest::kill))
+          .hasMessage("killed");
+      try (var connection = StandbyPair.flags(from).connect(1)) {
+        // The fence that a forced cut-over in the other direction leaves if it is killed.
+        var fences = new WriteFences(connection);
+        var idle = fences.find(StandbyPair.keyspaceId(from, "both")).orElseThrow();
+        var note =
+            ByteString.copyFromUtf8(idle.note().toStringUtf8().replace("IDLE", "CHOSEN_BY_FORCE"));
+        fences.put(new WriteFence(idle.keyspace(), idle.reason(), 1, note, idle.version()));
+      }
+
+      assertThat(pair.run("--cut-over --reverse"))
+          .startsWith("1 ")
+          .contains("has lost the write fence of this cut-over");
+      assertThat(isWritable(pair.standby)).isFalse();
+    }
+  }
+
+  @Test
+  void aCutOverWithoutReversalNamesTheStoresThatAreDownAndGoesOn() {
+    try (var source = StandbyPair.startCluster(3);
+        var target = StandbyPair.startCluster(3);
+        var pair = new StandbyPair(source, target, "down")) {
+      pair.storeVersion1(pair.primary.txn().timestamp());
+      long down = source.storeIds().getFirst();
+      source.kill(down);
+      target.kill(target.storeIds().getFirst());
+      pair.primary.raw().put("k", "1");
+
+      assertThat(pair.run("--cut-over --reverse --timeout 5s"))
+          .startsWith("1 ")
+          .contains("--reverse needs every server", "store " + down + " at ");
+      assertThat(isWritable(pair.primary)).isTrue();
+      assertThat(pair.run("--cut-over"))
+          .startsWith("0 ")
+          .contains("of the primary do not answer: store " + down, "of the standby do not answer");
+
+      assertThat(pair.standby.raw().get("k")).contains("1");
+      assertThat(isWritable(pair.standby)).isTrue();
+      assertThat(isWritable(pair.primary)).isFalse();
+    }
+  }
+
+  @Test
   void aTransactionThatCommitsBehindTheFenceArrives() {
     try (var pair = new StandbyPair(from, to, "open");
         var connection = StandbyPair.flags(from).connect(1)) {
@@ -183,8 +242,8 @@ final class CutOverTest {
     var module =
         Files.writeString(
             directory.resolve("f.wat"), "(module (memory 1) (func (export \"call\")))");
-    try (var source = EmbeddedCluster.builder().stores(1).apiVersion(ApiVersion.V2).start();
-        var target = EmbeddedCluster.builder().stores(1).apiVersion(ApiVersion.V2).start()) {
+    try (var source = StandbyPair.startCluster(1);
+        var target = StandbyPair.startCluster(1)) {
       var a = " --pd " + source.pdAddresses();
       var b = " --pd " + target.pdAddresses();
       // It takes the first id, so the two clusters' ids differ.
@@ -226,6 +285,24 @@ final class CutOverTest {
         assertThat(isWritable(one.primary)).isTrue();
         assertThat(isWritable(one.standby)).isFalse();
       }
+    }
+  }
+
+  @Test
+  void aCutOverFailsIfTheStandbyHasArchivedAKeyspaceOfThePrimary() {
+    try (var source = StandbyPair.startCluster(1);
+        var target = StandbyPair.startCluster(1);
+        var all = new StandbyPair(source, target, null)) {
+      source.createKeyspace("shop");
+      target.createKeyspace("shop");
+      var set = "ctl keyspace set shop %s --pd " + target.pdAddresses();
+      succeed(set.formatted("disabled"), set.formatted("archived"));
+      all.replicate("");
+
+      assertThat(all.run("--cut-over --timeout 10s"))
+          .startsWith("1 ")
+          .contains("keyspace shop is not copied");
+      succeed("raw put k 1 --keyspace shop --pd " + source.pdAddresses());
     }
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.cli.Main;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
+import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
 import dev.cairn.client.error.RejectedException;
@@ -59,6 +60,10 @@ final class StandbyPair implements AutoCloseable {
     }
     cluster.createKeyspace(keyspace);
     return builder.keyspace(keyspace).connect();
+  }
+
+  static EmbeddedCluster startCluster(int stores) {
+    return EmbeddedCluster.builder().stores(stores).apiVersion(ApiVersion.V2).start();
   }
 
   static String cairn(String line) {
@@ -154,7 +159,11 @@ final class StandbyPair implements AutoCloseable {
 
   /// Writes the state as release 0.3 did.
   void storeVersion1(long checkpoint) {
-    var state = "cairn-replication 1 " + identity(primary) + " " + checkpoint + " complete";
+    storeVersion1(primary, checkpoint);
+  }
+
+  void storeVersion1(CairnClient source, long checkpoint) {
+    var state = "cairn-replication 1 " + identity(source) + " " + checkpoint + " complete";
     standby.txn().execute(txn -> txn.put(STATE_KEY, state.getBytes(UTF_8)));
   }
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.bytes.MemComparable;
-import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
 import dev.cairn.client.RawChange;
@@ -23,30 +22,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The raw keys of a standby.
 @Timeout(240)
 @Tag("full")
 final class StandbyRawKeysTest {
-  private static EmbeddedCluster from;
-  private static EmbeddedCluster to;
-
-  @BeforeAll
-  static void start() {
-    from = EmbeddedCluster.builder().stores(1).apiVersion(ApiVersion.V2).start();
-    to = EmbeddedCluster.builder().stores(1).apiVersion(ApiVersion.V2).start();
-  }
-
-  @AfterAll
-  static void stop() {
-    from.close();
-    to.close();
-  }
+  @AutoClose private static final EmbeddedCluster from = StandbyPair.startCluster(1);
+  @AutoClose private static final EmbeddedCluster to = StandbyPair.startCluster(1);
 
   @Test
   void expiriesAndRangeDeletionsArriveAndARestartWritesOnlyTheDifferences() {
@@ -123,19 +111,23 @@ final class StandbyRawKeysTest {
       }
       assertThat(pair.exit.join()).isZero();
       assertThat(second.join()).startsWith("0 ");
-      assertThat(pair.run("")).startsWith("1 ").contains("has raw keys and is no standby");
+      assertThat(pair.run("")).startsWith("1 ").contains("was cut over from this primary");
       assertThat(isWritable(pair.standby)).isTrue();
     }
   }
 
-  @Test
-  void aStandbyOfRelease03KeepsItsOwnRawKeysUntilTheyMayBeReplaced() {
-    try (var pair = new StandbyPair(from, to, "released")) {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aStandbyWithItsOwnRawKeysIsNotFencedUntilTheyMayBeReplaced(boolean isOfRelease03) {
+    try (var pair = new StandbyPair(from, to, "own-" + isOfRelease03)) {
       pair.primary.raw().put("copied", "1");
       pair.standby.raw().put("own", "2");
-      pair.storeVersion1(pair.primary.txn().timestamp());
+      if (isOfRelease03) {
+        pair.storeVersion1(pair.primary.txn().timestamp());
+      }
       pair.replicate("");
-      assertThat(isWritable(pair.standby)).isFalse();
+      pair.awaitHealthy();
+      assertThat(isWritable(pair.standby)).isTrue();
       assertThat(pair.run("--status")).contains("raw keys are not copied", "such as own");
       assertThat(pair.run("--verify"))
           .startsWith("0 ")
@@ -147,6 +139,7 @@ final class StandbyRawKeysTest {
       assertThat(pair.standby.raw().get("own")).contains("2");
       pair.replicate("--replace-raw-keys");
       await(() -> pairsWithExpiry(pair.standby).equals(pairsWithExpiry(pair.primary)));
+      assertThat(isWritable(pair.standby)).isFalse();
     }
   }
 

@@ -88,16 +88,14 @@ final class KeyspaceCopy implements TxnFollower.Owner, AutoCloseable {
   private Optional<ReplicationState> adoptRawKeys(Standby standby) {
     var own =
         session.replacesRawKeys()
-            ? Optional.<Key>empty()
-            : RawKeyCheck.findMissing(standby.client(), replication.primaryClient(keyspace));
+            ? Optional.<String>empty()
+            : StandbyChecks.describeOwnRawKeys(replication.standby(), keyspace);
     if (own.isEmpty()) {
       return standby.update((stored, _) -> stored.withCoverage(Coverage.followedUpTo(0)));
     }
     withoutRawKeys =
         Coverage.NONE.withCaveats(
-            List.of(
-                "raw keys are not copied: the standby has raw keys that the primary lacks, such as %s. Save them with 'cairn export --raw', and start the replicator with --replace-raw-keys"
-                    .formatted(own.get())));
+            List.of("raw keys are not copied to the standby, since " + own.get()));
     return standby.find();
   }
 

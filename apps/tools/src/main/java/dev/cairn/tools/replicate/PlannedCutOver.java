@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Replaces a running primary with its standby, and loses no write. It may be killed at any point
@@ -107,6 +109,7 @@ public final class PlannedCutOver {
   private Claim takeStandby() {
     requireStandby();
     setUnfenced(stop.findObstacle());
+    reportUnreachable("primary", stop.unreachable());
     while (claim == null) {
       var seen = standby.fence().read();
       if (seen.isChosen()) {
@@ -123,10 +126,31 @@ public final class PlannedCutOver {
     }
     if (!claim.unconfirmed().isEmpty()) {
       // Until then, a replicator's late raw write could follow the cut-over's image.
-      claim.slot().fences().awaitEnforced(standby.connection().timeout());
+      reportUnreachable("standby", standby.findUnreachable());
       claim = new Claim(claim.slot(), claim.fence(), "");
     }
     return claim;
+  }
+
+  /// A store that is cut off from PD and from this command may still take writes from clients.
+  private void reportUnreachable(String cluster, Set<String> servers) {
+    if (servers.isEmpty()) {
+      return;
+    }
+    var fact =
+        "these servers of the %s do not answer: %s"
+            .formatted(cluster, String.join(", ", new TreeSet<>(servers)));
+    if (options.reverses) {
+      throw new RejectedException(
+          "--reverse needs every server to confirm its fence, and %s. Start or remove them"
+              .formatted(fact),
+          null);
+    }
+    var warning =
+        fact
+            + ". A store enforces its cluster's fence once it starts or reaches PD. If one is running without PD, stop it or that cluster's writers";
+    replication.reports().accept("cairn: " + warning);
+    promotion.warn(warning);
   }
 
   private void requireStandby() {
@@ -154,7 +178,7 @@ public final class PlannedCutOver {
         }
       }
     }
-    if (!unfenced.isEmpty()) {
+    if (!unfenced.isEmpty() || !stop.unreachable().isEmpty()) {
       stop.requireNoCommitAfter(stoppedTs);
       session.catchUp(replication.primary().timestamp(), null);
       if (writtenRawKeys(session) != rawWrites) {

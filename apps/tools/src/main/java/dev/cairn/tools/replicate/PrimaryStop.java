@@ -1,6 +1,5 @@
 package dev.cairn.tools.replicate;
 
-import com.google.common.collect.Comparators;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.ChangeSet;
@@ -14,6 +13,7 @@ import dev.cairn.client.txn.LockSweep;
 import dev.cairn.tools.io.ErrorLine;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,13 +23,14 @@ import org.jspecify.annotations.Nullable;
 /// [Claim] was current. So it may remove that version until it chooses the standby.
 final class PrimaryStop {
   private static final Duration LOCK_PAUSE = Duration.ofMillis(20);
-  private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(10);
+
   private static final Duration POLL = Duration.ofMillis(50);
 
   private final Site primary;
   private final Site standby;
   private final FenceSlot slot;
   private @Nullable Fence own;
+  private Set<String> unreachable = Set.of();
 
   PrimaryStop(Replication replication) {
     this.primary = replication.primary();
@@ -54,17 +55,14 @@ final class PrimaryStop {
     if (!fence.unavailable().isEmpty()) {
       return Optional.of(fence.unavailable());
     }
-    if (isResumable(fence)) {
-      return Optional.empty();
-    }
-    if (!all.isEmpty() || !primary.states().isEmpty()) {
+    if (!isResumable(fence) && (!all.isEmpty() || !primary.states().isEmpty())) {
       return Optional.of("it is a standby itself, or has another write fence");
     }
     try {
-      slot.fences().awaitEnforced(Comparators.min(primary.connection().timeout(), CONFIRM_TIMEOUT));
+      unreachable = primary.findUnreachable();
       return Optional.empty();
     } catch (WriteFenceException e) {
-      if (e.kind() == WriteFenceException.Kind.NOT_ENFORCED) {
+      if (e.kind() == WriteFenceException.Kind.NOT_ENFORCED || isResumable(fence)) {
         throw new UnavailableException(
             "cannot stop the primary's writers: %s. Or use --force, which fences the servers that answer"
                 .formatted(ErrorLine.of(e)),
@@ -74,12 +72,17 @@ final class PrimaryStop {
     }
   }
 
+  /// The servers that did not answer [#findObstacle]. The fence is not confirmed by them.
+  Set<String> unreachable() {
+    return unreachable;
+  }
+
   private boolean isResumable(Fence fence) {
     return fence.has(WriteFence.Reason.CUT_OVER) && fence.names(standby.identity());
   }
 
-  /// Returns once no write can take effect on the primary any more, or with the reason why this
-  /// command may not fence it.
+  /// Returns once no write can take effect on the primary any more, except through an
+  /// [#unreachable] store. Or returns the reason why this command may not fence it.
   Optional<String> stop(Claim claim) {
     while (own == null) {
       var seen = slot.read();
@@ -98,7 +101,7 @@ final class PrimaryStop {
         return Optional.of(ErrorLine.of(e));
       }
     }
-    slot.fences().awaitEnforced(primary.connection().timeout());
+    slot.fences().awaitEnforced(primary.connection().timeout(), unreachable);
     primary.keyspaces().forEach(this::awaitTransactions);
     return Optional.empty();
   }
@@ -127,7 +130,8 @@ final class PrimaryStop {
     }
   }
 
-  /// For a primary without a fence. Reads up to now; the watch also fails at a break in history.
+  /// For a primary without a confirmed fence. Reads up to now; the watch also fails at a break in
+  /// history.
   void requireNoCommitAfter(long timestamp) {
     for (var keyspace : primary.keyspaces()) {
       var client = primary.client(keyspace);

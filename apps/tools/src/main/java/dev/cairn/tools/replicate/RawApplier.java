@@ -5,6 +5,7 @@ import dev.cairn.client.Range;
 import dev.cairn.client.RawChange;
 import dev.cairn.client.RawChangeSet;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -17,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// a second thread writes the previous batch, so the changes of a key stay in order. For one
 /// calling thread.
 final class RawApplier implements AutoCloseable {
-  private static final int BATCH_KEYS = 16_384;
+  static final int BATCH_KEYS = 16_384;
   private static final int BATCH_BYTES = 8 << 20;
 
-  private final RawKeys standby;
+  private final Target standby;
   private final Runnable beforeRepair;
   private final AtomicLong writtenKeys = new AtomicLong();
   private NavigableMap<Key, Optional<RawValue>> pending = new TreeMap<>();
@@ -31,8 +32,22 @@ final class RawApplier implements AutoCloseable {
   private @Nullable Worker writing;
   private volatile long checkpoint;
 
+  /// The standby's raw keys.
+  interface Target {
+    /// Whether no range can be deleted as a whole, as it may hold the records of transactions.
+    boolean sharesKeysWithTransactions();
+
+    /// The live pairs in key order.
+    Iterator<Map.Entry<Key, RawValue>> scan(Range range);
+
+    /// Empty is a deletion.
+    void write(Map<Key, Optional<RawValue>> changes);
+
+    void deleteRange(Range range);
+  }
+
   /// @param beforeRepair runs before an image overwrites or deletes keys, and may throw
-  RawApplier(RawKeys standby, Runnable beforeRepair) {
+  RawApplier(Target standby, Runnable beforeRepair) {
     this.standby = standby;
     this.beforeRepair = beforeRepair;
   }
@@ -60,10 +75,14 @@ final class RawApplier implements AutoCloseable {
         case RawChange.Image image -> addDifferences(image.range(), image.pairs());
       }
     }
-    pendingCheckpoint = set.checkpoint().orElse(pendingCheckpoint);
+    set.checkpoint().ifPresent(this::addCheckpoint);
   }
 
-  private void add(Key key, Optional<RawValue> value) {
+  void addCheckpoint(long timestamp) {
+    pendingCheckpoint = timestamp;
+  }
+
+  void add(Key key, Optional<RawValue> value) {
     pending.put(key, value);
     pendingBytes += (long) key.length() + value.map(present -> present.bytes().size()).orElse(0);
     if (pending.size() >= BATCH_KEYS || pendingBytes >= BATCH_BYTES) {
@@ -71,7 +90,7 @@ final class RawApplier implements AutoCloseable {
     }
   }
 
-  private void deleteRange(Range range) {
+  void deleteRange(Range range) {
     if (standby.sharesKeysWithTransactions()) {
       addDifferences(range, List.of());
     } else {

@@ -32,7 +32,7 @@ final class RawKeyCheck {
   }
 
   /// A raw key of `first` that `second` lacks.
-  static Optional<Key> findMissing(CairnClient first, CairnClient second) {
+  private static Optional<Key> findMissing(CairnClient first, CairnClient second) {
     boolean isApiV1 = first.txn().context().codec().prefix().isEmpty();
     var batches =
         first.raw().scanKeys(Range.all()).stream()

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the raw keys of one keyspace with their absolute expiry times. In API V1 its
 /// scans leave out the records of transactions. Thread-safe; every method blocks.
-final class RawKeys {
+final class RawKeys implements RawApplier.Target {
   private static final int PAGE_KEYS = 2_048;
 
   /// Longer than a client's, since a write without a response costs a new image of all keys.
@@ -50,13 +50,14 @@ final class RawKeys {
     return codec.storedRange();
   }
 
-  /// Whether no range can be deleted as a whole, as it may hold the records of transactions.
-  boolean sharesKeysWithTransactions() {
+  @Override
+  public boolean sharesKeysWithTransactions() {
     return codec.prefix().isEmpty();
   }
 
-  /// The live pairs in key order, read page by page.
-  Iterator<Map.Entry<Key, RawValue>> scan(Range range) {
+  /// Reads page by page.
+  @Override
+  public Iterator<Map.Entry<Key, RawValue>> scan(Range range) {
     var cursor = cursor(range);
     return new AbstractIterator<>() {
       private Iterator<KvPair> page = Collections.emptyIterator();
@@ -83,13 +84,19 @@ final class RawKeys {
     };
   }
 
+  Optional<Key> firstKey() {
+    var pairs = scan(Range.all());
+    return pairs.hasNext() ? Optional.of(pairs.next().getKey()) : Optional.empty();
+  }
+
   Optional<RawValue> get(Key key) {
     var pairs = scan(Range.key(key.bytes()));
     return pairs.hasNext() ? Optional.of(pairs.next().getValue()) : Optional.empty();
   }
 
-  /// Writes the Regions in parallel; empty is a deletion.
-  void write(Map<Key, Optional<RawValue>> changes) {
+  /// Writes the Regions in parallel.
+  @Override
+  public void write(Map<Key, Optional<RawValue>> changes) {
     var puts = new ArrayList<KvPair>();
     var deletions = new ArrayList<ByteString>();
     changes.forEach((key, value) ->
@@ -106,7 +113,8 @@ final class RawKeys {
     executor.await(commands.batchDelete(deletions));
   }
 
-  void deleteRange(Range range) {
+  @Override
+  public void deleteRange(Range range) {
     executor.await(commands.deleteRange(cursor(range)));
   }
 

@@ -1,6 +1,7 @@
 package dev.cairn.tools.replicate;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Comparators;
 import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.CairnClientBuilder;
@@ -13,10 +14,12 @@ import dev.cairn.net.placement.DefinitionsClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRetries;
 import dev.cairn.tools.io.PdHttpClient;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import kvproto.cairnpb.GetDefinitionsResponse;
@@ -29,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// The keys of API V1 count as one keyspace, named [#NO_KEYSPACE].
 public final class Site implements AutoCloseable {
   static final String NO_KEYSPACE = "";
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
   private final ClusterConnection connection;
   private final JsonHttpClient http;
@@ -61,6 +65,11 @@ public final class Site implements AutoCloseable {
 
   PdHttpClient pdHttp() {
     return pdHttp;
+  }
+
+  /// Tells the servers of the current fences, and returns the names of those that do not answer.
+  Set<String> findUnreachable() {
+    return fence().fences().findUnreachable(Comparators.min(connection.timeout(), SILENCE_MAX));
   }
 
   /// The keyspace that the user has named, or [#NO_KEYSPACE].

@@ -1,9 +1,9 @@
 package dev.cairn.tools.replicate;
 
-import dev.cairn.client.Range;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.internal.WriteFence;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// The checks that keep a command from fencing or overwriting a cluster that is not the primary's
@@ -68,8 +68,17 @@ final class StandbyChecks {
     }
   }
 
+  /// For a keyspace whose raw keys no replicator has written: says that it has some, if so.
+  static Optional<String> describeOwnRawKeys(Site standby, String keyspace) {
+    return new RawKeys(standby, keyspace, 0)
+        .firstKey()
+        .map(key ->
+            "it has raw keys of its own, such as %s. Save them with 'cairn export --raw', and start the replicator again with --replace-raw-keys"
+                .formatted(key));
+  }
+
   static void requireNoRawKeys(Site standby, String keyspace) {
-    if (new RawKeys(standby, keyspace, 0).scan(Range.all()).hasNext()) {
+    if (new RawKeys(standby, keyspace, 0).firstKey().isPresent()) {
       throw Standby.notEmpty("raw", standby.label(keyspace));
     }
   }

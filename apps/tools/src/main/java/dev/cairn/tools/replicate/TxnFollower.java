@@ -34,7 +34,7 @@ final class TxnFollower {
     /// Throws if the copy of the raw keys has failed.
     void checkRawKeys();
 
-    /// Whether somebody waits for the next checkpoint.
+    /// Whether a cut-over waits for the next checkpoint.
     boolean isAwaited();
 
     /// Whether to end after the write in progress.

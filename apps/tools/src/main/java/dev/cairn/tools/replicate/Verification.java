@@ -77,7 +77,7 @@ record Verification(Replication replication, String keyspace) {
     }
   }
 
-  /// Borrows the token of whoever has the standby, which may change meanwhile.
+  /// Borrows the token of the command that has the standby, which may change meanwhile.
   private Optional<ReplicationState> update(Standby.Update update) {
     var site = replication.standby();
     for (int attempt = 1; ; attempt++) {

@@ -8,9 +8,11 @@ import dev.cairn.net.channel.StatusText;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Function;
@@ -38,6 +40,9 @@ final class FenceEnforcement {
   /// The servers that have not confirmed, with the last reason.
   private final Map<Server<?>, String> pending = new LinkedHashMap<>();
 
+  /// The names of the servers whose last question went unanswered.
+  private final Set<String> silent = new HashSet<>();
+
   private final List<String> tooOld = new ArrayList<>();
 
   /// @param ask sends the question, with a timeout
@@ -54,7 +59,30 @@ final class FenceEnforcement {
     this.fences = fences;
   }
 
-  void await(Duration timeout) {
+  /// Does not wait for the servers named in `excused`, unless they answer.
+  void await(Duration timeout, Set<String> excused) {
+    poll(timeout, excused);
+    if (!areOnlySilentPending(excused)) {
+      throw notEnforced();
+    }
+  }
+
+  /// Returns the names of the servers that do not answer, provided that all others confirm.
+  Set<String> findUnreachable(Duration timeout) {
+    poll(timeout, Set.of());
+    if (!areOnlySilentPending(silent)) {
+      throw notEnforced();
+    }
+    return Set.copyOf(silent);
+  }
+
+  private boolean areOnlySilentPending(Set<String> among) {
+    return pending.keySet().stream()
+        .map(Server::name)
+        .allMatch(name -> silent.contains(name) && among.contains(name));
+  }
+
+  private void poll(Duration timeout, Set<String> excused) {
     var deadline = connection.router().deadlineIn(timeout);
     var members = connection.awaitPd(connection.pd().members(), connection.timeout());
     long cluster = members.getHeader().getClusterId();
@@ -71,11 +99,8 @@ final class FenceEnforcement {
                 + String.join(", ", tooOld),
             null);
       }
-      if (pending.isEmpty()) {
+      if (areOnlySilentPending(excused) || deadline.remaining().compareTo(pause) <= 0) {
         return;
-      }
-      if (deadline.remaining().compareTo(pause) <= 0) {
-        throw notEnforced();
       }
       Futures.await(connection.timers().after(pause));
     }
@@ -125,6 +150,7 @@ final class FenceEnforcement {
   private <R> void record(Server<R> server, Future<R> answer) {
     try {
       var response = answer.get();
+      silent.remove(server.name());
       if (server.isTooOld().test(response)) {
         tooOld.add(server.name());
       } else if (server.isConfirmed().test(response)) {
@@ -141,7 +167,10 @@ final class FenceEnforcement {
         case PERMISSION_DENIED ->
             throw new WriteFenceException(
                 Kind.DENIED, server.name() + ": " + StatusText.of(status), e);
-        default -> pending.put(server, StatusText.of(status));
+        default -> {
+          silent.add(server.name());
+          pending.put(server, StatusText.of(status));
+        }
       }
     }
   }

@@ -8,7 +8,7 @@ import kvproto.cairnpb.FenceInfo;
 /// @param keyspace the id of the keyspace that it covers, or [#WHOLE_CLUSTER]
 /// @param token lets the writes of a client with this token pass; 0 lets none pass. That client can
 ///   write nowhere else, and not after the fence is gone
-/// @param note the state of whoever sets the fence; at most 8 KiB
+/// @param note the state of the command that sets the fence; at most 8 KiB
 /// @param version changes with every [WriteFences#put]; 0 for a fence that PD does not have yet
 public record WriteFence(int keyspace, Reason reason, long token, ByteString note, long version) {
   /// Stands for all keys, including those of later keyspaces.

@@ -8,6 +8,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import kvproto.cairnpb.ChangeFenceRequest;
 import kvproto.cairnpb.ChangeFenceResponse;
 import kvproto.cairnpb.FenceSet;
@@ -63,7 +64,18 @@ public final class WriteFences {
   /// It fails with UNSUPPORTED if any server is too old, so a call before the first [#put] tells
   /// whether the cluster can be fenced. Even if it fails, the stores that answer have been told.
   public void awaitEnforced(Duration timeout) {
-    new FenceEnforcement(connection, fenceSet()).await(timeout);
+    awaitEnforced(timeout, Set.of());
+  }
+
+  /// Like [#awaitEnforced(Duration)], but waits for a server in `unreachable` only if it answers.
+  public void awaitEnforced(Duration timeout, Set<String> unreachable) {
+    new FenceEnforcement(connection, fenceSet()).await(timeout, unreachable);
+  }
+
+  /// Like [#awaitEnforced(Duration)], but returns the names of the servers that still do not answer
+  /// when the timeout has passed. Such a store enforces the fences once it starts or reaches PD.
+  public Set<String> findUnreachable(Duration timeout) {
+    return new FenceEnforcement(connection, fenceSet()).findUnreachable(timeout);
   }
 
   private FenceSet fenceSet() {

@@ -209,7 +209,7 @@ public final class StreamedTransaction implements AutoCloseable {
         resolveOwnLocks(through(bounds.first(), bounds.last()));
       }
     } catch (CairnException unused) {
-      // The primary has the outcome, so whoever meets one of the locks resolves it.
+      // The primary has the outcome, so a client that meets one of the locks resolves it.
     }
   }
 

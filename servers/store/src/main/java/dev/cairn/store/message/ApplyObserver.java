@@ -15,8 +15,8 @@ import java.util.List;
 /// Thread: the peer's apply worker, which must not be blocked; during an ingest, the thread that it
 /// waits for.
 public interface ApplyObserver {
-  /// Called right before [#onStart]. Whoever has observed the entry at `index` or a later one, on
-  /// any replica and in this epoch version, has missed no write that the snapshot has.
+  /// Called right before [#onStart]. A subscriber that has observed the entry at `index` or a later
+  /// one, on any replica and in this epoch version, has missed no write that the snapshot has.
   default void onLastWrite(long index) {}
 
   /// Called once, before any entry, unless the observer is rejected.

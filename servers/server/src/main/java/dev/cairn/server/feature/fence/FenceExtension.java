@@ -54,7 +54,7 @@ public final class FenceExtension implements StoreExtension {
     return table.with(Permission.INSPECT, "cairnpb.StoreFences/", "SyncFences");
   }
 
-  /// The store has registered by now, so whoever sets a fence that it does not get here asks it.
+  /// The store has registered by now, so it is asked to confirm any fence that is set after this.
   @Override
   public void start(RunningStore running) {
     long store = running.store().id();

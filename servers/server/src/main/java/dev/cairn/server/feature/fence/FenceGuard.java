@@ -100,8 +100,9 @@ final class FenceGuard implements WriteGuard {
         onRefusal.run();
         return new Refused("write fence: the request had no effect, because " + refusal);
       }
-      // Counting comes first: either this thread sees the next generation, or whoever has set that
-      // sees the count.
+      // Counting comes first: either this thread sees the next generation, or the thread that has
+      // set
+      // it sees the count.
       generation.running.incrementAndGet();
       if (generation == current) {
         return generation.permit();
