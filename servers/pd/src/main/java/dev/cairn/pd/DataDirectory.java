@@ -42,7 +42,8 @@ final class DataDirectory extends LockedDirectory {
   synchronized void bindToCluster(long clusterId, long replacedId) {
     try {
       var cluster = Long.toUnsignedString(clusterId);
-      var marked = marker.read().getOrDefault("cluster", cluster);
+      var stored = marker.read().get("cluster");
+      var marked = stored == null ? cluster : stored;
       if (!marked.equals(cluster) && !marked.equals(Long.toUnsignedString(replacedId))) {
         throw new CairnException(
             ErrorCode.DATA_DIR_FOREIGN,
@@ -52,7 +53,9 @@ final class DataDirectory extends LockedDirectory {
                 + ", but its metadata belongs to cluster="
                 + cluster);
       }
-      marker.amend(Map.of("cluster", cluster));
+      if (!cluster.equals(stored)) {
+        marker.amend(Map.of("cluster", cluster));
+      }
     } catch (IOException e) {
       throw diskFailure(path, e);
     }

@@ -221,6 +221,11 @@ public final class Group {
     node.readIndex(readId);
   }
 
+  /// Starts a heartbeat round now, if this peer is the leader.
+  public void broadcastHeartbeat() {
+    node.broadcastHeartbeat();
+  }
+
   /// Sends the commit index to all followers now, if this peer is the leader.
   public void broadcastCommit() {
     node.broadcastCommit();

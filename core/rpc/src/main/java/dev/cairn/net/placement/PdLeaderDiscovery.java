@@ -31,6 +31,9 @@ final class PdLeaderDiscovery {
   /// PD's members need at least this long to replace a silent leader.
   static final Duration FAILOVER_MIN = Duration.ofMillis(750);
 
+  /// Callers that retry during a change of leader share a search, which spares the members' CPU.
+  private static final long SEARCH_INTERVAL_NANOS = 25_000_000;
+
   /// The result of a search.
   sealed interface Result {
     /// PD's leader, as `host:port`.
@@ -55,6 +58,7 @@ final class PdLeaderDiscovery {
   private final List<Listener> waiters = new ArrayList<>();
   private long clusterId;
   private long membersRefreshedNanos;
+  private long nextSearchNanos;
   private @Nullable String leader;
   private @Nullable Search search;
   private volatile @Nullable String lastFailure;
@@ -66,6 +70,7 @@ final class PdLeaderDiscovery {
     this.channels = channels;
     this.config = config;
     this.clusterId = config.clusterId();
+    this.nextSearchNanos = clock.monotonicNanos();
     for (String endpoint : config.endpoints()) {
       members.add(HostPort.parseTarget(endpoint, "a PD endpoint").toString());
     }
@@ -114,7 +119,12 @@ final class PdLeaderDiscovery {
     waiters.add(listener);
     if (search == null) {
       search = new Search();
-      search.start();
+      long waitNanos = nextSearchNanos - clock.monotonicNanos();
+      if (waitNanos > 0) {
+        loop.schedule(Duration.ofNanos(waitNanos), search::start);
+      } else {
+        search.start();
+      }
     }
   }
 
@@ -170,6 +180,7 @@ final class PdLeaderDiscovery {
 
   private void finish(Result result) {
     search = null;
+    nextSearchNanos = clock.monotonicNanos() + SEARCH_INTERVAL_NANOS;
     if (result instanceof Result.Leader found) {
       leader = found.address();
       lastFailure = null;

@@ -210,7 +210,11 @@ public final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
             .addClientUrls("http://" + leaderAddress)
             .build();
     var response =
-        GetMembersResponse.newBuilder().setHeader(header()).addMembers(leader).setLeader(leader);
+        GetMembersResponse.newBuilder()
+            .setHeader(header())
+            .addMembers(leader)
+            .setLeader(leader)
+            .setCairnHasFences(true);
     if (newMember != null) {
       response.addMembers(
           Member.newBuilder().setName("new").setMemberId(2).addClientUrls("http://" + newMember));

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// | role | `pdpb.PD` | etcd API, HTTP |
 /// |---|---|---|
 /// | leader | everything | everything |
-/// | leader, still loading | discovery and TSO; else "not leader" | "no leader" |
+/// | leader, still loading | discovery and TSO; else a delayed "not leader" | "no leader" |
 /// | follower | discovery; else "not leader" | forwarded to the leader |
 ///
 /// A follower also forwards `pdpb.PD` calls with the header `pd-forwarded-host`, which clients set
@@ -60,19 +60,23 @@ public final class ClientPort implements AutoCloseable {
       LocalStatusRoutes statusRoutes,
       PdTls tls,
       RequestLimits requestLimits,
+      HandoverDelay handover,
       String version) {
     void addTo(ServerBuilder server) {
-      addTo(server, null);
+      addTo(server, null, handover.forNextServices());
     }
 
-    void addTo(ServerBuilder server, FollowerService.@Nullable TsoStreamFactory timestamps) {
+    void addTo(
+        ServerBuilder server,
+        FollowerService.@Nullable TsoStreamFactory timestamps,
+        HandoverDelay.Refusals refusals) {
       var service =
           new FollowerService(new MemberDiscoveryHandler(membership, version), timestamps);
       var forwarder = new LeaderForwarder(membership, tls);
       requestLimits.addGrpc(
           server,
           GrpcService.builder()
-              .addService(service.withNotLeaderInterceptor())
+              .addService(service.withNotLeaderInterceptor(refusals))
               .addService(statusRoutes.dependencies().diagnostics())
               .addService(health.getHealthService()),
           grpcService ->
@@ -111,8 +115,10 @@ public final class ClientPort implements AutoCloseable {
       Clock clock) {
     var health = new HealthStatusManager();
     var requestLimits = RequestLimits.ofClientPort(Runtime.getRuntime().maxMemory());
+    var handover = new HandoverDelay(membership::isLeader);
     var follower =
-        new FollowerServices(membership, health, statusRoutes, tls, requestLimits, version);
+        new FollowerServices(
+            membership, health, statusRoutes, tls, requestLimits, handover, version);
     var config =
         new ReconfigurableServer.Config(
             "--client-urls",
@@ -122,12 +128,9 @@ public final class ClientPort implements AutoCloseable {
             tls,
             PdPermissions.CLIENT_PORT,
             requestLimits);
-    return new ClientPort(
-        ReconfigurableServer.open(config, follower::addTo),
-        health,
-        follower,
-        latencyMetrics,
-        clock);
+    var port = ReconfigurableServer.open(config, follower::addTo);
+    handover.onServicesInstalled();
+    return new ClientPort(port, health, follower, latencyMetrics, clock);
   }
 
   /// The names of all methods of `pdpb.PD`.
@@ -139,8 +142,9 @@ public final class ClientPort implements AutoCloseable {
   public void serveTimestamps(
       TsoAllocator oracle, PdService.Threads threads, Consumer<Throwable> onFatal) {
     var calls = new RpcDispatcher(follower.membership.clusterId(), () -> false, threads, onFatal);
-    port.replaceServices(
-        server -> follower.addTo(server, out -> new TsoStreamHandler(calls, oracle, out)));
+    var refusals = follower.handover.forNextServices();
+    replaceServices(server ->
+        follower.addTo(server, out -> new TsoStreamHandler(calls, oracle, out), refusals));
   }
 
   /// Starts serving as leader.
@@ -152,7 +156,7 @@ public final class ClientPort implements AutoCloseable {
       MethodLimitRegistry limits,
       List<BindableService> extraServices,
       Consumer<ServerBuilder> http) {
-    port.replaceServices(server -> {
+    replaceServices(server -> {
       follower.requestLimits.addGrpc(
           server,
           GrpcService.builder()
@@ -169,11 +173,17 @@ public final class ClientPort implements AutoCloseable {
 
   /// Serves what a follower serves, and the HTTP routes that `http` registers.
   public void serveDiscoveryAnd(Consumer<ServerBuilder> http) {
-    port.replaceServices(http.andThen(follower::addTo));
+    replaceServices(
+        http.andThen(server -> follower.addTo(server, null, HandoverDelay.Refusals.IMMEDIATE)));
   }
 
   public void serveAsFollower() {
-    port.replaceServices(follower::addTo);
+    replaceServices(follower::addTo);
+  }
+
+  private void replaceServices(Consumer<ServerBuilder> services) {
+    port.replaceServices(services);
+    follower.handover.onServicesInstalled();
   }
 
   /// The routes that are registered now, each as an HTTP method and a path pattern.

@@ -31,8 +31,9 @@ final class FollowerService extends PDGrpc.PDImplBase {
   }
 
   /// This service with the interceptor that rejects leader-only calls.
-  ServerServiceDefinition withNotLeaderInterceptor() {
-    return ServerInterceptors.intercept(this, new NotLeaderInterceptor(tsoStreams != null));
+  ServerServiceDefinition withNotLeaderInterceptor(HandoverDelay.Refusals refusals) {
+    return ServerInterceptors.intercept(
+        this, new NotLeaderInterceptor(tsoStreams != null, refusals));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.cairn.pd.api.grpc;
 
+import com.linecorp.armeria.server.ServiceRequestContext;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -17,9 +18,11 @@ final class NotLeaderInterceptor implements ServerInterceptor {
   private static final String TSO_METHOD = PDGrpc.getTsoMethod().getFullMethodName();
 
   private final boolean servesTso;
+  private final HandoverDelay.Refusals refusals;
 
-  NotLeaderInterceptor(boolean servesTso) {
+  NotLeaderInterceptor(boolean servesTso, HandoverDelay.Refusals refusals) {
     this.servesTso = servesTso;
+    this.refusals = refusals;
   }
 
   @Override
@@ -29,7 +32,13 @@ final class NotLeaderInterceptor implements ServerInterceptor {
     if (FOLLOWER_METHODS.contains(method) || (servesTso && method.equals(TSO_METHOD))) {
       return next.startCall(call, headers);
     }
-    call.close(Status.UNAVAILABLE.withDescription("not leader"), new Metadata());
+    refusals.run(
+        () -> {
+          if (!call.isCancelled()) {
+            call.close(Status.UNAVAILABLE.withDescription("not leader"), new Metadata());
+          }
+        },
+        ServiceRequestContext.current().eventLoop());
     return new ServerCall.Listener<>() {};
   }
 }

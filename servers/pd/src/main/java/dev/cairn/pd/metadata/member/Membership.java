@@ -108,4 +108,9 @@ public final class Membership {
         .findFirst()
         .orElse(null);
   }
+
+  /// Whether this member takes itself for the leader. It may have no lease.
+  public boolean isLeader() {
+    return leader.getAsLong() == self;
+  }
 }

@@ -254,6 +254,8 @@ final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, M
         if (members.isSoleVoter()) {
           renewLease(0, true);
         }
+        // Timestamps need the lease, which earlier rounds could not start.
+        group.broadcastHeartbeat();
         leaderTerm = dependencies.host().onBecomeLeader(group.term(), lease, liveness);
       } else {
         group.watchApplied();
