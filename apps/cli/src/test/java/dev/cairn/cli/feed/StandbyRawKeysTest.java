@@ -6,6 +6,7 @@ import static dev.cairn.cli.feed.StandbyPair.isWritable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
@@ -13,6 +14,7 @@ import dev.cairn.client.RawChange;
 import dev.cairn.client.RawWatch;
 import dev.cairn.client.RawWatchOptions;
 import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.internal.WriteFence;
 import dev.cairn.client.internal.WriteFences;
 import dev.cairn.embedded.EmbeddedCluster;
 import java.time.Duration;
@@ -135,11 +137,32 @@ final class StandbyRawKeysTest {
       pair.stopReplicator();
       assertThat(pair.run("--cut-over --reverse --skip-verify"))
           .startsWith("1 ")
+          .contains("--reverse needs a fence", "such as own");
+      assertThat(isWritable(pair.standby)).isTrue();
+      try (var connection = StandbyPair.flags(to).connect(1)) {
+        int id = StandbyPair.keyspaceId(to, "own-" + isOfRelease03);
+        new WriteFences(connection)
+            .put(WriteFence.of(id, WriteFence.Reason.STANDBY, 1, ByteString.EMPTY));
+      }
+      assertThat(pair.run("--cut-over --reverse --skip-verify"))
+          .startsWith("1 ")
           .contains("raw keys are not current");
       assertThat(pair.standby.raw().get("own")).contains("2");
       pair.replicate("--replace-raw-keys");
       await(() -> pairsWithExpiry(pair.standby).equals(pairsWithExpiry(pair.primary)));
       assertThat(isWritable(pair.standby)).isFalse();
+    }
+  }
+
+  @Test
+  void aReplicatorThatIsStartedAgainAfterAReversalLeavesTheNewPrimaryAlone() {
+    try (var pair = new StandbyPair(from, to, "reversed")) {
+      pair.primary.raw().put("k", "1");
+      pair.storeVersion1(pair.primary.txn().timestamp());
+      assertThat(pair.run("--cut-over --reverse")).startsWith("0 ");
+
+      assertThat(pair.run("")).startsWith("1 ").contains("was cut over from this primary");
+      assertThat(pair.standby.txn().snapshot().scan(Range.all()).toList()).isEmpty();
     }
   }
 

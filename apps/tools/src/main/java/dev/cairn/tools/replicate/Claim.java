@@ -5,6 +5,7 @@ import dev.cairn.client.internal.WriteFence;
 import dev.cairn.client.internal.WriteFenceException;
 import dev.cairn.tools.io.ErrorLine;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// One command's right to write to the standby: a fence with a token that no other command has. It
@@ -36,6 +37,20 @@ record Claim(FenceSlot slot, Fence fence, String unconfirmed) {
     }
     claim.ifPresent(Claim::removeKeyspaceFences);
     return claim;
+  }
+
+  /// A claim without a fence, if the standby is one unfenced keyspace with raw keys that no
+  /// replicator has written. A fence would stop the programs that write them.
+  static Optional<Claim> besideOwnRawKeys(
+      Site standby, Fence seen, Map<String, ReplicationState> states) {
+    boolean isUnfenced = !seen.isSet() && seen.others().isEmpty() && seen.unavailable().isEmpty();
+    boolean isForeign =
+        states.values().stream().allMatch(state -> state.coverage().raw() == Coverage.Raw.FOREIGN);
+    if (!isUnfenced || !isForeign || standby.hasAllKeyspaces()) {
+      return Optional.empty();
+    }
+    return StandbyChecks.describeOwnRawKeys(standby, standby.keyspace())
+        .map(reason -> new Claim(standby.fence(), new Fence(null, List.of(), reason), ""));
   }
 
   private static void requireReplaceable(Fence seen, FenceNote note, FenceSlot slot) {

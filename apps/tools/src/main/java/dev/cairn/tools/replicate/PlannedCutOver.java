@@ -115,18 +115,22 @@ public final class PlannedCutOver {
       if (seen.isChosen()) {
         throw Claim.lost();
       }
-      StandbyChecks.requireFollower(replication, seen, standby.states());
+      var states = standby.states();
+      StandbyChecks.requireFollower(replication, seen, states);
       var note =
           new FenceNote(
               FenceNote.Phase.CUTTING_OVER, replication.primary().identity(), standby.timestamp());
-      claim = Claim.take(standby, seen, note, this::requireStandby).orElse(null);
+      claim =
+          Claim.besideOwnRawKeys(standby, seen, states)
+              .or(() -> Claim.take(standby, seen, note, this::requireStandby))
+              .orElse(null);
     }
     if (!claim.isFenced()) {
       setUnfenced(Optional.of("that needs a fence on the standby: " + claim.fence().unavailable()));
     }
     if (!claim.unconfirmed().isEmpty()) {
       // Until then, a replicator's late raw write could follow the cut-over's image.
-      reportUnreachable("standby", standby.findUnreachable());
+      reportUnreachable("standby", standby.confirmWhereReachable());
       claim = new Claim(claim.slot(), claim.fence(), "");
     }
     return claim;
@@ -148,7 +152,7 @@ public final class PlannedCutOver {
     }
     var warning =
         fact
-            + ". A store enforces its cluster's fence once it starts or reaches PD. If one is running without PD, stop it or that cluster's writers";
+            + ". A store enforces its cluster's fence once it starts or reaches PD. If one is of release 0.3 or may be running without PD, keep clients away from it";
     replication.reports().accept("cairn: " + warning);
     promotion.warn(warning);
   }

@@ -59,7 +59,7 @@ final class PrimaryStop {
       return Optional.of("it is a standby itself, or has another write fence");
     }
     try {
-      unreachable = primary.findUnreachable();
+      unreachable = primary.confirmWhereReachable();
       return Optional.empty();
     } catch (WriteFenceException e) {
       if (e.kind() == WriteFenceException.Kind.NOT_ENFORCED || isResumable(fence)) {

@@ -8,7 +8,6 @@ import dev.cairn.tools.io.ErrorLine;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -89,28 +88,18 @@ public final class Replicator {
 
   private Optional<Claim> claim(
       Fence fence, Map<String, ReplicationState> states, boolean mayBegin) {
-    var ownRawKeys = describeOwnRawKeys(fence, states);
-    if (ownRawKeys.isPresent()) {
-      // A fence would stop the programs that write those keys.
-      var unfenced = new Fence(null, List.of(), ownRawKeys.get());
-      requireStandby(unfenced, states, mayBegin);
-      return Optional.of(new Claim(standby.fence(), unfenced, ""));
+    // A site becomes a standby before any of its raw keys is replaced.
+    if (!replacesRawKeys || states.isEmpty()) {
+      var unfenced = Claim.besideOwnRawKeys(standby, fence, states);
+      if (unfenced.isPresent()) {
+        requireStandby(unfenced.get().fence(), states, mayBegin);
+        return unfenced;
+      }
     }
     var note =
         new FenceNote(
             FenceNote.Phase.FOLLOWING, replication.primary().identity(), standby.timestamp());
     return Claim.take(standby, fence, note, () -> requireStandby(fence, states, mayBegin));
-  }
-
-  /// Empty unless the standby is one unfenced keyspace with raw keys that must be left alone.
-  private Optional<String> describeOwnRawKeys(Fence fence, Map<String, ReplicationState> states) {
-    boolean isUnfenced =
-        !fence.isSet() && fence.others().isEmpty() && fence.unavailable().isEmpty();
-    boolean isForeign =
-        states.values().stream().allMatch(state -> state.coverage().raw() == Coverage.Raw.FOREIGN);
-    return isUnfenced && isForeign && !replacesRawKeys && !standby.hasAllKeyspaces()
-        ? StandbyChecks.describeOwnRawKeys(standby, standby.keyspace())
-        : Optional.empty();
   }
 
   private static boolean isCutOver(Fence fence, Map<String, ReplicationState> states) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// The keys of API V1 count as one keyspace, named [#NO_KEYSPACE].
 public final class Site implements AutoCloseable {
   static final String NO_KEYSPACE = "";
-  private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+  private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(10);
 
   private final ClusterConnection connection;
   private final JsonHttpClient http;
@@ -67,9 +67,13 @@ public final class Site implements AutoCloseable {
     return pdHttp;
   }
 
-  /// Tells the servers of the current fences, and returns the names of those that do not answer.
-  Set<String> findUnreachable() {
-    return fence().fences().findUnreachable(Comparators.min(connection.timeout(), SILENCE_MAX));
+  /// Waits until all servers that answer enforce the current fences. Returns the others' names.
+  Set<String> confirmWhereReachable() {
+    var fences = fence().fences();
+    var timeout = Comparators.min(connection.timeout(), CONFIRM_TIMEOUT);
+    var unreachable = fences.findUnreachable(timeout);
+    fences.awaitEnforced(timeout, unreachable);
+    return unreachable;
   }
 
   /// The keyspace that the user has named, or [#NO_KEYSPACE].

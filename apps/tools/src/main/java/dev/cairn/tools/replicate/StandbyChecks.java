@@ -44,8 +44,7 @@ final class StandbyChecks {
               : "the standby has API V2 and the primary has API V1, so name a --to-keyspace",
           null);
     }
-    var fence = primary.fence().read();
-    if (fence.has(WriteFence.Reason.CUT_OVER) && fence.names(replication.standby().identity())) {
+    if (primary.fence().read().names(replication.standby().identity())) {
       throw new RejectedException(
           "the cluster of --to was cut over from this primary, and a new standby must be empty and unused",
           null);

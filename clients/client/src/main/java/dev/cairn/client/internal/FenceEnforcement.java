@@ -1,5 +1,7 @@
 package dev.cairn.client.internal;
 
+import static java.util.stream.Collectors.toUnmodifiableSet;
+
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.cairn.client.internal.WriteFenceException.Kind;
 import dev.cairn.client.internal.transport.Futures;
@@ -8,7 +10,6 @@ import dev.cairn.net.channel.StatusText;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,9 +41,6 @@ final class FenceEnforcement {
   /// The servers that have not confirmed, with the last reason.
   private final Map<Server<?>, String> pending = new LinkedHashMap<>();
 
-  /// The names of the servers whose last question went unanswered.
-  private final Set<String> silent = new HashSet<>();
-
   private final List<String> tooOld = new ArrayList<>();
 
   /// @param ask sends the question, with a timeout
@@ -59,30 +57,29 @@ final class FenceEnforcement {
     this.fences = fences;
   }
 
-  /// Does not wait for the servers named in `excused`, unless they answer.
-  void await(Duration timeout, Set<String> excused) {
-    poll(timeout, excused);
-    if (!areOnlySilentPending(excused)) {
+  /// The names of the servers that do not answer within `timeout`, among those that match.
+  static Set<String> findUnreachable(
+      ClusterConnection connection, Duration timeout, Predicate<String> names) {
+    // A store that takes writes confirms revision 0 by itself, even if it has lost PD.
+    var probe = new FenceEnforcement(connection, FenceSet.getDefaultInstance());
+    probe.poll(timeout, names);
+    return probe.pending.keySet().stream().map(Server::name).collect(toUnmodifiableSet());
+  }
+
+  /// Does not wait for those of the servers in `unreachable` that still do not answer.
+  void await(Duration timeout, Set<String> unreachable) {
+    var excused =
+        unreachable.isEmpty()
+            ? unreachable
+            : findUnreachable(connection, Duration.ZERO, unreachable::contains);
+    poll(timeout, name -> !excused.contains(name));
+    if (!pending.isEmpty()) {
       throw notEnforced();
     }
   }
 
-  /// Returns the names of the servers that do not answer, provided that all others confirm.
-  Set<String> findUnreachable(Duration timeout) {
-    poll(timeout, Set.of());
-    if (!areOnlySilentPending(silent)) {
-      throw notEnforced();
-    }
-    return Set.copyOf(silent);
-  }
-
-  private boolean areOnlySilentPending(Set<String> among) {
-    return pending.keySet().stream()
-        .map(Server::name)
-        .allMatch(name -> silent.contains(name) && among.contains(name));
-  }
-
-  private void poll(Duration timeout, Set<String> excused) {
+  /// Asks the servers that match at least once, and until all have confirmed or the time is up.
+  private void poll(Duration timeout, Predicate<String> names) {
     var deadline = connection.router().deadlineIn(timeout);
     var members = connection.awaitPd(connection.pd().members(), connection.timeout());
     long cluster = members.getHeader().getClusterId();
@@ -90,6 +87,7 @@ final class FenceEnforcement {
     connection
         .awaitPd(connection.pd().stores(/* withTombstones= */ false), connection.timeout())
         .forEach(store -> pending.put(store(cluster, store), ""));
+    pending.keySet().removeIf(server -> !names.test(server.name()));
     for (var pause = PAUSE_FIRST; ; pause = min(pause.multipliedBy(2), PAUSE_MAX)) {
       askAll();
       if (!tooOld.isEmpty()) {
@@ -99,7 +97,7 @@ final class FenceEnforcement {
                 + String.join(", ", tooOld),
             null);
       }
-      if (areOnlySilentPending(excused) || deadline.remaining().compareTo(pause) <= 0) {
+      if (pending.isEmpty() || deadline.remaining().compareTo(pause) <= 0) {
         return;
       }
       Futures.await(connection.timers().after(pause));
@@ -150,7 +148,6 @@ final class FenceEnforcement {
   private <R> void record(Server<R> server, Future<R> answer) {
     try {
       var response = answer.get();
-      silent.remove(server.name());
       if (server.isTooOld().test(response)) {
         tooOld.add(server.name());
       } else if (server.isConfirmed().test(response)) {
@@ -167,10 +164,7 @@ final class FenceEnforcement {
         case PERMISSION_DENIED ->
             throw new WriteFenceException(
                 Kind.DENIED, server.name() + ": " + StatusText.of(status), e);
-        default -> {
-          silent.add(server.name());
-          pending.put(server, StatusText.of(status));
-        }
+        default -> pending.put(server, StatusText.of(status));
       }
     }
   }

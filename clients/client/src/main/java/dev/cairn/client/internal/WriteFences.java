@@ -72,10 +72,10 @@ public final class WriteFences {
     new FenceEnforcement(connection, fenceSet()).await(timeout, unreachable);
   }
 
-  /// Like [#awaitEnforced(Duration)], but returns the names of the servers that still do not answer
-  /// when the timeout has passed. Such a store enforces the fences once it starts or reaches PD.
+  /// The names of the servers that do not answer within the timeout. It fails with UNSUPPORTED if
+  /// one that answers is too old.
   public Set<String> findUnreachable(Duration timeout) {
-    return new FenceEnforcement(connection, fenceSet()).findUnreachable(timeout);
+    return FenceEnforcement.findUnreachable(connection, timeout, name -> true);
   }
 
   private FenceSet fenceSet() {
