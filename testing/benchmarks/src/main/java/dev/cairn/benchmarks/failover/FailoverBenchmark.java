@@ -2,6 +2,7 @@ package dev.cairn.benchmarks.failover;
 
 import static dev.cairn.benchmarks.harness.Commands.command;
 import static dev.cairn.benchmarks.harness.Commands.jvm;
+import static java.util.stream.Collectors.joining;
 
 import dev.cairn.benchmarks.harness.CairnCluster;
 import dev.cairn.benchmarks.harness.Commands;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -26,7 +28,7 @@ import picocli.CommandLine.Option;
 /// of [Commands#LAUNCHER].
 @Command(name = "failover", description = "The pauses of calls during restarts and failures.")
 public final class FailoverBenchmark extends WorkspaceBenchmark {
-  private static final int REGIONS = 6;
+
   private static final List<String> KINDS =
       List.of(
           FailoverLoad.RAW_PUT,
@@ -61,20 +63,31 @@ public final class FailoverBenchmark extends WorkspaceBenchmark {
       description = "Seconds before the first event.")
   private int warmUpSeconds = 30;
 
+  @Option(
+      names = "--regions-per-store",
+      converter = Positive.class,
+      description = "1 to 3; the load grows with it.")
+  private int regionsPerStore = 2;
+
   @Option(names = "--events", split = ",", description = "Any of ${COMPLETION-CANDIDATES}.")
   private List<Event> events = List.of(Event.values());
 
   @Override
   protected void measure(Workspace workspace) throws IOException, InterruptedException {
+    if (regionsPerStore > 3) {
+      throw new IOException("--regions-per-store must be at most 3, as a digit names each Region");
+    }
     var goLoad = buildGoLoad(workspace);
     var cluster = new CairnCluster(workspace);
     cluster.startPd(3, "--set schedule.hot-region-schedule-limit=0");
     cluster.startStores(3, "", Map.of());
     cluster.awaitSettled();
-    cluster.run("ctl split --txn 1 2 3 4 5");
-    var leaders = new Leaders(cluster, REGIONS);
+    cluster.run(
+        "ctl split --txn "
+            + IntStream.range(1, regions()).mapToObj(Integer::toString).collect(joining(" ")));
+    var leaders = new Leaders(cluster, regions());
     leaders.spread();
-    var arguments = cluster.pd() + " " + REGIONS;
+    var arguments = cluster.pd() + " " + regions();
     var java =
         workspace.startServer(
             "java-load",
@@ -104,6 +117,10 @@ public final class FailoverBenchmark extends WorkspaceBenchmark {
     }
   }
 
+  private int regions() {
+    return 3 * regionsPerStore;
+  }
+
   private static <T> void add(Map<String, List<T>> lists, String kind, T value) {
     lists.computeIfAbsent(kind, _ -> new ArrayList<>()).add(value);
   }
@@ -128,7 +145,7 @@ public final class FailoverBenchmark extends WorkspaceBenchmark {
 
   /// Returns once every caller has succeeded again. A planned restart includes the new start, and
   /// the return of the store's leaders.
-  private static void inject(Event event, CairnCluster.Store store, Leaders leaders, CallLog calls)
+  private void inject(Event event, CairnCluster.Store store, Leaders leaders, CallLog calls)
       throws IOException, InterruptedException {
     switch (event) {
       case NONE -> sleepSeconds(3);
@@ -164,7 +181,7 @@ public final class FailoverBenchmark extends WorkspaceBenchmark {
     leaders.spread();
   }
 
-  private static void awaitProgress(CallLog calls) throws IOException, InterruptedException {
+  private void awaitProgress(CallLog calls) throws IOException, InterruptedException {
     long since = System.currentTimeMillis() + IN_FLIGHT.toMillis();
     do {
       if (System.currentTimeMillis() > since + TIMEOUT.toMillis()) {
@@ -172,7 +189,7 @@ public final class FailoverBenchmark extends WorkspaceBenchmark {
       }
       Thread.sleep(IN_FLIGHT);
       calls.update();
-    } while (calls.callersSince(since) < (long) KINDS.size() * REGIONS);
+    } while (calls.callersSince(since) < (long) KINDS.size() * regions());
   }
 
   private static void report(
