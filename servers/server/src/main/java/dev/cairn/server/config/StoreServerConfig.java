@@ -312,8 +312,9 @@ public record StoreServerConfig(
   /// @param raftElectionTimeoutTicks Ticks without a leader before an election starts, randomized
   ///   up to twice this. Greater than `raft-heartbeat-ticks`.
   /// @param raftStoreMaxLeaderLease How long a leader serves reads locally after a quorum
-  ///   acknowledged it. Shorter than the election timeout less one tick, and best at least two
-  ///   heartbeat intervals. The Regions of a crashed store wait this long for new leaders.
+  ///   acknowledged it. Shorter than the election timeout less one tick, and best half as long
+  ///   again as the heartbeat interval. The Regions of a crashed store wait this long for new
+  ///   leaders.
   /// @param raftMaxSizePerMsg Maximum size of the entries in one append message.
   /// @param raftMaxInflightMsgs Maximum number of unacknowledged append messages to one follower.
   /// @param raftEntryMaxSize Maximum size of one Raft entry, and so of one write. Not 0.
@@ -353,7 +354,7 @@ public record StoreServerConfig(
       @Default("250ms") Duration raftBaseTickInterval,
       @Default("2") int raftHeartbeatTicks,
       @Default("10") int raftElectionTimeoutTicks,
-      @Default("1s") Duration raftStoreMaxLeaderLease,
+      @Default("800ms") Duration raftStoreMaxLeaderLease,
       @Default("1MiB") ByteSize raftMaxSizePerMsg,
       @Default("256") int raftMaxInflightMsgs,
       @Default("8MiB") ByteSize raftEntryMaxSize,
