@@ -105,11 +105,15 @@ final class Site implements AutoCloseable {
 
   /// The administrator's flags. `tlsPrefix` is `--` or `--to-`.
   List<String> flags(String addressFlag, String tlsPrefix) {
+    return flags(addressFlag, tlsPrefix, Role.ADMIN);
+  }
+
+  List<String> flags(String addressFlag, String tlsPrefix, Role role) {
     return List.of(
         addressFlag + "=" + pd,
         tlsPrefix + "ca-path=" + authority.file("ca.pem"),
-        tlsPrefix + "cert-path=" + authority.file(Role.ADMIN + ".pem"),
-        tlsPrefix + "key-path=" + authority.file(Role.ADMIN + ".key"));
+        tlsPrefix + "cert-path=" + authority.file(role + ".pem"),
+        tlsPrefix + "key-path=" + authority.file(role + ".key"));
   }
 
   void createKeyspace() {
