@@ -79,7 +79,7 @@ record Manifests(CairnCluster cluster) {
             settings);
       }
     }
-    return new Topology(servers, toml("spec.roles", spec.roles()), certificates);
+    return new Topology(servers, toml("spec.roles", spec.roles()), Map.of(), certificates);
   }
 
   Service service() {

@@ -142,6 +142,11 @@ record PodPlatform(KubernetesClient client, Manifests manifests, Topology topolo
   }
 
   @Override
+  public Map<String, String> location(Server server) {
+    return Map.of();
+  }
+
+  @Override
   public void distribute(Server server) {
     apply(Manifests.secret(manifests.owned(server.name()), topology.credentials(server)));
     editClaim(server, metadata -> metadata.getAnnotations().put(FILES, files(server)));

@@ -27,6 +27,7 @@ record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
   static final String EVICTION = "evict-leader-scheduler";
   static final String RULE_GROUP = "cairn-edge";
   private static final int VOTERS_MIN = 3;
+  private static final String NO_RESPONSE = "no response";
 
   ClusterState read() {
     try (var probes = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -46,7 +47,7 @@ record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
       var lagging = stores.isEmpty() ? Set.<String>of() : laggingStores();
       var evicted = evictedStores();
       for (var store : stores) {
-        if (store.at("/store/state_name").asText().equals("Tombstone")) {
+        if (isTombstone(store)) {
           tombstones.add(address(store.at("/store/address")));
         } else {
           servers.add(CompletableFuture.supplyAsync(() -> store(store, lagging, evicted), probes));
@@ -55,7 +56,7 @@ record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
       return new ClusterState(
           "",
           servers.stream().map(CompletableFuture::join).toList(),
-          stores.isEmpty() ? 0 : underReplicated(),
+          stores.isEmpty() ? 0 : underReplicated(stores),
           stores.isEmpty() ? 0 : edgeReplicas(),
           tombstones);
     } catch (CairnException e) {
@@ -86,6 +87,7 @@ record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
 
   private Registration member(JsonNode member, JsonNode leader, boolean isLearner) {
     var url = member.at("/client_urls/0");
+    var problem = url.asText().isEmpty() ? NO_RESPONSE : probe(address(url));
     boolean isJoining = isLearner || url.asText().isEmpty();
     return new Registration(
         Server.Kind.PD,
@@ -94,7 +96,8 @@ record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
         member.path("member_id").asText(),
         member.path("member_id").equals(leader.path("member_id")) ? 1 : 0,
         false,
-        isJoining ? "joining" : probe(address(url)),
+        isJoining ? "joining" : problem,
+        !problem.startsWith(NO_RESPONSE),
         "");
   }
 
@@ -117,6 +120,7 @@ record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
         status.path("leader_count").asInt(),
         evicted.contains(id),
         problem.isEmpty() && lagging.contains(id) ? "some of its replicas lag" : problem,
+        !problem.startsWith(NO_RESPONSE),
         meta.path("state_name").asText().equals("Offline")
             ? status
                 .path("removal_blocked")
@@ -131,7 +135,7 @@ record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
           ? ""
           : "not ready (" + response.body().lines().findFirst().orElse("") + ")";
     } catch (IOException e) {
-      return "no response (" + e.getMessage() + ")";
+      return NO_RESPONSE + " (" + e.getMessage() + ")";
     }
   }
 
@@ -156,19 +160,52 @@ record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
         .collect(toSet());
   }
 
-  /// PD's check for missing peers counts a learner as present.
-  private int underReplicated() {
+  /// PD's check for missing peers counts a learner as present, and also a peer on a store that has
+  /// been replaced.
+  private int underReplicated(List<JsonNode> stores) {
     int wanted = pd.get("/config/replicate").path("max-replicas").asInt();
     if (wanted < VOTERS_MIN) {
       return pd.get("/regions/count").path("count").asInt();
     }
+    var gone =
+        stores.stream()
+            .filter(store -> isTombstone(store) && store.at("/status/region_count").asInt() > 0)
+            .map(store -> store.at("/store/id").asText())
+            .collect(toSet());
     return (int)
-        Stream.concat(regions("miss-peer"), regions("learner-peer"))
-            .filter(region ->
-                region.path("peers").valueStream().filter(ClusterReader::isVoter).count() < wanted)
+        Stream.of(regions("miss-peer"), regions("learner-peer"), regionsOn(gone))
+            .flatMap(regions -> regions)
+            .filter(region -> votersOutside(gone, region) < wanted)
             .map(region -> region.path("id"))
             .distinct()
             .count();
+  }
+
+  /// The number of Regions that have no quorum without these stores.
+  int regionsNeeding(Set<String> stores) {
+    return (int)
+        regionsOn(stores)
+            .filter(region -> 2 * votersOutside(stores, region) <= votersOutside(Set.of(), region))
+            .map(region -> region.path("id"))
+            .distinct()
+            .count();
+  }
+
+  private Stream<JsonNode> regionsOn(Set<String> stores) {
+    return stores.stream()
+        .flatMap(id -> pd.get("/regions/store/" + id).path("regions").valueStream());
+  }
+
+  private static long votersOutside(Set<String> stores, JsonNode region) {
+    return region
+        .path("peers")
+        .valueStream()
+        .filter(peer -> isVoter(peer) && !stores.contains(peer.path("store_id").asText()))
+        .count();
+  }
+
+  private static boolean isTombstone(JsonNode store) {
+    return store.at("/store/state_name").asText().equals("Tombstone");
   }
 
   private int edgeReplicas() {

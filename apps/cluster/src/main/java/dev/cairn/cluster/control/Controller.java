@@ -10,15 +10,19 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.cluster.plan.ClusterState;
+import dev.cairn.cluster.plan.Goal;
 import dev.cairn.cluster.plan.Observation;
-import dev.cairn.cluster.plan.Planner;
 import dev.cairn.cluster.plan.Registration;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.plan.Step;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.tls.Tls;
+import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /// Observes one cluster and executes steps. Only one may change a cluster at a time. Not
 /// thread-safe; methods block.
@@ -32,6 +36,7 @@ public final class Controller implements AutoCloseable {
   private final Tls tls;
   private final JsonHttpClient http;
   private final PdHttpClient pd;
+  private final ClusterReader reader;
 
   public Controller(Topology topology, Platform platform) {
     this.topology = topology;
@@ -39,25 +44,55 @@ public final class Controller implements AutoCloseable {
     this.tls = Tls.once(topology.adminTls());
     this.http = new JsonHttpClient(CONNECT_TIMEOUT, TIMEOUT, tls);
     this.pd = new PdHttpClient(topology.pdAddresses(), http);
+    this.reader = new ClusterReader(pd, http);
   }
 
   public Observation observe() {
-    var cluster = new ClusterReader(pd, http).read();
-    return new Observation(topology.servers(), platform.inspect(cluster), cluster);
+    var cluster = reader.read();
+    var instances = platform.inspect(cluster);
+    try {
+      var settings = cluster.isKnown() ? differences(cluster) : List.<Setting>of();
+      return new Observation(
+          topology.servers(), instances, cluster, settings.stream().map(Setting::step).toList());
+    } catch (CairnException e) {
+      if (e.code() == ErrorCode.CONFIG_INVALID) {
+        throw e;
+      }
+      return new Observation(
+          topology.servers(), instances, ClusterState.unknown(ErrorLine.of(e)), List.of());
+    }
   }
 
-  /// Executes the step that the planner chose for `seen`. Throws [CairnException]; trying again can
-  /// help unless its code is CONFIG_INVALID.
+  private List<Setting> differences(ClusterState cluster) {
+    return new Locations(topology, platform, pd).differences(cluster);
+  }
+
+  /// The number of Regions that have no quorum without the stores of these ids.
+  public int regionsNeeding(Set<String> stores) {
+    return reader.regionsNeeding(stores);
+  }
+
+  /// Like [#execute(Step, Observation, Goal)], for [Goal#TOPOLOGY].
   public void execute(Step step, Observation seen) {
+    execute(step, seen, Goal.TOPOLOGY);
+  }
+
+  /// Executes the step that `goal` chose for `seen`. Throws [CairnException]; trying again can help
+  /// unless its code is CONFIG_INVALID.
+  public void execute(Step step, Observation seen, Goal goal) {
     switch (step) {
-      case Step.Act act -> act(act, seen.cluster());
+      case Step.Act act -> act(act, seen.cluster(), goal);
       case Step.SetEdgeReplicas(var count) -> setEdgeReplicas(count);
+      case Step.Configure _ ->
+          differences(seen.cluster()).stream()
+              .filter(setting -> setting.step().equals(step))
+              .forEach(setting -> setting.change().run());
       case Step.Blocked(var reason) -> throw new CairnException(ErrorCode.CONFIG_INVALID, reason);
       case Step.Wait _, Step.Done _ -> {}
     }
   }
 
-  private void act(Step.Act step, ClusterState cluster) {
+  private void act(Step.Act step, ClusterState cluster, Goal goal) {
     var server = step.server();
     var id = cluster.find(server).map(Registration::id).orElse("");
     switch (step.action()) {
@@ -78,7 +113,8 @@ public final class Controller implements AutoCloseable {
       case START -> platform.start(server, "");
       case DISTRIBUTE -> platform.distribute(server);
       case MOVE_LEADERS -> moveLeaders(server, id);
-      case STOP -> stop(step);
+      case STOP -> stop(step, goal, platform::stop);
+      case STOP_FOR_MAINTENANCE -> stop(step, goal, platform::stopForMaintenance);
       case STOP_FAILING -> platform.stop(server);
       case ALLOW_LEADERS -> allowLeaders(server, cluster.find(server).orElseThrow());
       case REMOVE -> pd.send("DELETE", (server.isPd() ? "/members/id/" : "/store/") + id, null);
@@ -111,12 +147,12 @@ public final class Controller implements AutoCloseable {
     platform.setEvicting(server, false);
   }
 
-  private void stop(Step.Act step) {
+  private void stop(Step.Act step, Goal goal, Consumer<Server> stop) {
     platform.prepare(step.server());
     flushLogBackup();
     // Both can take minutes, in which another server may have failed.
-    if (Planner.next(observe()).equals(step)) {
-      platform.stop(step.server());
+    if (goal.next(observe()).equals(step)) {
+      stop.accept(step.server());
     }
   }
 

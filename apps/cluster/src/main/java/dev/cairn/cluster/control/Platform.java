@@ -4,6 +4,7 @@ import dev.cairn.cluster.plan.ClusterState;
 import dev.cairn.cluster.plan.Instance;
 import dev.cairn.cluster.plan.Server;
 import java.util.List;
+import java.util.Map;
 
 /// Where the servers run. Methods block, can be repeated after an interruption at any point, and
 /// throw [dev.cairn.base.error.CairnException].
@@ -24,6 +25,15 @@ public interface Platform {
 
   /// Begins a graceful stop. From now on, the server must not be reported as running.
   void stop(Server server);
+
+  /// Like [#stop], and the server is then in maintenance until [#start], also after a reboot. Only
+  /// a platform that manages hosts has this.
+  default void stopForMaintenance(Server server) {
+    throw new UnsupportedOperationException("this platform has no maintenance of hosts");
+  }
+
+  /// The labels `host` and `zone` of an installed server, as far as they are known.
+  Map<String, String> location(Server server);
 
   /// Replaces the files that need no restart.
   void distribute(Server server);

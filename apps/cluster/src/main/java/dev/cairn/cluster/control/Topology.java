@@ -27,10 +27,12 @@ import org.tomlj.TomlTable;
 ///
 /// @param settings of each server, from [TomlText#flatten]
 /// @param roles besides those of the servers and the administrator
+/// @param backup the keys of the backup schedule; empty for none
 /// @param certificates null without TLS
 public record Topology(
     Map<Server, Map<String, String>> settings,
     TomlTable roles,
+    Map<String, String> backup,
     @Nullable CertificateDirectory certificates) {
   /// The name of the administrator's certificate.
   public static final String ADMIN = "admin";

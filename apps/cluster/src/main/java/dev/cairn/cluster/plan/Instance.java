@@ -22,11 +22,23 @@ public record Instance(
     STOPPED,
     /// It should run, but has exited or cannot start.
     FAILING,
+    /// It has had data, and its data directory is empty. It does not start.
+    LOST,
+    /// It has been stopped until the maintenance of its host ends.
+    MAINTENANCE,
     /// Nothing is known, not even whether it is installed.
     UNREACHABLE
   }
 
   public static Instance unreachable(Server server, String reason) {
     return new Instance(server, State.UNREACHABLE, false, false, false, reason);
+  }
+
+  Instance withState(State other) {
+    return new Instance(server, other, isOutdated, hasStaleFiles, isEvicting, detail);
+  }
+
+  Instance outdated() {
+    return new Instance(server, state, true, hasStaleFiles, isEvicting, detail);
   }
 }

@@ -5,9 +5,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// The wanted servers, the installed ones, and PD's view.
-public record Observation(List<Server> wanted, List<Instance> instances, ClusterState cluster) {
+///
+/// @param settings the changes that the settings in PD still need
+public record Observation(
+    List<Server> wanted,
+    List<Instance> instances,
+    ClusterState cluster,
+    List<Step.Configure> settings) {
   public Observation {
     var order = Comparator.comparing(Server::kind).thenComparing(Server::name);
     wanted = wanted.stream().sorted(order).toList();
@@ -16,6 +23,14 @@ public record Observation(List<Server> wanted, List<Instance> instances, Cluster
 
   public Optional<Instance> instance(Server server) {
     return instances.stream().filter(each -> each.server().equals(server)).findAny();
+  }
+
+  boolean isIn(Instance.State state, Server server) {
+    return instance(server).filter(instance -> instance.state() == state).isPresent();
+  }
+
+  Observation withInstances(UnaryOperator<Instance> change) {
+    return new Observation(wanted, instances.stream().map(change).toList(), cluster, settings);
   }
 
   /// The wanted servers that are not installed.
@@ -37,6 +52,9 @@ public record Observation(List<Server> wanted, List<Instance> instances, Cluster
     if (instance == null) {
       return "not installed";
     }
+    if (instance.state() == Instance.State.LOST) {
+      return "has lost its data" + (instance.detail().isEmpty() ? "" : ": " + instance.detail());
+    }
     if (instance.state() != Instance.State.RUNNING) {
       return instance.state().name().toLowerCase(Locale.ROOT)
           + (instance.detail().isEmpty() ? "" : ": " + instance.detail());
@@ -49,13 +67,18 @@ public record Observation(List<Server> wanted, List<Instance> instances, Cluster
 
   /// The differences from the wanted cluster, for a person to confirm.
   public List<String> changes() {
+    return changesExcept(List.of());
+  }
+
+  List<String> changesExcept(List<Server> replaced) {
     var changes = new ArrayList<String>();
-    missing()
+    missing().stream()
+        .filter(server -> !replaced.contains(server))
         .forEach(server ->
             changes.add("install and start " + server.name() + " at " + server.address()));
     for (var instance : instances) {
       var server = instance.server();
-      if (!wanted.contains(server)) {
+      if (!wanted.contains(server) || replaced.contains(server)) {
         continue;
       }
       if (problem(server).isEmpty()
@@ -75,6 +98,7 @@ public record Observation(List<Server> wanted, List<Instance> instances, Cluster
     surplus()
         .forEach(server ->
             changes.add("remove " + server.name() + " from the cluster, and keep its files"));
+    settings.forEach(setting -> changes.add(setting.text()));
     return changes;
   }
 }

@@ -6,6 +6,7 @@ import dev.cairn.cluster.plan.Step.Action;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -18,10 +19,12 @@ import java.util.function.Predicate;
 /// - An empty server never takes the place of a registered one, and a new PD cluster is never
 ///   created for existing stores.
 public final class Planner {
+  private static final String REPLACE = "replace it with 'cairn cluster replace'";
+
   private final Observation seen;
   private final ClusterState cluster;
 
-  private Planner(Observation seen) {
+  Planner(Observation seen) {
     this.seen = seen;
     this.cluster = seen.cluster();
   }
@@ -35,16 +38,18 @@ public final class Planner {
         .or(planner::awaitPd)
         .or(() -> first(seen.instances(), planner::conclude))
         .or(() -> first(seen.missing(), planner::add))
+        .or(() -> planner.configure(false))
         .or(() -> first(seen.missing(), Planner::reportLost))
         .or(planner::edgeRule)
         .or(planner::remove)
         .or(planner::restart)
         .or(() -> first(seen.wanted(), planner::awaitReady))
         .or(planner::awaitUnmanaged)
+        .or(() -> planner.configure(true))
         .orElseGet(Step.Done::new);
   }
 
-  private Optional<Step> conflict() {
+  Optional<Step> conflict() {
     for (var server : seen.missing()) {
       for (var old : seen.surplus()) {
         if (old.name().equals(server.name()) || old.address().equals(server.address())) {
@@ -53,6 +58,11 @@ public final class Planner {
                   .formatted(server.name(), old.name()));
         }
       }
+      if (cluster.find(server).filter(Registration::answers).isPresent()) {
+        return blocked(
+            "%s answers at %s, but it is not installed where the topology says; check 'directory'"
+                .formatted(server.name(), server.address()));
+      }
     }
     return Optional.empty();
   }
@@ -60,11 +70,14 @@ public final class Planner {
   private static Optional<Step> reportLost(Server server) {
     return blocked(
         "PD knows %s, but it is not installed. If its data is lost, %s"
-            .formatted(
-                server.name(),
-                server.isPd()
-                    ? "run 'cairn ctl member delete'"
-                    : "add another store and run 'cairn ctl store delete'"));
+            .formatted(server.name(), REPLACE));
+  }
+
+  private Optional<Step> configure(boolean areAllReady) {
+    return first(
+        seen.settings(),
+        setting ->
+            areAllReady || !setting.needsAllServers() ? Optional.of(setting) : Optional.empty());
   }
 
   private Optional<Step> awaitUnmanaged() {
@@ -120,10 +133,11 @@ public final class Planner {
       return Optional.empty();
     }
     return seen.instances().stream()
-        .filter(
-            instance -> instance.state() == State.FAILING || instance.state() == State.UNREACHABLE)
+        .filter(instance ->
+            Set.of(State.FAILING, State.LOST, State.UNREACHABLE).contains(instance.state()))
         .findFirst()
-        .flatMap(instance -> awaitReady(instance.server()))
+        .flatMap(
+            instance -> waitFor(instance.server().name() + ": " + seen.problem(instance.server())))
         .or(() -> waitFor(cluster.outage()));
   }
 
@@ -210,18 +224,19 @@ public final class Planner {
                 .thenComparing(
                     instance -> instance.server().isPd() && leaders(instance.server()) > 0))
         .flatMap(instance ->
-            awaitOthers(instance.server())
+            awaitOthers(List.of(instance.server()))
                 .or(() -> moveLeaders(instance.server()))
                 .or(() -> act(Action.STOP, instance.server())));
   }
 
   /// Edge nodes do not vote, so they delay only each other.
-  private Optional<Step> awaitOthers(Server server) {
-    Predicate<Kind> counts = kind -> kind != Kind.EDGE || server.kind() == Kind.EDGE;
+  Optional<Step> awaitOthers(List<Server> stopping) {
+    boolean areEdges = stopping.stream().anyMatch(server -> server.kind() == Kind.EDGE);
+    Predicate<Kind> counts = kind -> kind != Kind.EDGE || areEdges;
     var unready =
         first(
             seen.wanted().stream()
-                .filter(other -> !other.equals(server) && counts.test(other.kind()))
+                .filter(other -> !stopping.contains(other) && counts.test(other.kind()))
                 .toList(),
             this::awaitReady);
     if (unready.isPresent()) {
@@ -229,7 +244,7 @@ public final class Planner {
     }
     // These include servers that were started by other means.
     for (var other : cluster.servers()) {
-      if (!other.key().equals(server.key())
+      if (stopping.stream().noneMatch(server -> server.key().equals(other.key()))
           && counts.test(other.kind())
           && !other.problem().isEmpty()) {
         return waitFor(other.key() + ": " + other.problem());
@@ -240,7 +255,7 @@ public final class Planner {
         : waitFor("Regions with too few replicas for a restart: " + cluster.underReplicated());
   }
 
-  private Optional<Step> moveLeaders(Server server) {
+  Optional<Step> moveLeaders(Server server) {
     if (server.isPd()) {
       boolean isAlone =
           cluster.servers().stream().filter(other -> other.kind() == Kind.PD).count() == 1;
@@ -261,22 +276,29 @@ public final class Planner {
 
   private Optional<Step> awaitReady(Server server) {
     var problem = seen.problem(server);
+    if (seen.isIn(State.LOST, server)) {
+      return blocked(server.name() + " has lost its data; mount its disk, or " + REPLACE);
+    }
+    if (seen.isIn(State.MAINTENANCE, server)) {
+      return blocked(
+          server.name() + " is stopped for maintenance; 'cairn cluster maintenance end' starts it");
+    }
     return problem.isEmpty() ? Optional.empty() : waitFor(server.name() + ": " + problem);
   }
 
-  private static <T> Optional<Step> first(List<T> items, Function<T, Optional<Step>> rule) {
+  static <T> Optional<Step> first(List<T> items, Function<T, Optional<Step>> rule) {
     return items.stream().map(rule).flatMap(Optional::stream).findFirst();
   }
 
-  private static Optional<Step> act(Action action, Server server) {
+  static Optional<Step> act(Action action, Server server) {
     return Optional.of(new Step.Act(action, server));
   }
 
-  private static Optional<Step> waitFor(String reason) {
+  static Optional<Step> waitFor(String reason) {
     return Optional.of(new Step.Wait(reason));
   }
 
-  private static Optional<Step> blocked(String reason) {
+  static Optional<Step> blocked(String reason) {
     return Optional.of(new Step.Blocked(reason));
   }
 }

@@ -8,6 +8,7 @@ import dev.cairn.net.channel.HostPort;
 /// @param leaders the Regions that a store leads; 1 for the PD leader
 /// @param isEvicted whether PD keeps leaders off it on request
 /// @param problem why it is not fully ready or its replicas lag; empty otherwise
+/// @param answers whether it responded to a probe, even if it is not ready
 /// @param removal the progress of its removal; empty unless it is being drained
 public record Registration(
     Server.Kind kind,
@@ -17,4 +18,5 @@ public record Registration(
     int leaders,
     boolean isEvicted,
     String problem,
+    boolean answers,
     String removal) {}

@@ -13,6 +13,7 @@ public sealed interface Step {
     DISTRIBUTE("send roles, certificates and PD addresses to %s"),
     MOVE_LEADERS("move leaders off %s"),
     STOP("stop %s for a restart"),
+    STOP_FOR_MAINTENANCE("stop %s for maintenance"),
     STOP_FAILING("stop %s, which is failing"),
     ALLOW_LEADERS("allow leaders on %s"),
     REMOVE("remove %s from the cluster"),
@@ -42,6 +43,11 @@ public sealed interface Step {
     }
   }
 
+  /// Changes a setting that is kept in PD, such as a store's labels.
+  ///
+  /// @param needsAllServers whether it must wait until all servers are up to date and ready
+  record Configure(String text, boolean needsAllServers) implements Step {}
+
   /// Nothing is safe yet.
   record Wait(String reason) implements Step {
     @Override
@@ -53,11 +59,10 @@ public sealed interface Step {
   /// A person must decide.
   record Blocked(String text) implements Step {}
 
-  /// All servers are as wanted, and ready.
-  record Done() implements Step {
-    @Override
-    public String text() {
-      return "all servers are up to date and ready";
+  /// The goal is reached.
+  record Done(String text) implements Step {
+    public Done() {
+      this("all servers are up to date and ready");
     }
   }
 }

@@ -212,6 +212,11 @@ public final class SshPlatform implements Platform, AutoCloseable {
   }
 
   @Override
+  public Map<String, String> location(Server server) {
+    return Map.of("host", server.address().host());
+  }
+
+  @Override
   public void distribute(Server server) {
     var files = files(server);
     write(server, "files", "");

@@ -103,7 +103,9 @@ public record TopologyFile(Topology topology, Settings settings, Path base) {
       }
     }
     return new TopologyFile(
-        new Topology(servers, table(file, file.root(), "roles"), certificates), settings, base);
+        new Topology(servers, table(file, file.root(), "roles"), Map.of(), certificates),
+        settings,
+        base);
   }
 
   Path resolve(String path) {

@@ -90,6 +90,7 @@ final class ModelCluster {
                 node.leaders,
                 node.isEvicted,
                 saysReady ? "" : "not ready",
+                node.isInstalled && (node.isUp() || saysReady),
                 node.isDraining ? "draining" : ""));
       }
     });
@@ -98,7 +99,8 @@ final class ModelCluster {
         instances,
         hasQuorum()
             ? new ClusterState("", registered, underReplicated, edgeReplicas, List.of())
-            : ClusterState.unknown("no quorum"));
+            : ClusterState.unknown("no quorum"),
+        List.of());
   }
 
   /// @param isInterrupted whether a step of two parts ends after the first

@@ -1,0 +1,144 @@
+package dev.cairn.cluster.control;
+
+import static java.util.stream.Collectors.joining;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.cairn.cluster.plan.ClusterState;
+import dev.cairn.cluster.plan.Server;
+import dev.cairn.cluster.plan.Step;
+import dev.cairn.tools.io.PdHttpClient;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/// Tells PD the name and location of each server, and which labels describe locations. The labels
+/// are set online, because a Pod's node is not known before it starts.
+record Locations(Topology topology, Platform platform, PdHttpClient pd) {
+  /// From the widest to the narrowest.
+  private static final List<String> LEVELS = List.of("region", "dc", "zone", "rack", "host");
+
+  private static final String LOCATION_LABELS = "location-labels";
+  private static final Pattern WORD = Pattern.compile("[^\\[\\]\",\\s]+");
+
+  /// The labels come first, so that PD moves no replica before it knows where the stores are.
+  List<Setting> differences(ClusterState cluster) {
+    var replication = pd.get("/config/replicate");
+    // PD then refuses every label that the administrator has not listed.
+    if (replication.path("strictly-match-label").asBoolean()) {
+      return List.of();
+    }
+    var differences = new ArrayList<Setting>();
+    var storeKeys = new HashSet<String>();
+    var members = pd.get("/members").path("members");
+    for (var server : topology.servers()) {
+      var registered = cluster.find(server).orElse(null);
+      if (registered == null) {
+        continue;
+      }
+      if (server.isPd()) {
+        members
+            .valueStream()
+            .filter(member ->
+                member.path("name").asText().equals(server.name()) && member.has("labels"))
+            .forEach(
+                member -> memberLabels(server, member.path("labels")).ifPresent(differences::add));
+      } else {
+        var current = storeLabels(registered.id());
+        var wanted = wantedLabels(server);
+        wanted.put("name", server.name());
+        wanted.keySet().removeIf(key -> configured(server, "server.labels." + key).isPresent());
+        labels(server, "/store/" + registered.id() + "/label", current, wanted)
+            .ifPresent(differences::add);
+        storeKeys.addAll(current.keySet());
+        storeKeys.addAll(wanted.keySet());
+      }
+    }
+    locationLabels(words(replication.path(LOCATION_LABELS).asText()), storeKeys)
+        .ifPresent(differences::add);
+    return differences;
+  }
+
+  private Optional<Setting> memberLabels(Server member, JsonNode labels) {
+    var current = new TreeMap<String, String>();
+    labels.properties().forEach(label -> current.put(label.getKey(), label.getValue().asText()));
+    return labels(
+        member, "/members/name/" + member.name() + "/labels", current, wantedLabels(member));
+  }
+
+  private Map<String, String> storeLabels(String id) {
+    var labels = new TreeMap<String, String>();
+    pd.get("/store/" + id)
+        .at("/store/labels")
+        .forEach(label -> labels.put(label.path("key").asText(), label.path("value").asText()));
+    return labels;
+  }
+
+  /// A label cannot hold the colons of an IPv6 address.
+  private SortedMap<String, String> wantedLabels(Server server) {
+    var labels = new TreeMap<>(platform.location(server));
+    labels.replaceAll((_, value) -> value.replace(':', '-'));
+    return labels;
+  }
+
+  private Optional<Setting> labels(
+      Server server, String route, Map<String, String> current, SortedMap<String, String> wanted) {
+    if (current.entrySet().containsAll(wanted.entrySet())) {
+      return Optional.empty();
+    }
+    var body = JsonNodeFactory.instance.objectNode();
+    wanted.forEach(body::put);
+    var text =
+        wanted.entrySet().stream()
+            .map(label -> label.getKey() + "=" + label.getValue())
+            .collect(joining(", "));
+    return Optional.of(setting("label " + server.name() + " with " + text, route, body));
+  }
+
+  /// A list with other labels than [#LEVELS] is the administrator's own, and stays. A list in the
+  /// topology is also set online, because an online value overrides PD's configuration file.
+  private Optional<Setting> locationLabels(List<String> current, Set<String> storeKeys) {
+    if (storeKeys.isEmpty()
+        || !LEVELS.stream().filter(current::contains).toList().equals(current)) {
+      return Optional.empty();
+    }
+    var wanted =
+        topology.servers().stream()
+            .filter(Server::isPd)
+            .flatMap(member -> configured(member, "replication." + LOCATION_LABELS).stream())
+            .findFirst()
+            .map(Locations::words)
+            .orElseGet(() ->
+                LEVELS.stream()
+                    .filter(key -> current.contains(key) || storeKeys.contains(key))
+                    .toList());
+    if (wanted.equals(current)) {
+      return Optional.empty();
+    }
+    var value = String.join(",", wanted);
+    return Optional.of(
+        setting(
+            "set %s to '%s'".formatted(LOCATION_LABELS, value),
+            "/config/replicate",
+            JsonNodeFactory.instance.objectNode().put(LOCATION_LABELS, value)));
+  }
+
+  private Setting setting(String text, String route, JsonNode body) {
+    return new Setting(new Step.Configure(text, false), () -> pd.send("POST", route, body));
+  }
+
+  private Optional<String> configured(Server server, String key) {
+    return Optional.ofNullable(topology.settings().getOrDefault(server, Map.of()).get(key));
+  }
+
+  /// The items of a TOML array, or of a list with commas.
+  private static List<String> words(String list) {
+    return WORD.matcher(list).results().map(word -> word.group()).toList();
+  }
+}

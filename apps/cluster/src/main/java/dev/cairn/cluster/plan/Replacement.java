@@ -1,0 +1,61 @@
+package dev.cairn.cluster.plan;
+
+import dev.cairn.cluster.plan.Instance.State;
+import dev.cairn.cluster.plan.Step.Action;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The cluster of the topology, in which empty servers have taken the names and addresses of some
+/// that lost their data, and every Region has its voters again.
+///
+/// A PD member is removed and joins again. An empty store registers at the old one's address. PD
+/// admits it only if every Region has a quorum without the old one.
+public record Replacement(List<Server> servers) implements Goal {
+  /// Whether the server's data is gone, although the cluster counts on it.
+  public static boolean isNeeded(Observation seen, Server server) {
+    return seen.isIn(State.LOST, server)
+        || (seen.missing().contains(server) && seen.cluster().find(server).isPresent());
+  }
+
+  /// The next step for one server; empty once the [Planner] can go on.
+  public static Optional<Step> next(Observation seen, Server server) {
+    if (!isNeeded(seen, server)) {
+      return Optional.empty();
+    }
+    if (!seen.cluster().isKnown()) {
+      return Planner.waitFor(seen.cluster().outage());
+    }
+    return new Planner(seen)
+        .conflict()
+        .or(() -> {
+          if (seen.isIn(State.LOST, server)) {
+            return Planner.act(Action.RETIRE, server);
+          }
+          return Planner.act(server.isPd() ? Action.REMOVE : Action.START, server);
+        });
+  }
+
+  @Override
+  public Step next(Observation seen) {
+    var step =
+        Planner.first(servers, server -> next(seen, server)).orElseGet(() -> Planner.next(seen));
+    int incomplete = seen.cluster().underReplicated();
+    return step instanceof Step.Done && incomplete > 0
+        ? new Step.Wait("Regions that lack a replica: " + incomplete)
+        : step;
+  }
+
+  @Override
+  public List<String> changes(Observation seen) {
+    var changes = new ArrayList<String>();
+    servers.forEach(server ->
+        changes.add(
+            "give up the data of "
+                + server.name()
+                + ", and start it empty at "
+                + server.address()));
+    changes.addAll(seen.changesExcept(servers));
+    return changes;
+  }
+}
