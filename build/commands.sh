@@ -81,7 +81,7 @@ Examples of Maven arguments:
 is_built() {
   [[ -f $out/built && -d $out/lib ]] || return 1
   local newer
-  newer=$(cd "$home" && find pom.xml .mvn/* */*/pom.xml */*/src/main -newer "$out/built" -print 2>/dev/null | head -n 1)
+  newer=$(cd "$home" && find pom.xml .mvn/* */*/pom.xml */*/src/main deploy/prometheus/alerts.yml -newer "$out/built" -print 2>/dev/null | head -n 1)
   [[ -z $newer ]]
 }
 

@@ -54,4 +54,14 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource>
+        <directory>../../deploy/prometheus</directory>
+        <includes><include>alerts.yml</include></includes>
+        <targetPath>dev/cairn/cluster/control</targetPath>
+      </resource>
+    </resources>
+  </build>
 </project>

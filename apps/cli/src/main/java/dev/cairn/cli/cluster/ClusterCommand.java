@@ -25,17 +25,16 @@ import picocli.CommandLine.Command;
       ClusterCommand.Apply.class,
       ClusterCommand.Upgrade.class,
       ClusterStatusCommand.class,
-      ClusterCommand.Stop.class
+      RestartCommand.class, ReplaceCommand.class, MaintenanceCommand.class, PrometheusCommand.class, StopCommand.class, DestroyCommand.class
     })
 public final class ClusterCommand {
   private ClusterCommand() {}
 
   /// `cairn cluster deploy`.
   @Command(name = "deploy", description = "Creates a cluster, and its CA if there is none.")
-  static final class Deploy extends TopologyCommand {
+  static final class Deploy extends GoalCommand {
     @Override
-    public Integer call() throws IOException, InterruptedException {
-      return converge(Goal.DEPLOY);
+    boolean mayCreateCluster() { return true;
     }
   }
 
@@ -44,33 +43,17 @@ public final class ClusterCommand {
       name = "apply",
       description =
           "Adds, starts, reconfigures and removes servers until the cluster matches the file.")
-  static final class Apply extends TopologyCommand {
-    @Override
-    public Integer call() throws IOException, InterruptedException {
-      return converge(Goal.APPLY);
-    }
+  static final class Apply extends GoalCommand {
+    
   }
 
   /// `cairn cluster upgrade`.
   @Command(
       name = "upgrade",
       description = "Like apply, but also changes the release, one server at a time.")
-  static final class Upgrade extends TopologyCommand {
+  static final class Upgrade extends GoalCommand {
     @Override
-    public Integer call() throws IOException, InterruptedException {
-      return converge(Goal.UPGRADE);
-    }
-  }
-
-  /// `cairn cluster stop`.
-  @Command(
-      name = "stop",
-      description =
-          "Flushes the log backup and stops all servers. Their data stays, and apply starts them again.")
-  static final class Stop extends TopologyCommand {
-    @Override
-    public Integer call() throws IOException, InterruptedException {
-      return stopAll();
+    boolean mayChangeRelease() { return true;
     }
   }
 }

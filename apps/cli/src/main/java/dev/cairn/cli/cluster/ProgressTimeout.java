@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Expires when nothing new has happened for a time: no new step, and no new state of a drain or an
-/// eviction. A server that keeps crashing is no progress.
+/// Expires when nothing new has happened for a time: no new step, and no new state of a drain, an
+/// eviction or a copy. A server that keeps crashing is no progress.
 final class ProgressTimeout {
   private final Duration timeout;
   private final Clock clock;
@@ -24,7 +24,8 @@ final class ProgressTimeout {
 
   boolean hasExpired(Step step, Observation seen) {
     boolean isNew = !(step instanceof Step.Wait) && reached.add(step.text());
-    for (var server : seen.cluster().servers()) {
+    isNew |= reached.add("Regions that lack a replica: " + seen.cluster().underReplicated());
+ for (var server : seen.cluster().servers()) {
       isNew |=
           reached.add(
               server.key()

@@ -1,5 +1,6 @@
 package dev.cairn.cli.cluster;
 
+import dev.cairn.cluster.control.PrometheusFiles;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.cli.server.ConfigSourceBuilder;
 import dev.cairn.cluster.ssh.TopologyFile;
@@ -22,5 +23,9 @@ final class TopologyArgument {
             document, Objects.requireNonNull(path.toAbsolutePath().getParent()), mayCreateCa);
     file.topology().prepareCredentials();
     return file;
+  }
+
+  PrometheusFiles prometheusFiles(TopologyFile file) {
+    return new PrometheusFiles(file.topology(), file.base().resolve("prometheus"), String.valueOf(path.getFileName()));
   }
 }

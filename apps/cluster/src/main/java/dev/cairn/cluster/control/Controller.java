@@ -1,5 +1,8 @@
 package dev.cairn.cluster.control;
 
+import java.net.Socket;
+import java.net.InetSocketAddress;
+import java.io.IOException;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -65,6 +68,17 @@ public final class Controller implements AutoCloseable {
 
   private List<Setting> differences(ClusterState cluster) {
     return new Locations(topology, platform, pd).differences(cluster);
+  }
+
+  /// Whether any process accepts connections at the server's address.
+  public boolean isListening(Server server) {
+    try (var socket = new Socket()) {
+      var address = server.address();
+      socket.connect(new InetSocketAddress(address.host(), address.port()), (int) CONNECT_TIMEOUT.toMillis());
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   /// The number of Regions that have no quorum without the stores of these ids.

@@ -80,10 +80,10 @@ record Locations(Topology topology, Platform platform, PdHttpClient pd) {
     return labels;
   }
 
-  /// A label cannot hold the colons of an IPv6 address.
+  /// A label has no colons, as an IPv6 address has, and begins and ends with a letter or digit.
   private SortedMap<String, String> wantedLabels(Server server) {
     var labels = new TreeMap<>(platform.location(server));
-    labels.replaceAll((_, value) -> value.replace(':', '-'));
+    labels.replaceAll((_, value) -> value.replaceAll("^:", "0:").replaceAll(":$", ":0").replace(':', '-').replaceAll("[.]$", ""));
     return labels;
   }
 

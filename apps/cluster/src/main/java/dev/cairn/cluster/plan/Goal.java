@@ -22,4 +22,9 @@ public interface Goal {
 
   /// What is left to do, for a person to confirm.
   List<String> changes(Observation seen);
+
+  /// The servers that those changes take out of the cluster.
+  default List<Server> removals(Observation seen) {
+    return seen.surplus();
+  }
 }

@@ -1,5 +1,7 @@
 package dev.cairn.cluster.plan;
 
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,12 +27,27 @@ public record Observation(
     return instances.stream().filter(each -> each.server().equals(server)).findAny();
   }
 
-  boolean isIn(Instance.State state, Server server) {
+  public boolean isIn(Instance.State state, Server server) {
     return instance(server).filter(instance -> instance.state() == state).isPresent();
   }
 
   Observation withInstances(UnaryOperator<Instance> change) {
     return new Observation(wanted, instances.stream().map(change).toList(), cluster, settings);
+  }
+
+  /// The wanted servers that have one of these names or hosts. Throws [CairnException] for an unknown
+  /// one.
+  public List<Server> named(List<String> names) {
+    for (var name : names) {
+      if (wanted.stream().noneMatch(server -> isNamed(server, name))) {
+        throw new CairnException(ErrorCode.CONFIG_INVALID, "the topology has no server or host '" + name + "'");
+      }
+    }
+    return wanted.stream().filter(server -> names.stream().anyMatch(name -> isNamed(server, name))).toList();
+  }
+
+  private static boolean isNamed(Server server, String name) {
+    return server.name().equals(name) || server.address().host().equals(name);
   }
 
   /// The wanted servers that are not installed.

@@ -1,5 +1,8 @@
 package dev.cairn.cluster.plan;
 
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import java.util.stream.Stream;
 import dev.cairn.cluster.plan.Instance.State;
 import dev.cairn.cluster.plan.Step.Action;
 import java.util.ArrayList;
@@ -12,6 +15,26 @@ import java.util.Optional;
 /// A PD member is removed and joins again. An empty store registers at the old one's address. PD
 /// admits it only if every Region has a quorum without the old one.
 public record Replacement(List<Server> servers) implements Goal {
+  /// Replaces the servers of these names, and those on these hosts that need it. Throws
+  /// [CairnException] if a name has no server that needs it.
+  public static Replacement of(Observation seen, List<String> names) {
+    if (!seen.cluster().isKnown()) {
+      throw new CairnException(ErrorCode.REQUEST_FAILED, "a replacement needs PD's quorum: " + seen.cluster().outage());
+    }
+    for (var name : names) {
+      var named = seen.named(List.of(name));
+      if (named.stream().noneMatch(server -> isNeeded(seen, server))) {
+        var server = named.getFirst();
+        var problem = seen.problem(server);
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED,
+            "only a server whose data is gone is replaced, and %s is %s; 'cairn cluster apply' finishes an interrupted replacement"
+                .formatted(server.name(), problem.isEmpty() ? "ready" : problem));
+      }
+    }
+    return new Replacement(seen.named(names).stream().filter(server -> isNeeded(seen, server)).toList());
+  }
+
   /// Whether the server's data is gone, although the cluster counts on it.
   public static boolean isNeeded(Observation seen, Server server) {
     return seen.isIn(State.LOST, server)
@@ -57,5 +80,10 @@ public record Replacement(List<Server> servers) implements Goal {
                 + server.address()));
     changes.addAll(seen.changesExcept(servers));
     return changes;
+  }
+
+  @Override
+  public List<Server> removals(Observation seen) {
+    return Stream.concat(servers.stream(), seen.surplus().stream()).toList();
   }
 }

@@ -37,6 +37,7 @@ final class ModelCluster {
     boolean isEvicted;
     boolean isEvicting;
     int leaders;
+ int starts;
     int revision;
     int files;
 
@@ -54,8 +55,11 @@ final class ModelCluster {
   }
 
   Server want(Kind kind) {
-    var name = "n" + nodes.size();
-    var server = new Server(kind, name, new HostPort(name, 1), 2, "data", "");
+    return want(kind, new HostPort("n" + nodes.size(), 1));
+  }
+
+  Server want(Kind kind, HostPort address) {
+    var server = new Server(kind, "n" + nodes.size(), address, 2, "data", "");
     nodes.put(server, new Node());
     wanted.add(server);
     return server;
@@ -137,6 +141,12 @@ final class ModelCluster {
             .allMatch(member -> server.isPd() || node.isEvicting || member.revision == revision);
         node.state = State.STOPPING;
       }
+      case STOP_FOR_MAINTENANCE -> {
+        assertThat(node.leaders + underReplicated).isZero();
+        assertThat(nodes).allSatisfy((other, its) ->
+            assertThat(its.isReady() || other.address().host().equals(server.address().host())).isTrue());
+        node.state = State.MAINTENANCE;
+      }
       case STOP_FAILING -> {
         assertThat(node.isUp()).isFalse();
         node.state = State.STOPPED;
@@ -146,9 +156,20 @@ final class ModelCluster {
         node.isEvicted = false;
         node.isEvicting = isInterrupted;
       }
-      case REMOVE -> remove(server, node);
+      case REMOVE -> {
+        if (server.isPd() && !node.isInstalled) {
+          node.isRegistered = false;
+        } else {
+          remove(server, node);
+        }
+      }
       case CANCEL_REMOVAL -> node.isDraining = false;
       case RETIRE -> {
+        if (node.state == State.LOST) {
+          node.isInstalled = isInterrupted;
+          node.state = isInterrupted ? State.LOST : State.STOPPED;
+          return;
+        }
         assertThat(node.isRegistered || wanted.contains(server)).isFalse();
         node.isInstalled = isInterrupted;
         node.state = State.STOPPED;
@@ -157,7 +178,8 @@ final class ModelCluster {
   }
 
   private void start(Node node, boolean isInterrupted) {
-    assertThat(node.state).isEqualTo(State.STOPPED);
+    assertThat(node.state).isIn(State.STOPPED, State.MAINTENANCE);
+    node.starts++;
     node.isInstalled = true;
     node.isCaughtUp = false;
     node.revision = revision;
@@ -197,6 +219,23 @@ final class ModelCluster {
         node.leaders = node.isEvicted || server.kind() == Kind.EDGE ? 0 : random.nextInt(2);
       }
     });
+  }
+
+  /// Returns the actions that were needed.
+  List<Step.Act> reach(Goal goal) {
+    var actions = new ArrayList<Step.Act>();
+    for (int round = 0; round < 2_000; round++) {
+      var step = goal.next(observe());
+      if (step instanceof Step.Done) {
+        return actions;
+      }
+      if (step instanceof Step.Act act) {
+        actions.add(act);
+      }
+      execute(step, false);
+      passTime();
+    }
+    throw new AssertionError("stuck at " + goal.next(observe()));
   }
 
   void injectFault() {

@@ -26,7 +26,7 @@ final class PlannerTest {
           .as("seed %d", seed)
           .doesNotThrowAnyException();
     }
-    assertThat(executed).containsAll(EnumSet.complementOf(EnumSet.of(Action.CANCEL_REMOVAL)));
+    assertThat(executed).containsAll(EnumSet.complementOf(EnumSet.of(Action.CANCEL_REMOVAL, Action.STOP_FOR_MAINTENANCE)));
   }
 
   @Test
@@ -67,7 +67,7 @@ final class PlannerTest {
     var node = cluster.nodes.get(cluster.wanted.getLast());
     node.isEvicted = true;
     cluster.revision++;
-    converge(cluster);
+    cluster.reach(Goal.TOPOLOGY);
     assertThat(node.isEvicted).isTrue();
   }
 
@@ -121,7 +121,7 @@ final class PlannerTest {
       }
       model.execute(Planner.next(model.observe()), random.nextInt(5) == 0);
     }
-    converge(model);
+    model.reach(Goal.TOPOLOGY);
     model.nodes.forEach((server, node) -> {
       assertThat(node.isRegistered).isEqualTo(model.wanted.contains(server));
       assertThat(
@@ -143,19 +143,7 @@ final class PlannerTest {
     for (int i = 0; i < 6; i++) {
       model.want(i < 3 ? Kind.PD : Kind.STORE);
     }
-    converge(model);
+    model.reach(Goal.TOPOLOGY);
     return model;
-  }
-
-  private static void converge(ModelCluster model) {
-    for (int round = 0; round < 2_000; round++) {
-      var step = Planner.next(model.observe());
-      if (step instanceof Step.Done) {
-        return;
-      }
-      model.execute(step, false);
-      model.passTime();
-    }
-    throw new AssertionError("stuck at " + Planner.next(model.observe()));
   }
 }

@@ -21,7 +21,7 @@ public final class S3Server implements AutoCloseable {
   public static final String ACCESS_KEY = "test-access-key";
   public static final String SECRET_KEY = "test+secret/key";
 
-  private static final Pattern LISTENING = Pattern.compile("Started .*\\{(127\\.0\\.0\\.1:\\d+)}");
+  private static final Pattern LISTENING = Pattern.compile("Started .*\\{([\\d.]+:\\d+)}");
 
   private final Process process;
   private final String endpoint;
@@ -33,6 +33,11 @@ public final class S3Server implements AutoCloseable {
 
   /// Returns once the bucket exists. The server's configuration is written to `directory`.
   public static S3Server start(Path directory) throws IOException {
+    return start(directory, "127.0.0.1");
+  }
+
+  /// Listens on `address` instead, which is that of the test JVM in a test's own network.
+  public static S3Server start(Path directory, String address) throws IOException {
     var jar = Path.of(System.getProperty("cairn.s3proxy", ""));
     if (!Files.isRegularFile(jar)) {
       throw new IOException("S3Proxy is missing at '" + jar + "'; run ./cairn test --full");
@@ -41,7 +46,7 @@ public final class S3Server implements AutoCloseable {
     Files.writeString(
         properties,
         """
-        s3proxy.endpoint=http://127.0.0.1:0
+        s3proxy.endpoint=http://%s:0
         s3proxy.authorization=aws-v4
         s3proxy.identity=%s
         s3proxy.credential=%s
@@ -49,7 +54,7 @@ public final class S3Server implements AutoCloseable {
         jclouds.identity=unused
         jclouds.credential=unused
         """
-            .formatted(ACCESS_KEY, SECRET_KEY));
+            .formatted(address, ACCESS_KEY, SECRET_KEY));
     var process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -23,23 +23,38 @@ public final class Prometheus implements AutoCloseable {
 
   /// Starts Prometheus with any configuration.
   public Prometheus(String config) {
-    var home = ExternalProgram.home("prometheus");
-    try {
-      Files.writeString(home.resolve("prometheus.yml"), config);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    this(ExternalProgram.home("prometheus"), config);
+  }
+
+  private Prometheus(Path home, String config) {
+    this(home, write(home.resolve("prometheus.yml"), config));
+  }
+
+  /// Starts Prometheus with an existing configuration file.
+  public Prometheus(Path config) {
+    this(ExternalProgram.home("prometheus"), config);
+  }
+
+  private Prometheus(Path home, Path config) {
     program =
         ExternalProgram.start(
             home,
             "prometheus",
-            "--config.file=" + home.resolve("prometheus.yml"),
+            "--config.file=" + config,
             "--storage.tsdb.path=" + home.resolve("data"),
             "--web.listen-address=" + address);
     RealCluster.awaiting("Prometheus responds")
         .failFast("Prometheus has ended", program::hasExited)
         .ignoreException(UncheckedIOException.class)
         .until(() -> !callApi("query?query=up").isEmpty());
+  }
+
+  private static Path write(Path file, String text) {
+    try {
+      return Files.writeString(file, text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static String config(RealCluster cluster, Path alerts) {

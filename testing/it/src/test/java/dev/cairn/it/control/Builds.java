@@ -34,6 +34,12 @@ final class Builds {
     return cairn(ReleasedBuild.RELEASE_0_2.classPath());
   }
 
+  /// `cairn` of release 0.3, with the libraries of `cairn cluster`.
+  static List<String> firstWithTopologies() {
+    var servers = ReleasedBuild.RELEASE_0_3.classPath();
+    return cairn(servers + File.pathSeparator + servers.replace("*", "control/*"));
+  }
+
   /// `cairn` of this build.
   static List<String> current() {
     return cairn(CairnProcess.classPath());

@@ -77,6 +77,12 @@ final class PdAdmin implements AutoCloseable {
             peer.path("store_id").asLong() == store && !peer.path("is_learner").asBoolean());
   }
 
+  /// PD refuses it while the Region is changing.
+  void tryToMoveLastRegionTo(List<Long> stores) {
+    var operator = "{\"name\": \"transfer-region\", \"region_id\": %s, \"to_store_ids\": %s}";
+    var _ = http.send("POST", url + "/operators", operator.formatted(regions().getLast().path("id"), stores));
+  }
+
   void pauseDraining() {
     send("POST", "/config", "{\"replica-schedule-limit\": 0}");
   }
@@ -108,7 +114,7 @@ final class PdAdmin implements AutoCloseable {
     assertThat(get("/schedulers").toString()).doesNotContain("evict-leader");
   }
 
-  private JsonNode get(String path) {
+  JsonNode get(String path) {
     return send("GET", path, "").json();
   }
 

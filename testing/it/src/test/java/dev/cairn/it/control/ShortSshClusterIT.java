@@ -1,5 +1,7 @@
 package dev.cairn.it.control;
 
+import java.util.List;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.RealCluster;
@@ -26,16 +28,42 @@ final class ShortSshClusterIT {
     assertThat(site.cluster("deploy", "--yes").output()).contains("host key");
     site.trust("host");
     site.cluster("deploy", "--yes", WAIT).assertSuccess();
+    site.cluster("prometheus").assertSuccess();
+
     try (var pd = new PdAdmin(site.host(0), site.credentials("admin"));
         var load =
             StrictLoad.startWithLongTimeouts(
                 site.host(0), site.pdAddresses(1), site.issueAppCertificate())) {
+      assertThat(pd.get("/config/replicate").path("location-labels").asText()).isEqualTo("host");
+      assertThat(pd.store(site.host(1).ipv4()).at("/store/labels").findValuesAsText("value"))
+          .containsExactlyInAnyOrder("s1", site.host(1).ipv4());
       removeOnlyAfterTheDrain(pd);
+      site.assertPrometheusScrapes("pd0", "s0", "s1", "s2");
       load.awaitProgress();
       restartOnlyTheChangedStore();
       pd.assertNoLeadersAreEvicted();
       load.verify();
     }
+    stopNothingInAnotherDirectory();
+    destroyOnlyByName();
+  }
+
+  private void stopNothingInAnotherDirectory() throws IOException {
+    var topology = Files.readString(site.topology());
+    Files.writeString(site.topology(), topology.replace("/root/\"", "/root/other\""));
+    for (var command : List.of("stop", "apply")) {
+      var result = site.cluster(command, "--dry-run");
+      assertThat(result.code()).as(result.output()).isEqualTo(1);
+      assertThat(result.output()).contains("check 'directory'");
+    }
+    Files.writeString(site.topology(), topology);
+  }
+
+  private void destroyOnlyByName() {
+    assertThat(site.cluster("destroy", "--name=other").output()).contains("nothing was deleted");
+    assertThat(site.directory(1).resolve("servers/s1/data/CAIRN")).exists();
+    site.cluster("destroy", "--name=root", WAIT).assertSuccess();
+    IntStream.range(0, 3).forEach(host -> assertThat(site.directory(host)).isEmptyDirectory());
   }
 
   private void removeOnlyAfterTheDrain(PdAdmin pd) throws IOException {

@@ -162,16 +162,7 @@ final class SshClusterIT {
   }
 
   private String admin(String... arguments) {
-    var line = new ArrayList<>(List.of(arguments));
-    var tls = site.credentials("admin");
-    line.addAll(
-        List.of(
-            "--pd=" + pd(),
-            "--timeout=60",
-            "--ca-path=" + tls.caPath(),
-            "--cert-path=" + tls.certPath(),
-            "--key-path=" + tls.keyPath()));
-    return Command.cairn(line).checkedOutput();
+    return site.admin(3, arguments).checkedOutput();
   }
 
   private String pd() {

@@ -1,5 +1,8 @@
 package dev.cairn.it.control;
 
+import dev.cairn.it.cluster.Prometheus;
+import dev.cairn.it.cluster.RealCluster;
+import static org.assertj.core.api.Assertions.assertThat;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -50,15 +53,31 @@ final class SshSite implements AutoCloseable {
           .assertSuccess();
     }
     for (int i = 0; i < count; i++) {
-      var host = network.addHost("node" + i);
-      hosts.add(host);
-      var line = new ArrayList<>(List.of("unshare", "--pid", "--kill-child", "--mount-proc"));
-      line.addAll(
-          List.of("bash", "-ec", HOST_SCRIPT, home.toString(), host.name(), host.ipv4(), SSHD));
-      daemons.add(host.start(line.toArray(String[]::new)));
-      daemons.getLast().awaitOutput("Server listening");
+      hosts.add(network.addHost("node" + i));
+      daemons.add(startDaemon(i));
     }
     trust("host");
+  }
+
+  private ExternalProgram startDaemon(int number) {
+    var host = host(number);
+    var line = new ArrayList<>(List.of("unshare", "--pid", "--kill-child", "--mount-proc"));
+    line.addAll(List.of("bash", "-ec", HOST_SCRIPT, home.toString(), host.name(), host.ipv4(), SSHD));
+    var daemon = host.start(line.toArray(String[]::new));
+    daemon.awaitOutput("Server listening");
+    return daemon;
+  }
+
+  /// Ends all processes of the host at once, and drops its packets.
+  void kill(int number) {
+    network.isolate(host(number));
+    daemons.get(number).close();
+  }
+
+  /// Starts a killed host's SSH server, and nothing else.
+  void boot(int number) {
+    network.heal();
+    daemons.set(number, startDaemon(number));
   }
 
   Host host(int number) {
@@ -104,7 +123,7 @@ final class SshSite implements AutoCloseable {
             release = "%s.tar"
             directory = "%s/root/"
             ssh = { key = "user", known-hosts = "known" }
-            roles.app = "read-write"
+            roles = { app = "read-write", prometheus = {} }
             listen = "0.0.0.0"
             environment.NOTE = "it's $(text)"
             [store-config]
@@ -124,10 +143,43 @@ final class SshSite implements AutoCloseable {
 
   /// Runs `cairn cluster` on the topology file, in this JVM.
   Command cluster(String... arguments) {
+    return clusterOn(List.of(), arguments);
+  }
+
+  /// The same for a command that takes names after the file.
+  Command clusterOn(List<String> names, String... arguments) {
     var line = new ArrayList<>(List.of(arguments));
     line.addFirst("cluster");
     line.add(topology().toString());
+    line.addAll(names);
     return Command.cairn(line);
+  }
+
+  /// Runs any other command as the administrator.
+  Command admin(int members, String... arguments) {
+    var line = new ArrayList<>(List.of(arguments));
+    var tls = credentials("admin");
+    line.addAll(
+        List.of(
+            "--pd=" + pdAddresses(members),
+            "--timeout=60",
+            "--ca-path=" + tls.caPath(),
+            "--cert-path=" + tls.certPath(),
+            "--key-path=" + tls.keyPath()));
+    return Command.cairn(line);
+  }
+
+  /// Runs Prometheus on the generated files, until it has scraped exactly these servers.
+  void assertPrometheusScrapes(String... servers) {
+    assumeTrue(ExternalProgram.isInstalled("prometheus"), "prometheus is not installed");
+    try (var prometheus = new Prometheus(home.resolve("prometheus/prometheus.yml"))) {
+      RealCluster.awaiting("a scrape of each server")
+          .untilAsserted(() ->
+              assertThat(prometheus.query("up == 1").findValuesAsText("server"))
+                  .containsExactlyInAnyOrder(servers));
+      assertThat(prometheus.query("up")).hasSize(servers.length);
+      assertThat(prometheus.rules()).isNotEmpty();
+    }
   }
 
   /// Issues a certificate for the role `app`, after the deployment.
