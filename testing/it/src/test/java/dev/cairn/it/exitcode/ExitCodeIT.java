@@ -75,7 +75,13 @@ final class ExitCodeIT {
     try (var cluster = new ObservedCluster(inputs)) {
       cluster.killStores(2);
       new Sweep(ANY_ERROR + VERDICTS)
-          .observing(cluster, row -> run(cluster.target(), row, 2 * SHORT_SECONDS))
+          .observing(
+              cluster,
+              row ->
+                  // A cut-over first waits for the dead store, and then goes on without it.
+                  row.line().endsWith("--cut-over")
+                      ? runToItsEnd(cluster.target(), row.line(), 2 * SHORT_SECONDS)
+                      : run(cluster.target(), row, 2 * SHORT_SECONDS))
           .assertNoViolation();
     }
   }

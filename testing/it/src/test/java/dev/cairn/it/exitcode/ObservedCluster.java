@@ -29,7 +29,10 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import kvproto.cairnpb.LogTaskStatusResponse;
 import kvproto.etcdserverpb.KVGrpc;
 import kvproto.etcdserverpb.PutRequest;
@@ -185,8 +188,16 @@ final class ObservedCluster implements AutoCloseable {
     var fences = new WriteFences(connection);
     var fence = fences.find(WriteFence.WHOLE_CLUSTER);
     fence.ifPresent(fences::remove);
-    fences.awaitEnforced(TIMEOUT);
+    fences.awaitEnforced(TIMEOUT, deadStores());
     return fence.isPresent();
+  }
+
+  /// As [WriteFences] names them.
+  private Set<String> deadStores() {
+    return IntStream.range(0, stores.size())
+        .filter(number -> !store(number).process().isAlive())
+        .mapToObj(number -> "store " + storeId(number) + " at " + store(number).address())
+        .collect(Collectors.toSet());
   }
 
   boolean replicatorEnds() {
