@@ -2,10 +2,12 @@ package dev.cairn.it.combined;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.cairn.base.error.CairnException;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.KvSnapshot;
 import dev.cairn.client.Range;
 import dev.cairn.client.policy.ReadMode;
+import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.combined.InterceptedClient.Protocol;
 import java.time.Duration;
 import java.util.List;
@@ -44,8 +46,15 @@ final class Bank {
     return accounts.get(accounts.size() / 2);
   }
 
-  /// Creates the accounts and returns the commit ts.
+  /// Creates the accounts and returns the commit ts. A transaction has only [Load#CALL_TIMEOUT],
+  /// and a client's first one also makes the TLS connections, so it is repeated until one commits.
   long open(User user) {
+    return RealCluster.awaiting("the accounts are opened")
+        .ignoreExceptionsInstanceOf(CairnException.class)
+        .until(() -> putAccounts(user), _ -> true);
+  }
+
+  private long putAccounts(User user) {
     try (var transaction = new RecordedTransaction(user)) {
       accounts.forEach(account -> put(user, transaction, account, TOTAL / accounts.size()));
       return transaction.commit();

@@ -57,7 +57,7 @@ final class Load implements AutoCloseable {
   /// Opens the banks and starts the threads.
   void start() {
     RecordedTransaction.expectAllKinds(progress);
-    open(Bank.ABANDONED, user(Role.WRITER, Keyspace.SHARED));
+    Bank.ABANDONED.open(user(Role.WRITER, Keyspace.SHARED));
     var abandoned = user(Role.WRITER, Keyspace.SHARED);
     add(abandoned, PAUSE, new AbandonedLocks(abandoned, user(Role.READER, Keyspace.SHARED)));
 
@@ -75,7 +75,7 @@ final class Load implements AutoCloseable {
       var user = user(role, Keyspace.SHARED);
       add(user, PAUSE, new DeniedCalls(user, raw));
     }
-    open(Bank.MAIN, user(Role.PRODUCER, Keyspace.FOLLOWED));
+    Bank.MAIN.open(user(Role.PRODUCER, Keyspace.FOLLOWED));
     add(Role.PRODUCER, Keyspace.FOLLOWED, PAUSE, Bank.MAIN::transfers);
     followed = new FollowedLoad(cluster, this, progress);
     threads.forEach(Thread::start);
@@ -83,7 +83,7 @@ final class Load implements AutoCloseable {
 
   /// Returns the raw registers. The first role opens the bank.
   private Registers addWorkloads(Keyspace keyspace, List<Role> roles) {
-    long openedTs = open(Bank.MAIN, user(roles.getFirst(), keyspace));
+    long openedTs = Bank.MAIN.open(user(roles.getFirst(), keyspace));
     var raw = new Registers(Registers.RAW);
     var transactional = new Registers(Registers.TRANSACTIONAL);
     add(roles.getLast(), keyspace, PAUSE, WatchedBank::new);
@@ -96,12 +96,6 @@ final class Load implements AutoCloseable {
       }
     }
     return raw;
-  }
-
-  private static long open(Bank bank, User user) {
-    return RealCluster.awaiting("the accounts are opened")
-        .ignoreExceptionsInstanceOf(CairnException.class)
-        .until(() -> bank.open(user), _ -> true);
   }
 
   /// A new user on the role's client.
