@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     description = {
       "Keeps a standby cluster up to date with a primary.",
       "",
-      "It copies the transactional and raw keys, and then their changes until the cut-over. Without --keyspace it also copies all keyspaces, functions and quotas. A new standby must be empty, and refuses other writers from then on. Run the command again to resume.",
+      "It copies the transactional and raw keys, and then their changes until the cut-over. Without --keyspace it also copies all keyspaces, functions and quotas. A new standby must be empty, and refuses other writers from then on; one that has only raw keys of its own is accepted, and does not refuse them. Run the command again to resume.",
       ""
     },
     footer = {

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// [Claim] was current. So it may remove that version until it chooses the standby.
 final class PrimaryStop {
   private static final Duration LOCK_PAUSE = Duration.ofMillis(20);
-
   private static final Duration POLL = Duration.ofMillis(50);
 
   private final Site primary;
