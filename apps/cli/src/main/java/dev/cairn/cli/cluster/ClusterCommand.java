@@ -21,10 +21,12 @@ import picocli.CommandLine.Command;
       "  cairn cluster apply --dry-run topology.toml"
     },
     subcommands = {
+      CheckCommand.class,
       ClusterCommand.Deploy.class,
       ClusterCommand.Apply.class,
       ClusterCommand.Upgrade.class,
       ClusterStatusCommand.class,
+      LogsCommand.class,
       ClusterCommand.Stop.class
     })
 public final class ClusterCommand {

@@ -10,17 +10,30 @@ import picocli.CommandLine.Parameters;
 /// The topology file of a command.
 final class TopologyArgument {
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Parameters(paramLabel = "FILE", description = "The topology file.")
+  @Parameters(index = "0", paramLabel = "FILE", description = "The topology file.")
   private Path path = Path.of("");
 
   /// Also issues the certificates that are missing or expire soon.
   TopologyFile read(boolean mayCreateCa) {
-    var document =
-        (ConfigSource.Document) ConfigSourceBuilder.read(path, "the topology file").getFirst();
-    var file =
-        TopologyFile.of(
-            document, Objects.requireNonNull(path.toAbsolutePath().getParent()), mayCreateCa);
+    var file = TopologyFile.of(document(), base(), mayCreateCa);
     file.topology().prepareCredentials();
     return file;
+  }
+
+  /// Writes nothing.
+  ///
+  /// @param mayLackCa whether the cluster may be one that has not been deployed
+  TopologyFile preview(boolean mayLackCa) {
+    return mayLackCa
+        ? TopologyFile.preview(document(), base())
+        : TopologyFile.of(document(), base(), false);
+  }
+
+  private ConfigSource.Document document() {
+    return (ConfigSource.Document) ConfigSourceBuilder.read(path, "the topology file").getFirst();
+  }
+
+  private Path base() {
+    return Objects.requireNonNull(path.toAbsolutePath().getParent());
   }
 }

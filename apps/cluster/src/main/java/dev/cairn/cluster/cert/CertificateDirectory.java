@@ -121,21 +121,35 @@ public record CertificateDirectory(Path path) {
       issue(name, commonName, hosts, VALIDITY);
       return;
     }
+    if (isCurrent(name, hosts)) {
+      return;
+    }
     try {
-      var old = certificate(name);
-      var wanted = Signer.forHosts(hosts);
-      var parsed = new JcaX509CertificateHolder(old);
-      if (expiresSoon(name)
-          || !wanted.stream()
-              .allMatch(
-                  extension -> extension.equals(parsed.getExtension(extension.getExtnId())))) {
-        write(
-            name + ".pem",
-            "CERTIFICATE",
-            signer().sign(Signer.name(commonName), old.getPublicKey(), wanted, VALIDITY));
-      }
+      write(
+          name + ".pem",
+          "CERTIFICATE",
+          signer()
+              .sign(
+                  Signer.name(commonName),
+                  certificate(name).getPublicKey(),
+                  Signer.forHosts(hosts),
+                  VALIDITY));
     } catch (IOException | GeneralSecurityException e) {
       throw failure("renew", name + ".pem", e);
+    }
+  }
+
+  /// Whether [#ensure] would change nothing.
+  public boolean isCurrent(String name, List<String> hosts) {
+    if (!has(CA) || !has(name) || expiresSoon(CA) || expiresSoon(name)) {
+      return false;
+    }
+    try {
+      var parsed = new JcaX509CertificateHolder(certificate(name));
+      return Signer.forHosts(hosts).stream()
+          .allMatch(extension -> extension.equals(parsed.getExtension(extension.getExtnId())));
+    } catch (IOException | GeneralSecurityException e) {
+      throw failure("read", name + ".pem", e);
     }
   }
 

@@ -51,18 +51,22 @@ public record Topology(
     var used = new HashSet<String>();
     settings.forEach((server, values) -> {
       require(
+          server,
+          "",
           server.name().matches("[a-z0-9][a-z0-9-]{0,62}"),
           "the name '"
               + server.name()
               + "' must have 1 to 63 lowercase letters, digits and hyphens");
       for (var unique :
           List.of(server.name(), server.address().toString(), server.secondAddress().toString())) {
-        require(used.add(unique), unique + " is used twice");
+        require(server, "", used.add(unique), unique + " is used twice");
       }
       values
           .keySet()
           .forEach(key ->
               require(
+                  server,
+                  key,
                   !RESERVED.matcher(key).matches(),
                   server.name() + ": '" + key + "' follows from the topology and cannot be set"));
     });
@@ -100,9 +104,17 @@ public record Topology(
     AccessControl.checkRoles("roles", rolesFile());
   }
 
-  /// The administrator's TLS settings.
+  /// Whether [#prepareCredentials] would change the server's certificates.
+  public boolean needsCredentials(Server server) {
+    return certificates != null
+        && !certificates.isCurrent(fileName(server), List.of(server.address().host()));
+  }
+
+  /// The administrator's TLS settings. There are none before the CA exists, as in a first dry run.
   public TlsConfig adminTls() {
-    return certificates == null ? TlsConfig.NONE : certificates.config(ADMIN);
+    return certificates == null || !certificates.has(CertificateDirectory.CA)
+        ? TlsConfig.NONE
+        : certificates.config(ADMIN);
   }
 
   /// The files for the server's directory `tls`, by name. It reloads them while it runs.
@@ -183,6 +195,12 @@ public record Topology(
 
   private static long count(Set<Server> servers, Server.Kind kind) {
     return servers.stream().filter(server -> server.kind() == kind).count();
+  }
+
+  private static void require(Server server, String setting, boolean condition, String problem) {
+    if (!condition) {
+      throw new InvalidServerException(server, setting, problem);
+    }
   }
 
   private static void require(boolean condition, String problem) {

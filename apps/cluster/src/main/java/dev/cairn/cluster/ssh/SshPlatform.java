@@ -21,10 +21,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,29 +42,40 @@ public final class SshPlatform implements Platform, AutoCloseable {
 
   private static final String PLATFORM_PREFIX = "platform\t";
 
+  private static final String KEPT_PREFIX = "kept\t";
+
+  private final TopologyFile file;
   private final Topology topology;
   private final Path archive;
   private final String release;
   private final @Nullable String releasePlatform;
-  private final String listen;
+
   private final String environment;
   private final SshHosts hosts;
   private final Set<String> knownHosts = new TreeSet<>();
   private final Map<String, String> hostPlatforms = new HashMap<>();
   private final Set<Server> seenRegistered = new HashSet<>();
   private final Set<Server> prepared = new HashSet<>();
+  private final Set<String> hostsWithScript = new HashSet<>();
+  private final Set<String> hostsOfDestroyed = new HashSet<>();
   private final Cache<String, String> outages =
       CacheBuilder.newBuilder().expireAfterWrite(RECONNECT_INTERVAL).build();
   private boolean hasOtherRelease;
 
   /// @param mayChange false to only inspect, which also works during another command
   public SshPlatform(TopologyFile file, boolean mayChange) throws IOException {
+    this(file, mayChange, System.getenv());
+  }
+
+  SshPlatform(TopologyFile file, boolean mayChange, Map<String, String> localEnvironment)
+      throws IOException {
     this.topology = file.topology();
-    this.listen = file.settings().listen();
+    this.file = file;
     this.archive = file.resolve(file.settings().release());
     if (!Files.isRegularFile(archive)) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "the release " + archive + " is not a file");
+          ErrorCode.CONFIG_INVALID,
+          file.locate("release") + ": the release " + archive + " is not a file");
     }
     this.release = MoreFiles.asByteSource(archive).hash(Hashing.sha256()).toString();
     this.releasePlatform = ReleaseArchive.platform(archive);
@@ -71,8 +85,8 @@ public final class SshPlatform implements Platform, AutoCloseable {
                 "export " + variable.getKey() + "=" + SshHosts.quote(variable.getValue()) + "\n")
             .sorted()
             .collect(joining());
-    topology.servers().forEach(server -> knownHosts.add(server.address().host()));
-    this.hosts = new SshHosts(file, mayChange);
+    knownHosts.addAll(file.hosts());
+    this.hosts = new SshHosts(file, mayChange, localEnvironment);
   }
 
   /// Whether an inspection has found a wanted server with another release than the file's.
@@ -89,8 +103,8 @@ public final class SshPlatform implements Platform, AutoCloseable {
       if (releasePlatform != null && platform != null && !platform.equals(releasePlatform)) {
         throw new CairnException(
             ErrorCode.CONFIG_INVALID,
-            "the release %s is for %s, but the host %s is %s; use the portable release, or one for that platform"
-                .formatted(archive, releasePlatform, host, platform));
+            "%s: the release %s is for %s, but the host %s is %s; use the portable release, or one for that platform"
+                .formatted(file.locate("release"), archive, releasePlatform, host, platform));
       }
     }
   }
@@ -99,32 +113,52 @@ public final class SshPlatform implements Platform, AutoCloseable {
   public List<Instance> inspect(ClusterState cluster) {
     cluster.servers().forEach(server -> knownHosts.add(server.address().host()));
     cluster.tombstones().forEach(address -> knownHosts.add(address.host()));
+    var answers = Tasks.map(knownHosts, this::ask);
+    var refusals =
+        answers.stream()
+            .filter(answer -> !answer.refusal.isEmpty() && file.hosts().contains(answer.host))
+            .map(Answer::refusal)
+            .collect(joining("; "));
+    if (!refusals.isEmpty()) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, refusals);
+    }
     // A host that has two names reports its servers twice.
-    return knownHosts.stream().flatMap(host -> inspect(host, cluster)).distinct().toList();
+    return answers.stream().flatMap(answer -> instances(answer, cluster)).distinct().toList();
   }
 
-  private Stream<Instance> inspect(String host, ClusterState cluster) {
-    var wanted =
-        topology.servers().stream().filter(server -> server.address().host().equals(host)).toList();
-    if (outages.getIfPresent(host) == null) {
-      try {
-        var lines = hosts.run(host, "inspect").lines().toList();
-        lines.stream()
-            .filter(line -> line.startsWith(PLATFORM_PREFIX))
-            .forEach(line -> hostPlatforms.put(host, line.substring(PLATFORM_PREFIX.length())));
-        return lines.stream()
-            .filter(line -> line.startsWith("server\t"))
-            .map(this::parse)
-            .filter(instance -> !wanted.isEmpty() || isOwn(instance, cluster));
-      } catch (CairnException e) {
-        if (e.code() != ErrorCode.CONFIG_INVALID) {
-          outages.put(host, ErrorLine.of(e));
-        } else if (wanted.isEmpty()) {
-          return Stream.empty();
-        } else {
-          throw e;
-        }
+  /// @param outage why the host cannot be reached; empty if it can
+  /// @param refusal an error that trying again cannot fix; empty if there is none
+  private record Answer(String host, List<String> lines, String outage, String refusal) {}
+
+  /// Thread: one for each host.
+  private Answer ask(String host) {
+    var outage = outages.getIfPresent(host);
+    if (outage != null) {
+      return new Answer(host, List.of(), outage, "");
+    }
+    try {
+      return new Answer(host, hosts.read(host, "inspect"), "", "");
+    } catch (CairnException e) {
+      if (e.code() == ErrorCode.CONFIG_INVALID) {
+        return new Answer(host, List.of(), "", ErrorLine.of(e));
       }
+      outages.put(host, ErrorLine.of(e));
+      return new Answer(host, List.of(), ErrorLine.of(e), "");
+    }
+  }
+
+  private Stream<Instance> instances(Answer answer, ClusterState cluster) {
+    var host = answer.host;
+    var wanted = file.serversOn(host);
+    if (answer.outage.isEmpty()) {
+      answer.lines.stream()
+          .filter(line -> line.startsWith(PLATFORM_PREFIX))
+          .forEach(line ->
+              hostPlatforms.put(host, HostText.escape(line.substring(PLATFORM_PREFIX.length()))));
+      return answer.lines.stream()
+          .filter(line -> line.startsWith("server\t"))
+          .map(this::parse)
+          .filter(instance -> !wanted.isEmpty() || isOwn(instance, cluster));
     }
     // A dead server that the file no longer lists is removed. One that serves may belong to someone
     // else.
@@ -136,7 +170,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
                     && wanted.stream().noneMatch(own -> own.key().equals(server.key())))
             .map(server -> new Server(server.kind(), server.key(), server.address(), 0, "", ""));
     return Stream.concat(wanted.stream(), dead)
-        .map(server -> Instance.unreachable(server, String.valueOf(outages.getIfPresent(host))));
+        .map(server -> Instance.unreachable(server, answer.outage));
   }
 
   /// Whether a server on a host that the file does not list belongs to this cluster. Another
@@ -166,9 +200,11 @@ public final class SshPlatform implements Platform, AutoCloseable {
         server,
         Instance.State.valueOf(fields[2]),
         isWanted && !fields[4].equals(revision(server)),
-        isWanted && !fields[5].equals(Topology.digest(files(server).toString())),
+        isWanted
+            && (topology.needsCredentials(server)
+                || !fields[5].equals(Topology.digest(files(server).toString()))),
         !fields[6].isEmpty(),
-        fields[7].replaceAll("\\p{Cc}", " "));
+        HostText.line(fields[7]));
   }
 
   @Override
@@ -176,7 +212,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
     if (prepared.contains(server)) {
       return;
     }
-    if (run(server, "has-release", release).lines().noneMatch("yes"::equals)) {
+    if (!run(server, "has-release", release).contains("yes")) {
       try (var in = Files.newInputStream(archive)) {
         hosts.run(server.address().host(), in, "install", release);
       } catch (IOException e) {
@@ -184,9 +220,9 @@ public final class SshPlatform implements Platform, AutoCloseable {
       }
     }
     var revision = revision(server);
-    write(server, "../../control", hosts.script());
+    installScript(server);
     distribute(server);
-    write(server, revision + "/config.toml", config(server));
+    write(server, revision + "/config.toml", file.config(server));
     write(server, revision + "/environment", environment);
     write(server, revision + "/release", release);
     run(server, "check", server.name(), revision, server.isPd() ? "pd" : "store");
@@ -203,7 +239,20 @@ public final class SshPlatform implements Platform, AutoCloseable {
       write(server, "revision", revision(server));
       write(server, "identity", server.encode());
     }
-    run(server, "start", server.name());
+    installScript(server);
+    run(server, "start", server.name(), supervision());
+  }
+
+  /// A unit runs the installed script, which must therefore be this one.
+  private void installScript(Server server) {
+    if (!hostsWithScript.contains(server.address().host())) {
+      write(server, "../../control", hosts.script());
+      hostsWithScript.add(server.address().host());
+    }
+  }
+
+  private String supervision() {
+    return file.settings().systemd() ? "systemd" : "script";
   }
 
   @Override
@@ -213,7 +262,14 @@ public final class SshPlatform implements Platform, AutoCloseable {
 
   @Override
   public Map<String, String> location(Server server) {
-    return Map.of("host", server.address().host());
+    var host = server.address().host();
+    var zone = file.zone(server);
+    return zone.isEmpty() ? Map.of("host", host) : Map.of("host", host, "zone", zone);
+  }
+
+  @Override
+  public void stopForMaintenance(Server server) {
+    run(server, "stop-for-maintenance", server.name());
   }
 
   @Override
@@ -231,7 +287,57 @@ public final class SshPlatform implements Platform, AutoCloseable {
 
   @Override
   public void retire(Server server) {
-    run(server, "retire", server.name());
+    boolean isWanted = topology.settings().containsKey(server);
+    prepared.remove(server);
+    run(server, "retire", server.name(), isWanted ? "replaced" : "removed");
+  }
+
+  /// Deletes a stopped server with its data. A data directory that is not provably the server's
+  /// stays, and the result then says so.
+  public Optional<String> destroy(Server server) {
+    var host = server.address().host();
+    prepared.remove(server);
+    hostsOfDestroyed.add(host);
+    return run(server, "destroy", server.name(), server.encode()).stream()
+        .filter(line -> line.startsWith(KEPT_PREFIX))
+        .map(line ->
+            "%s on %s was not deleted, because %s"
+                .formatted(
+                    server.dataDir(), host, HostText.escape(line.substring(KEPT_PREFIX.length()))))
+        .findAny();
+  }
+
+  /// Deletes the releases, the removed servers and the units on the file's hosts and on those of
+  /// destroyed servers. Throws [CairnException] if a host still has a server.
+  public void destroyHosts() {
+    var all = new TreeSet<>(hostsOfDestroyed);
+    all.addAll(file.hosts());
+    hostsWithScript.clear();
+    all.forEach(host -> hosts.read(host, "destroy-host"));
+  }
+
+  TopologyFile file() {
+    return file;
+  }
+
+  Path archive() {
+    return archive;
+  }
+
+  /// Throws [CairnException] if the host cannot be reached. Threads may survey different hosts.
+  HostSurvey survey(String host) {
+    var outage = outages.getIfPresent(host);
+    if (outage != null) {
+      throw new CairnException(ErrorCode.REQUEST_FAILED, outage);
+    }
+    var servers = file.serversOn(host);
+    var arguments = new ArrayList<>(List.of(supervision(), release));
+    arguments.add(servers.stream().map(file::listenHost).distinct().collect(joining(" ")));
+    arguments.add(file.settings().directory());
+    servers.forEach(server -> arguments.add(file.dataDirectory(server)));
+    var sent = Instant.now();
+    var lines = hosts.survey(host, environment, arguments);
+    return HostSurvey.parse(host, lines, sent, Instant.now());
   }
 
   private SortedMap<String, String> files(Server server) {
@@ -243,25 +349,21 @@ public final class SshPlatform implements Platform, AutoCloseable {
     return files;
   }
 
-  private String config(Server server) {
-    return topology.config(server, listen.isEmpty() ? server.address().host() : listen);
-  }
-
   private String revision(Server server) {
-    return "revisions/" + Topology.digest(release + environment + config(server));
+    return "revisions/" + Topology.digest(release + environment + file.config(server));
   }
 
-  private void write(Server server, String file, String text) {
+  private void write(Server server, String path, String text) {
     byte[] bytes = text.getBytes(UTF_8);
     hosts.run(
         server.address().host(),
         new ByteArrayInputStream(bytes),
         "write",
-        "servers/" + server.name() + "/" + file,
+        "servers/" + server.name() + "/" + path,
         "" + bytes.length);
   }
 
-  private String run(Server server, String... arguments) {
+  private List<String> run(Server server, String... arguments) {
     return hosts.run(server.address().host(), arguments);
   }
 

@@ -1,36 +1,27 @@
 package dev.cairn.cluster.ssh;
 
-import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.cert.CertificateDirectory;
-import dev.cairn.cluster.control.TomlText;
 import dev.cairn.cluster.control.Topology;
 import dev.cairn.cluster.plan.Server;
-import dev.cairn.net.channel.HostPort;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.IntStream;
-import org.tomlj.TomlTable;
+import org.jspecify.annotations.Nullable;
 
 /// A topology file, which docs/operate/cluster.md describes.
-///
-/// @param base the directory to which its local paths are relative
-public record TopologyFile(Topology topology, Settings settings, Path base) {
-  private static final Settings DEFAULTS =
-      new Settings(
-          "",
-          "",
-          "",
-          "certs",
-          true,
-          new Ssh(System.getProperty("user.name", ""), 22, "", "~/.ssh/known_hosts"),
-          Map.of());
+public final class TopologyFile {
+  /// Stands for the fingerprint of a CA that `deploy` has yet to create.
+  private static final String PENDING_AUTHORITY = "pending";
+
+  private final Topology topology;
+  private final Settings settings;
+  private final Map<Server, String> zones;
+  private final SourceLines lines;
+  private final Path base;
 
   /// The keys outside the tables of servers.
   public record Settings(
@@ -39,73 +30,132 @@ public record TopologyFile(Topology topology, Settings settings, Path base) {
       String listen,
       String certificates,
       boolean tls,
+      boolean systemd,
       Ssh ssh,
       Map<String, String> environment) {}
 
-  /// `[ssh]`.
-  public record Ssh(String user, int port, String key, String knownHosts) {}
+  /// `[ssh]`. An empty text and the port 0 leave the choice to the SSH client.
+  public record Ssh(String user, int port, String key, String knownHosts, String config) {
+    boolean readsNoConfig() {
+      return config.equals("none");
+    }
+  }
 
   /// `[pd.NAME]`.
-  public record Pd(String host, int port, int peerPort, String dataDir) {}
+  public record Pd(String host, int port, int peerPort, String dataDir, String zone) {}
 
   /// `[store.NAME]` and `[edge.NAME]`.
-  public record Store(String host, int port, int statusPort, String dataDir) {}
+  public record Store(String host, int port, int statusPort, String dataDir, String zone) {}
 
-  /// Throws [CairnException] (CONFIG_INVALID).
+  private TopologyFile(TopologyParser parser, Settings settings, Path base, String authority) {
+    this.settings = settings;
+    this.base = base;
+    this.lines = parser.lines();
+    var servers = parser.servers(authority);
+    this.topology = parser.topology(servers, certificates(settings, base));
+    this.zones = new HashMap<>();
+    servers.forEach(declared -> zones.put(declared.server(), declared.zone()));
+  }
+
+  /// Throws [CairnException] (CONFIG_INVALID), with the line if there is one.
   ///
+  /// @param base the directory to which its local paths are relative
   /// @param mayCreateCa whether to create the CA if there is none
   public static TopologyFile of(ConfigSource.Document file, Path base, boolean mayCreateCa) {
-    var settings =
-        ConfigBinder.bind(
-            DEFAULTS,
-            new ConfigSource.Document(
-                file.name(),
-                file.root(),
-                Set.of("pd", "store", "edge", "pd-config", "store-config", "roles")));
-    require(
-        file, !settings.release.isEmpty(), "'release' must name the archive from 'cairn release'");
-    require(
-        file,
-        settings.directory.matches("/[^\\p{Cc}:]+"),
-        "'directory' must be an absolute path on the hosts");
-    settings
-        .environment
-        .keySet()
-        .forEach(name ->
-            require(
-                file,
-                name.matches("[A-Za-z_]\\w*"),
-                "'" + name + "' is not the name of an environment variable"));
-    var certificates =
-        settings.tls ? new CertificateDirectory(resolve(base, settings.certificates)) : null;
-    if (certificates != null && mayCreateCa && !certificates.has(CertificateDirectory.CA)) {
+    var certificates = preview(file, base).topology.certificates();
+    if (certificates != null && !certificates.has(CertificateDirectory.CA)) {
+      if (!mayCreateCa) {
+        throw new CairnException(
+            ErrorCode.CONFIG_INVALID,
+            "%s: %s does not exist; 'cairn cluster deploy' creates the CA of a new cluster"
+                .formatted(
+                    new SourceLines(file).of(List.of("certificates")),
+                    certificates.path().resolve("ca.pem")));
+      }
       certificates.createAuthority(CertificateDirectory.CA_VALIDITY);
     }
-    var servers = new HashMap<Server, Map<String, String>>();
-    for (var kind : Server.Kind.values()) {
-      var group = table(file, file.root(), kind.name().toLowerCase(Locale.ROOT));
-      for (var name : group.keySet()) {
-        var own = table(file, group, name);
-        var values =
-            new HashMap<>(
-                TomlText.flatten(
-                    table(
-                        file, file.root(), kind == Server.Kind.PD ? "pd-config" : "store-config")));
-        values.putAll(TomlText.flatten(table(file, own, "config")));
-        values.putIfAbsent("log.file.filename", "\"server.log\"");
-        servers.put(
-            server(
-                new ConfigSource.Document(file.name(), own, Set.of("config")),
-                kind,
-                name,
-                certificates == null ? "" : certificates.fingerprint()),
-            values);
-      }
+    return preview(file, base);
+  }
+
+  /// Like [#of], but it neither needs nor creates a CA. Without one, no server can be installed.
+  public static TopologyFile preview(ConfigSource.Document file, Path base) {
+    var parser = new TopologyParser(new SourceLines(file));
+    var settings = parser.settings();
+    var certificates = certificates(settings, base);
+    var authority = "";
+    if (certificates != null) {
+      authority =
+          certificates.has(CertificateDirectory.CA)
+              ? certificates.fingerprint()
+              : PENDING_AUTHORITY;
     }
-    return new TopologyFile(
-        new Topology(servers, table(file, file.root(), "roles"), Map.of(), certificates),
-        settings,
-        base);
+    return new TopologyFile(parser, settings, base, authority);
+  }
+
+  private static @Nullable CertificateDirectory certificates(Settings settings, Path base) {
+    return settings.tls ? new CertificateDirectory(resolve(base, settings.certificates)) : null;
+  }
+
+  public Topology topology() {
+    return topology;
+  }
+
+  public Settings settings() {
+    return settings;
+  }
+
+  /// The server's key `zone`; empty if it has none.
+  String zone(Server server) {
+    return zones.getOrDefault(server, "");
+  }
+
+  /// The hosts of the servers, sorted.
+  List<String> hosts() {
+    return topology.servers().stream()
+        .map(server -> server.address().host())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  List<Server> serversOn(String host) {
+    return topology.servers().stream()
+        .filter(server -> server.address().host().equals(host))
+        .toList();
+  }
+
+  String listenHost(Server server) {
+    return settings.listen.isEmpty() ? server.address().host() : settings.listen;
+  }
+
+  /// An absolute path on the server's host.
+  String dataDirectory(Server server) {
+    return server.dataDir().startsWith("/")
+        ? server.dataDir()
+        : settings.directory.replaceFirst("/*$", "/servers/")
+            + server.name()
+            + "/"
+            + server.dataDir();
+  }
+
+  /// The server's configuration file.
+  String config(Server server) {
+    return topology.config(server, listenHost(server));
+  }
+
+  SourceLines lines() {
+    return lines;
+  }
+
+  /// The file and the line of a key, as `FILE:LINE`.
+  public String locate(String... path) {
+    return lines.of(List.of(path));
+  }
+
+  /// The file and the line that names the host.
+  String locateHost(String host) {
+    var servers = serversOn(host);
+    return servers.isEmpty() ? locate() : lines.ofServer(servers.getFirst(), "host");
   }
 
   Path resolve(String path) {
@@ -115,45 +165,5 @@ public record TopologyFile(Topology topology, Settings settings, Path base) {
   private static Path resolve(Path base, String path) {
     return base.resolve(
         path.startsWith("~/") ? System.getProperty("user.home") + path.substring(1) : path);
-  }
-
-  private static Server server(
-      ConfigSource.Document table, Server.Kind kind, String name, String authority) {
-    Store keys;
-    if (kind == Server.Kind.PD) {
-      var pd = ConfigBinder.bind(new Pd("", 2379, 2380, "data"), table);
-      keys = new Store(pd.host, pd.port, pd.peerPort, pd.dataDir);
-    } else {
-      keys = ConfigBinder.bind(new Store("", 20_160, 20_180, "data"), table);
-    }
-    require(
-        table,
-        IntStream.of(keys.port, keys.statusPort).allMatch(port -> port > 0 && port <= 65_535),
-        name + ": a port must be from 1 to 65535");
-    require(
-        table,
-        keys.host.matches("[A-Za-z0-9.:-]+") && new HostPort(keys.host, keys.port).isValidTarget(),
-        name + ": 'host' must be a host name or an IP address");
-    require(
-        table,
-        keys.dataDir.matches("data|/\\P{Cc}+"),
-        name + ": 'data-dir' must be an absolute path");
-    return new Server(
-        kind, name, new HostPort(keys.host, keys.port), keys.statusPort, keys.dataDir, authority);
-  }
-
-  private static TomlTable table(ConfigSource.Document file, TomlTable parent, String key) {
-    var path = List.of(key);
-    require(
-        file,
-        !parent.contains(path) || parent.isTable(path),
-        "'" + key + "' must be a table; a server has the form [store.NAME]");
-    return parent.getTableOrEmpty(path);
-  }
-
-  private static void require(ConfigSource.Document file, boolean condition, String problem) {
-    if (!condition) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, file.name() + ": " + problem);
-    }
   }
 }

@@ -83,8 +83,8 @@ final class ControlScriptTest {
 
     host.succeed("start", "s0");
     ScriptHost.awaiting()
-        .until(() -> host.state("s0").contains("lost its data") || host.events("s0").size() > 2);
-    assertThat(host.state("s0")).startsWith("FAILING");
+        .until(() -> Files.exists(store.resolve("exited")) || host.events("s0").size() > 2);
+    assertThat(host.state("s0")).startsWith("LOST");
     assertThat(store.resolve("data")).doesNotExist();
 
     Files.move(root.resolve("unmounted"), store.resolve("data"));
@@ -128,6 +128,105 @@ final class ControlScriptTest {
 
     host.awaitEvents("s0", "start");
     assertThat(host.state("stopped")).isEqualTo("STOPPED");
+  }
+
+  @Test
+  void aServerWhoseSupervisorWasKilledStillStops() throws IOException {
+    host.start("s0");
+    host.killSupervisor("s0");
+    assertThat(host.state("s0")).isEqualTo("RUNNING");
+
+    host.succeed("stop", "s0");
+
+    host.awaitState("s0", "STOPPED");
+    assertThat(host.events("s0")).containsExactly("start", "term");
+  }
+
+  @Test
+  void theNextCommandReplacesAKilledSupervisor() throws IOException {
+    host.start("s0");
+    host.killSupervisor("s0");
+
+    host.succeed("lock");
+    assertThat(host.events("s0")).containsExactly("start");
+    host.process("s0").destroyForcibly();
+
+    host.awaitEvents("s0", "start", "start");
+  }
+
+  @Test
+  void aSupervisorOfTheLastReleaseIsUnderstood() throws IOException {
+    host.installReleasedScript();
+    host.start("s0");
+    host.installCurrentScript();
+
+    host.succeed("lock");
+    assertThat(host.state("s0")).isEqualTo("RUNNING");
+    assertThat(store.resolve("adopted")).doesNotExist();
+    host.succeed("stop", "s0");
+    host.awaitState("s0", "STOPPED");
+    host.succeed("start", "s0");
+
+    host.awaitEvents("s0", "start", "term", "start");
+  }
+
+  @Test
+  void maintenanceLastsThroughABootAndAStopUntilAStart() throws IOException {
+    host.start("s0");
+
+    host.succeed("stop-for-maintenance", "s0");
+    host.awaitState("s0", "MAINTENANCE");
+    host.succeed("boot");
+    host.succeed("stop", "s0");
+    assertThat(host.state("s0")).isEqualTo("MAINTENANCE");
+
+    host.succeed("start", "s0");
+    host.awaitEvents("s0", "start", "term", "start");
+    host.succeed("stop", "s0");
+    host.awaitState("s0", "STOPPED");
+  }
+
+  @Test
+  void aReplacementEmptiesTheDataDirectoryAndKeepsWhatWasLeft() throws IOException {
+    var disk = root.resolve("disk");
+    host.install("STORE", "s0", disk.toString());
+    host.start("s0");
+    Files.delete(disk.resolve("CAIRN"));
+    Files.createFile(disk.resolve("left"));
+    assertThat(host.state("s0")).startsWith("LOST");
+
+    host.succeed("retire", "s0", "replaced");
+
+    assertThat(disk).isEmptyDirectory();
+    try (var removed = Files.list(root.resolve("removed"))) {
+      assertThat(removed).singleElement().matches(kept -> Files.exists(kept.resolve("data/left")));
+    }
+  }
+
+  @Test
+  void onlyAStoppedServerIsDestroyedAndOnlyWithItsOwnData() throws IOException {
+    var own = root.resolve("own");
+    var taken = root.resolve("taken");
+    var first = Files.readString(host.install("STORE", "s0", own.toString()).resolve("identity"));
+    var second =
+        Files.readString(host.install("STORE", "s1", taken.toString()).resolve("identity"));
+    host.start("s0");
+    host.start("s1");
+    Files.createDirectories(own.resolve("db/files"));
+    Files.writeString(taken.resolve("CAIRN.owner"), "a server of another cluster");
+    assertThat(host.run("", "destroy", "s0", first).output()).contains("not stopped");
+    assertThat(host.run("", "destroy-host").status()).isEqualTo(REFUSED);
+    host.succeed("stop", "s0");
+    host.succeed("stop", "s1");
+    assertThat(host.run("", "destroy", "s0", second).output()).contains("another server");
+
+    assertThat(host.succeed("destroy", "s0", first)).isEmpty();
+    assertThat(host.succeed("destroy", "s1", second)).startsWith("kept");
+    host.succeed("destroy-host");
+
+    assertThat(own).isEmptyDirectory();
+    assertThat(taken.resolve("CAIRN")).exists();
+    assertThat(root.toFile().list()).containsExactlyInAnyOrder("own", "taken", "bin");
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
@@ -24,11 +25,13 @@ import org.awaitility.core.ConditionFactory;
 /// - once `exit` exists, it deletes that file and exits with the code in it;
 /// - it appends `start` and `term` to `events`.
 final class ScriptHost {
-  private static final String SERVER =
+  static final String SERVER =
       """
       #!/bin/sh
+      case $* in *--config-check | *--print-config) exit 0 ;; esac
       trap 'stopping=1; echo term >>events' TERM
-      mkdir -p data && : >data/CAIRN
+      data=$(cut -d ' ' -f 6- identity)
+      mkdir -p "$data" && : >"$data/CAIRN"
       echo start >>events
       while [ -e identity ]; do
         [ ! -s exit ] || { read -r code <exit; rm exit; exit "$code"; }
@@ -50,8 +53,7 @@ final class ScriptHost {
               .anyMatch(directory -> Files.isExecutable(Path.of(directory, program))),
           program + " is not installed");
     }
-    var script = Resources.getResource(SshHosts.class, "control.sh");
-    Files.writeString(root.resolve("control"), Resources.toString(script, UTF_8));
+    installCurrentScript();
     writeProgram(root.resolve("releases/r/cairn"), SERVER);
     // Shortens the script's waits of 5 seconds for a lock, and those of 3 seconds after a failure.
     replace("flock", "[ \"$1 $2\" != '--wait 5' ] || { shift 2; set -- --wait 0.5 \"$@\"; }");
@@ -70,7 +72,7 @@ final class ScriptHost {
         "#!/bin/sh\n%s\nPATH=${PATH#*:} exec %s \"$@\"\n".formatted(prelude, program));
   }
 
-  private static void writeProgram(Path file, String text) throws IOException {
+  static void writeProgram(Path file, String text) throws IOException {
     Files.createDirectories(file.getParent());
     Files.writeString(file, text);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
@@ -78,13 +80,17 @@ final class ScriptHost {
 
   /// Installs a server of the kind `PD` or `STORE`, and returns its directory.
   Path install(String kind, String name) throws IOException {
+    return install(kind, name, "data");
+  }
+
+  Path install(String kind, String name, String dataDir) throws IOException {
     var server = directory(name);
     Files.createDirectories(server.resolve("revisions/1"));
     Files.writeString(server.resolve("revisions/1/environment"), "");
     Files.writeString(server.resolve("revisions/1/release"), "r");
     Files.writeString(server.resolve("revision"), "revisions/1");
     Files.writeString(server.resolve("pd-flag"), "--pd=pd:2379");
-    Files.writeString(server.resolve("identity"), kind + " " + name + " host:1 2  data");
+    Files.writeString(server.resolve("identity"), kind + " " + name + " host:1 2  " + dataDir);
     return server;
   }
 
@@ -93,6 +99,34 @@ final class ScriptHost {
     succeed("start", name);
     awaiting().until(() -> Files.exists(directory(name).resolve("has-data")));
     awaitEvents(name, "start");
+  }
+
+  /// Kills the supervisor of a running server, and nothing else.
+  void killSupervisor(String name) throws IOException {
+    var supervisor = process(name).parent().orElseThrow();
+    supervisor.destroyForcibly();
+    awaiting().until(() -> !process(name).parent().equals(Optional.of(supervisor)));
+  }
+
+  ProcessHandle process(String name) throws IOException {
+    var pid = Files.readString(directory(name).resolve("pid")).strip();
+    return ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+  }
+
+  /// Replaces the installed script with that of release 0.3.
+  void installReleasedScript() throws IOException {
+    Files.writeString(root.resolve("control"), releasedScript());
+  }
+
+  /// Replaces the installed script as the command does, which leaves running supervisors alone.
+  void installCurrentScript() throws IOException {
+    var script = Resources.getResource(SshHosts.class, "control.sh");
+    Files.deleteIfExists(root.resolve("control"));
+    Files.writeString(root.resolve("control"), Resources.toString(script, UTF_8));
+  }
+
+  static String releasedScript() throws IOException {
+    return Resources.toString(Resources.getResource(ScriptHost.class, "control-0.3.sh"), UTF_8);
   }
 
   /// Starts a command, whose input stays open.
@@ -157,6 +191,10 @@ final class ScriptHost {
 
   /// Ends all servers and their supervisors, without relying on the script.
   void stopAll() throws IOException {
+    stopAll(root);
+  }
+
+  static void stopAll(Path root) throws IOException {
     try (var files = Files.walk(root, 3)) {
       for (var identity : files.filter(file -> file.endsWith("identity")).toList()) {
         Files.deleteIfExists(identity.resolveSibling("enabled"));

@@ -22,6 +22,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.tomlj.Toml;
 
 final class TopologyFileTest {
+  private static final String SMALL =
+      """
+      release = "r.tar"
+      directory = "/srv/cairn"
+      pd.pd1.host = "a"
+      store.s1.host = "a"
+      store.s2.host = "b"
+      store.s3.host = "c"
+      """;
+
   @TempDir Path directory;
 
   @Test
@@ -56,6 +66,66 @@ final class TopologyFileTest {
     assertThatThrownBy(() -> read(example().replace(right, wrong)))
         .isInstanceOf(CairnException.class)
         .hasMessageContaining(error);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          store.s4 = { host = 'a' }                              | a:20160 is used twice
+          store.s4 = { host = 'd', port = 70000 }                | from 1 to 65535
+          store.s4 = { host = 'd', prot = 1 }                    | did you mean 'port'
+          store.s4 = { host = 'd', zone = 'a b' }                | letters and digits
+          store.s4 = { host = 'd', config.server.addr = 'x' }    | follows from the topology
+          store.s4.port = 1                                      | must be a host name
+          store.S4.host = 'd'                                    | lowercase letters
+          store.s4 = 'd'                                         | must be a table
+          pd-config.name = 'x'                                   | follows from the topology
+          roles.app = 'write'                                    | the role of 'app'
+          roles.admin = 'viewer'                                 | cannot be changed
+          ssh.port = 0                                           | from 1 to 65535
+          ssh.usr = 'x'                                          | did you mean 'ssh.user'
+          environment.1x = 'y'                                   | environment variable
+          backup.storage = ['x']                                 | a single value
+          """)
+  void aMistakeIsLocatedBeforeACaIsCreated(String line, String error) {
+    assertThatThrownBy(() -> read(SMALL + line))
+        .hasMessageStartingWith("topology.toml:7: ")
+        .hasMessageContaining(error);
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void aZoneIsALabelOfAStore() {
+    var file = preview(SMALL + "store.s4 = { host = 'd', zone = 'z' }");
+    var store = file.topology().servers().getLast();
+
+    assertThat(file.config(store)).contains("server.labels.zone = \"z\"");
+    assertThatThrownBy(() ->
+            preview(
+                SMALL + "store.s4 = { host = 'd', zone = 'z', config.server.labels.zone = 'y' }"))
+        .hasMessageContaining("keep one of them");
+  }
+
+  @Test
+  void aPreviewWritesNothingAndSeesWhichCertificatesAreDue() {
+    var pending = preview(SMALL).topology();
+    assertThat(pending.servers()).allMatch(pending::needsCredentials);
+    assertThat(directory).isEmptyDirectory();
+
+    read(SMALL).certificates().renew("server-s3", Duration.ofDays(1));
+
+    var later = preview(SMALL).topology();
+    assertThat(later.servers())
+        .filteredOn(later::needsCredentials)
+        .map(Server::name)
+        .containsExactly("s3");
+  }
+
+  private TopologyFile preview(String text) {
+    return TopologyFile.preview(
+        (ConfigSource.Document) ConfigSource.toml("topology.toml", text), directory);
   }
 
   @Test

@@ -51,6 +51,8 @@ final class CommandTable {
           entry("gateway replay", "takes its cluster from a gateway's file: GatewayCommandsTest"),
           entry("gateway discard", "takes its cluster from a gateway's file: GatewayCommandsTest"),
           entry("gateway map", "needs no cluster: MapCommandTest"),
+          entry("cluster check", "needs SSH hosts: HostCommandsIT"),
+          entry("cluster logs", "needs SSH hosts: HostCommandsIT"),
           entry("cluster deploy", "needs SSH hosts: ShortSshClusterIT"),
           entry("cluster apply", "needs SSH hosts: ShortSshClusterIT"),
           entry("cluster upgrade", "needs SSH hosts: SshClusterIT"),
