@@ -2,6 +2,7 @@ package dev.cairn.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.linecorp.armeria.common.QueryParams;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
@@ -117,7 +118,8 @@ final class ViewCluster {
                 logTasks,
                 logs,
                 _ -> jobs,
-                FenceSet::getDefaultInstance),
+                FenceSet::getDefaultInstance,
+                () -> JsonNodeFactory.instance.objectNode().put("state", "none")),
             new Membership(meta, 1, () -> 1),
             "http",
             address -> CompletableFuture.completedFuture(readiness.getOrDefault(address, READY)));

@@ -8,6 +8,7 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.pd.api.admission.MethodLimitRegistry;
+import dev.cairn.pd.api.grpc.BackupScheduleService;
 import dev.cairn.pd.api.grpc.ClientPort;
 import dev.cairn.pd.api.grpc.ClusterTimeService;
 import dev.cairn.pd.api.grpc.DefinitionsService;
@@ -44,6 +45,7 @@ import dev.cairn.pd.metadata.raft.LeadershipListener;
 import dev.cairn.pd.metadata.recovery.ClusterRecovery;
 import dev.cairn.pd.metadata.recovery.RecoveryHold;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.service.backupschedule.BackupSchedules;
 import dev.cairn.pd.service.etcd.BlockingEtcd;
 import dev.cairn.pd.service.fence.FenceStore;
 import dev.cairn.pd.service.gc.ClientGcWorker;
@@ -96,6 +98,7 @@ final class PdLeaderServices implements LeadershipListener {
   private volatile @Nullable TsoClock tsoClock;
   private volatile @Nullable GcStateManager gcStates;
   private volatile @Nullable LogBackupTasks logBackupTasks;
+  private volatile @Nullable BackupSchedules backupSchedules;
   private volatile @Nullable GroupUsage groupUsage;
 
   /// The objects that outlive a term.
@@ -118,6 +121,10 @@ final class PdLeaderServices implements LeadershipListener {
       Loops.Pool commitPool,
       Loops.Pool slowQueryPool,
       Consumer<Throwable> onFatal) {}
+
+  private record Backups(LogBackupTasks logTasks, BackupSchedules schedules) {}
+
+  private record BackupServices(LogBackupTaskService logTask, BackupScheduleService schedule) {}
 
   private record RunningServices(
       FencedMetaStore meta,
@@ -233,6 +240,11 @@ final class PdLeaderServices implements LeadershipListener {
     return logBackupTasks;
   }
 
+  /// The backup schedule's manager, or null unless this member is the leader. Any thread.
+  @Nullable BackupSchedules backupSchedules() {
+    return backupSchedules;
+  }
+
   /// What each resource group has used; empty unless this member is the leader. Any thread.
   Map<String, Consumption> groupUsage() {
     var current = groupUsage;
@@ -255,14 +267,13 @@ final class PdLeaderServices implements LeadershipListener {
     var fences = new FenceStore(meta, () -> oracle.next(1));
     var etcd = EtcdRuntime.open(env, meta, leaderTerm.term(), membership, this::onFailure);
     var gc = openGc(meta, oracle.clock(), keyspaces, etcd);
-    var logTasks = new LogBackupTasks(meta, env.clock(), gc, () -> oracle.next(1));
-    logBackupTasks = logTasks;
+    var backups = openBackups(meta, gc, oracle);
     var gcDependencies = gcDependencies(driver, gc, oracle);
     var clientGc = new ClientGcWorker(gcDependencies);
 
     var jobLoop = env.loops().open("pd-region-jobs", this::onFailure);
     var extensions =
-        startExtensions(oracle.clock(), driver, membershipService, gc, logTasks, etcd, fences);
+        startExtensions(oracle.clock(), driver, membershipService, gc, backups, etcd, fences);
     var components =
         new PdService.Components(
             env.clock(),
@@ -284,7 +295,8 @@ final class PdLeaderServices implements LeadershipListener {
     extraServices.add(new DefinitionsService(components, threads, dependencies.onFatal()));
     extraServices.add(new FunctionCatalogService(components, threads, dependencies.onFatal()));
     extraServices.add(new ClusterTimeService(components, threads, dependencies.onFatal()));
-    extraServices.add(openLogTaskService(logTasks, driver, threads));
+    var backupServices = openBackupServices(backups, meta, driver, threads);
+    extraServices.addAll(List.of(backupServices.logTask(), backupServices.schedule()));
     var breaks = new BreakStore(meta, env.clock(), () -> oracle.next(1));
     extraServices.add(openHistoryService(breaks, meta, threads));
     extraServices.add(openFenceService(fences, meta, threads));
@@ -295,19 +307,19 @@ final class PdLeaderServices implements LeadershipListener {
     Consumer<ServerBuilder> routes =
         server -> {
           extensions.forEach(extension -> extension.routes().accept(server));
-          http.registerRoutes(server, limits, keyspaces, gc, oracle, control);
+          http.registerRoutes(server, limits, keyspaces, gc, oracle, control, backups.schedules());
           recoveryRoutes.register(server);
         };
     dependencies.port().serveAsLeader(service, limits, extraServices, routes);
 
     var timer = env.loops().open("pd-timer", this::onFailure);
     scheduleDriver(timer, service, driver, membershipService);
-    scheduleRepeating(timer, TICK, new HistoryTicker(breaks, driver, gc, logTasks)::tick);
+    scheduleRepeating(timer, TICK, new HistoryTicker(breaks, driver, gc, backups.logTasks())::tick);
     scheduleRepeating(timer, TICK, () -> tickFormats(formats));
     scheduleRepeating(timer, TSO_TICK, oracle::updateBoundIfNeeded);
     scheduleStatistics(timer, control.tokens().usage(), http);
     var gcController = scheduleGc(timer, new GcWorker(gcDependencies, meta), clientGc);
-    var lockResolver = scheduleLogBackup(timer, logTasks, driver, oracle);
+    var lockResolver = scheduleBackups(timer, backups, driver, oracle);
     var hold = scheduleReminder(timer, new RecoveryHold(meta, driver, gc));
     logReady(leaderTerm);
     return new RunningServices(
@@ -336,11 +348,23 @@ final class PdLeaderServices implements LeadershipListener {
         control);
   }
 
-  private LogBackupTaskService openLogTaskService(
-      LogBackupTasks tasks, PlacementDriver driver, PdService.Threads threads) {
+  private Backups openBackups(MetaStore meta, GcStateManager gc, TsoAllocator oracle) {
+    var tasks = new LogBackupTasks(meta, dependencies.env().clock(), gc, () -> oracle.next(1));
+    var schedules = new BackupSchedules(meta, oracle.clock(), () -> oracle.next(1), tasks);
+    logBackupTasks = tasks;
+    backupSchedules = schedules;
+    return new Backups(tasks, schedules);
+  }
+
+  private BackupServices openBackupServices(
+      Backups backups, FencedMetaStore meta, PlacementDriver driver, PdService.Threads threads) {
     var verifier = dependencies.probes().storeVerifier(driver);
-    return new LogBackupTaskService(
-        tasks, verifier, dependencies.membership().clusterId(), threads, dependencies.onFatal());
+    long clusterId = dependencies.membership().clusterId();
+    var onFatal = dependencies.onFatal();
+    return new BackupServices(
+        new LogBackupTaskService(backups.logTasks(), verifier, clusterId, threads, onFatal),
+        new BackupScheduleService(
+            backups.schedules(), verifier, meta::hasLease, clusterId, threads, onFatal));
   }
 
   private HistoryService openHistoryService(
@@ -377,7 +401,7 @@ final class PdLeaderServices implements LeadershipListener {
       PlacementDriver driver,
       MembershipService membershipService,
       GcStateManager gc,
-      LogBackupTasks logTasks,
+      Backups backups,
       EtcdRuntime etcd,
       FenceStore fences) {
     var state =
@@ -387,10 +411,11 @@ final class PdLeaderServices implements LeadershipListener {
             dependencies.config().health(),
             membershipService::isAlive,
             gc,
-            logTasks,
+            backups.logTasks(),
             dependencies.probes().peerLogReader(),
             new BlockingEtcd(etcd.store())::list,
-            fences::current);
+            fences::current,
+            () -> backups.schedules().status().toJson());
     return dependencies.extensions().stream().map(extension -> extension.startTerm(state)).toList();
   }
 
@@ -421,8 +446,9 @@ final class PdLeaderServices implements LeadershipListener {
         service.heartbeats()::send);
   }
 
-  private ExpiredLockResolver scheduleLogBackup(
-      Loop timer, LogBackupTasks tasks, PlacementDriver driver, TsoAllocator oracle) {
+  private ExpiredLockResolver scheduleBackups(
+      Loop timer, Backups backups, PlacementDriver driver, TsoAllocator oracle) {
+    var tasks = backups.logTasks();
     var lockResolver =
         new ExpiredLockResolver(
             dependencies.env().loops(),
@@ -431,6 +457,7 @@ final class PdLeaderServices implements LeadershipListener {
             () -> oracle.next(1),
             this::onFailure);
     scheduleRepeating(timer, TICK, tasks::tick);
+    scheduleRepeating(timer, TICK, backups.schedules()::tick);
     scheduleRepeating(timer, TICK, lockResolver::tick);
     return lockResolver;
   }
@@ -599,6 +626,7 @@ final class PdLeaderServices implements LeadershipListener {
     tsoClock = null;
     gcStates = null;
     logBackupTasks = null;
+    backupSchedules = null;
     groupUsage = null;
     var stopping = running;
     running = null;

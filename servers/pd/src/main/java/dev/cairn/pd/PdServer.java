@@ -49,6 +49,7 @@ import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.metadata.raft.MemberIdentity;
 import dev.cairn.pd.metadata.raft.MetaReplica;
 import dev.cairn.pd.metadata.raft.RaftTimingConfig;
+import dev.cairn.pd.monitoring.metrics.BackupScheduleMetrics;
 import dev.cairn.pd.monitoring.metrics.GcMetrics;
 import dev.cairn.pd.monitoring.metrics.LogBackupMetrics;
 import dev.cairn.pd.monitoring.metrics.PdMetrics;
@@ -57,6 +58,7 @@ import dev.cairn.pd.monitoring.metrics.StandbyMetrics;
 import dev.cairn.pd.monitoring.metrics.TsoMetrics;
 import dev.cairn.pd.monitoring.ready.PdReadinessChecks;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.service.backupschedule.BackupSchedules;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcState;
 import dev.cairn.pd.service.tso.TsoClock;
@@ -336,6 +338,11 @@ public final class PdServer implements AutoCloseable {
     return leaderServices == null ? null : leaderServices.logBackupTasks();
   }
 
+  private static @Nullable BackupSchedules backupSchedules(
+      @Nullable PdLeaderServices leaderServices) {
+    return leaderServices == null ? null : leaderServices.backupSchedules();
+  }
+
   private static @Nullable TsoClock tsoClock(@Nullable PdLeaderServices leaderServices) {
     return leaderServices == null ? null : leaderServices.tsoClock();
   }
@@ -368,6 +375,7 @@ public final class PdServer implements AutoCloseable {
     TsoMetrics.register(metrics, () -> tsoClock(leaderServices.get()));
     LogBackupMetrics.register(
         metrics, () -> tsoClock(leaderServices.get()), () -> logBackupTasks(leaderServices.get()));
+    BackupScheduleMetrics.register(metrics, () -> backupSchedules(leaderServices.get()));
     ResourceGroupMetrics.register(metrics, () -> groupUsage(leaderServices.get()));
     PdMetrics.register(metrics, () -> driver(leaderServices.get()));
     var cheapRoutes = new ArrayList<>(ReadyRoutes.of(readiness));

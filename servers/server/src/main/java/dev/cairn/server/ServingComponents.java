@@ -94,7 +94,7 @@ final class ServingComponents {
     store = raftstore.store();
 
     startWorkers(new BackgroundWorkers.Dependencies(store, storage.engine(), pd, txn, formatLevel));
-    extensions.start(new RunningStore(store, pd, grpc.server()));
+    extensions.start(new RunningStore(store, pd, grpc.server(), cluster.tls()));
     watchForPdRecovery(txn, placement);
     registerMetrics(txn, quota);
     if (context.config().storage().rawFormat() == RawFormat.V2) {

@@ -6,8 +6,13 @@ import picocli.CommandLine.Command;
 /// `cairn backup`.
 @Command(
     name = "backup",
-    description = "Takes, lists and verifies full backups.",
-    subcommands = {FullBackupCommand.class, ListBackupsCommand.class, VerifyBackupCommand.class})
+    description = "Schedules backups, and takes, lists and verifies full backups.",
+    subcommands = {
+      ScheduleCommand.class,
+      FullBackupCommand.class,
+      ListBackupsCommand.class,
+      VerifyBackupCommand.class
+    })
 public final class BackupCommand extends CommandGroup {
   private BackupCommand() {}
 }

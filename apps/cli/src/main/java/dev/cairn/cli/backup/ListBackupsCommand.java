@@ -35,11 +35,11 @@ final class ListBackupsCommand extends CliCommand {
     var root = storage.config();
     var env = SystemEnv.create();
     Storages.requireDirectoryExists(root, env);
-    var entries = BackupCatalog.list(path -> Storages.open(below(root, path), env));
+    var entries = BackupCatalog.list(path -> Storages.open(root.resolve(path), env));
     if (json) {
       var report = JsonNodeFactory.instance.objectNode();
       var backups = report.putArray("backups");
-      entries.forEach(entry -> backups.add(json(below(root, entry.path()), entry)));
+      entries.forEach(entry -> backups.add(json(root.resolve(entry.path()), entry)));
       say(PdHttpClient.pretty(report));
     } else if (entries.isEmpty()) {
       say("no full backups in " + root.redactedUrl());
@@ -50,17 +50,6 @@ final class ListBackupsCommand extends CliCommand {
         entries.stream().map(BackupCatalog.Entry::error).filter(error -> !error.isEmpty()).toList();
     errors.forEach(error -> note("cairn: " + error));
     return errors.isEmpty() ? Exit.OK : Exit.FAILED;
-  }
-
-  private static StorageConfig below(StorageConfig root, String path) {
-    if (path.isEmpty()) {
-      return root;
-    }
-    var url = root.url();
-    int end = url.startsWith("s3://") && url.contains("?") ? url.indexOf('?') : url.length();
-    var base = url.substring(0, end);
-    return new StorageConfig(
-        base + (base.endsWith("/") ? "" : "/") + path + url.substring(end), root.keyFile());
   }
 
   private static ObjectNode json(StorageConfig location, BackupCatalog.Entry entry) {

@@ -5,7 +5,11 @@ import dev.cairn.backup.cluster.RestoreJob;
 import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.backup.restore.RestoreSource;
 import dev.cairn.backup.restore.RestoreWindow;
+import dev.cairn.backup.schedule.RestoreChoice;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -15,6 +19,9 @@ import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Exit;
 import java.nio.file.Path;
 import java.time.ZoneId;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,6 +43,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  cairn restore full --storage /backups/monday",
       "  cairn restore full --storage /backups/monday --prefix monday/",
+      "  cairn restore point --storage s3://backups/prod --to '2026-03-01 14:30:00'",
       "  cairn restore point --full /backups/monday --log /backups/log --to '2026-03-01 14:30:00'"
     },
     subcommands = {
@@ -74,16 +82,36 @@ public final class RestoreCommand extends CommandGroup {
   /// `cairn restore point`.
   @Command(
       name = "point",
-      description = "Restores the state at a point in time from a full backup and a log backup.")
+      description = {
+        "Restores the state at a point in time from a full backup and a log backup.",
+        "Give either the --storage of a backup schedule, or --full and --log."
+      })
   static final class Point extends CliCommand {
+    @Option(
+        names = "--storage",
+        paramLabel = "URL",
+        description =
+            "The storage of a backup schedule, in which the command finds the full backup and the log: "
+                + URL_FORMS)
+    private String scheduleUrl = "";
+
+    @Option(
+        names = "--cluster-id",
+        paramLabel = "ID",
+        description = "The cluster to restore, if --storage holds the backups of several.")
+    private long clusterId;
+
     @Option(
         names = "--full",
         paramLabel = "URL",
-        required = true,
-        description = "A full backup from before that time: " + URL_FORMS)
+        description = "A full backup from before that time.")
     private String fullUrl = "";
 
-    @Option(names = "--log", paramLabel = "URL", required = true, description = "The log backup.")
+    @Option(
+        names = "--log",
+        paramLabel = "URL",
+        description =
+            "The log backup. With --storage, only needed for a log that the schedule has not started and that is not where it was.")
     private String logUrl = "";
 
     @Option(
@@ -111,19 +139,54 @@ public final class RestoreCommand extends CommandGroup {
 
     @Override
     public Integer call() {
+      require(
+          scheduleUrl.isEmpty() ? !fullUrl.isEmpty() && !logUrl.isEmpty() : fullUrl.isEmpty(),
+          "give either --storage, or --full and --log");
+      require(clusterId == 0 || !scheduleUrl.isEmpty(), "--cluster-id needs --storage");
       var env = SystemEnv.create();
       var given = to.equals("latest") ? null : TimeArgument.parse(to, ZoneId.systemDefault());
+      if (scheduleUrl.isEmpty()) {
+        return restore(
+            env, flags.config(fullUrl), flags.config(logUrl), given, LogIndexReader::read);
+      }
+      var choice = choose(env, given);
+      choice.warnings().forEach(warning -> note("warning: " + warning));
+      note("Using the full backup " + choice.full() + " and the log " + choice.log());
+      return restore(env, choice.full(), choice.log(), given, _ -> choice.index());
+    }
+
+    /// A rerun keeps the full backup of the first run, although a newer one may exist by now.
+    private RestoreChoice choose(Env env, @Nullable TimeArgument given) {
+      var storage = flags.config(scheduleUrl);
+      Storages.requireDirectoryExists(storage, env);
+      var unfinished = flags.unfinished();
+      var request =
+          new RestoreChoice.Request(
+              storage,
+              clusterId,
+              given == null ? OptionalLong.empty() : OptionalLong.of(given.tso()),
+              unfinished == null ? 0 : unfinished.backupTs(),
+              logUrl.isEmpty() ? null : flags.config(logUrl));
+      return RestoreChoice.of(request, config -> Storages.open(config, env), LogIndexReader::read);
+    }
+
+    private int restore(
+        Env env,
+        StorageConfig fullConfig,
+        StorageConfig logConfig,
+        @Nullable TimeArgument given,
+        Function<ExternalStorage, LogBackupIndex> indexReader) {
       var zone = given == null ? ZoneId.systemDefault() : given.zone();
-      try (var full = flags.open(fullUrl, env);
-          var log = flags.open(logUrl, env);
+      try (var full = Storages.open(fullConfig, env);
+          var log = Storages.open(logConfig, env);
           var scratch = new ScratchEngine(env, console(), tempDir)) {
         return flags.restore(
             console(),
             env,
-            fullUrl,
+            fullConfig.url(),
             zone,
             job -> {
-              var index = LogIndexReader.read(log);
+              var index = indexReader.apply(log);
               var time = given == null ? new TimeArgument(latest(job, full, index), zone) : given;
               note("Reading the log up to " + time.describe());
               return checked(

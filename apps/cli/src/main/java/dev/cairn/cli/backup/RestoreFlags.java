@@ -2,8 +2,10 @@ package dev.cairn.cli.backup;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.backup.cluster.RestoreJob;
+import dev.cairn.backup.cluster.RestoreTask;
 import dev.cairn.backup.restore.RestoreSource;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Env;
@@ -65,6 +67,17 @@ final class RestoreFlags {
 
   ExternalStorage open(String url, Env env) {
     return Storages.open(storage.config(url), env);
+  }
+
+  StorageConfig config(String url) {
+    return storage.config(url);
+  }
+
+  /// The target's unfinished restore, or null.
+  @Nullable RestoreTask unfinished() {
+    try (var connection = cluster.connect(1)) {
+      return RestoreJob.unfinished(connection, cluster.timeout());
+    }
   }
 
   /// The prefix; empty for none.

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
+import kvproto.cairnpb.BackupScheduleHeartbeatRequest;
 import kvproto.cairnpb.LogTaskHeartbeatRequest;
 
 /// A secret by which a store process proves to PD that it serves the store's registered address.
@@ -32,6 +33,16 @@ public final class StoreToken {
 
   /// Returns `request` with the token.
   public LogTaskHeartbeatRequest addTo(LogTaskHeartbeatRequest request) {
+    return request.toBuilder().setStoreToken(token).build();
+  }
+
+  /// The token in `request`; an empty one if there is none.
+  public static StoreToken in(BackupScheduleHeartbeatRequest request) {
+    return new StoreToken(request.getStoreToken());
+  }
+
+  /// Returns `request` with the token.
+  public BackupScheduleHeartbeatRequest addTo(BackupScheduleHeartbeatRequest request) {
     return request.toBuilder().setStoreToken(token).build();
   }
 

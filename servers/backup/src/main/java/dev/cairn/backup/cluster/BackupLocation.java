@@ -41,17 +41,13 @@ final class BackupLocation {
           unfinished
               && (name.equals(ProgressFile.NAME)
                   || name.equals(DefinitionsFile.NAME)
-                  || isDataFile(name));
+                  || FullManifest.isDataFile(name));
       if (!own && !name.startsWith(LOG_BACKUP)) {
         throw new StorageException(
             storage.location() + " is not empty: it holds " + name + "; use an empty location");
       }
     }
     return ProgressFile.read(storage);
-  }
-
-  private static boolean isDataFile(String name) {
-    return name.matches(DATA + "\\d+/\\d+-\\p{XDigit}{16}-\\d+");
   }
 
   /// The segments whose files all exist.
@@ -107,7 +103,7 @@ final class BackupLocation {
     JsonFile.write(storage, FullManifest.NAME, manifest);
     try {
       storage.delete(ProgressFile.NAME);
-      unlisted.stream().filter(BackupLocation::isDataFile).forEach(storage::delete);
+      unlisted.stream().filter(FullManifest::isDataFile).forEach(storage::delete);
     } catch (StorageException e) {
       log.atWarn()
           .addKeyValue("reason", e.getMessage())

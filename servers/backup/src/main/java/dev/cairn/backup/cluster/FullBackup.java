@@ -59,6 +59,26 @@ public final class FullBackup {
   /// @param resumed whether an earlier command had written a part of it
   public record Result(FullManifest manifest, boolean resumed) {}
 
+  /// A failure after which the backup can be resumed.
+  static final class ResumableException extends CairnException {
+    private static final long serialVersionUID = 1;
+
+    private final CairnException failure;
+
+    ResumableException(CairnException failure) {
+      super(
+          failure.code(),
+          failure.getMessage() + ". Run the same command again to resume the backup",
+          failure);
+      this.failure = failure;
+    }
+
+    /// The failure without the advice for the command's user.
+    CairnException failure() {
+      return failure;
+    }
+  }
+
   private final ClusterConnection cluster;
   private final Env env;
   private final Options options;
@@ -195,10 +215,7 @@ public final class FullBackup {
       failure.addSuppressed(e);
       return failure;
     }
-    return new CairnException(
-        failure.code(),
-        failure.getMessage() + ". Run the same command again to resume the backup",
-        failure);
+    return new ResumableException(failure);
   }
 
   /// The weight of each by its start key. An empty Region counts as 1 KiB.

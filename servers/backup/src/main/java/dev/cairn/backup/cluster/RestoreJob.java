@@ -131,6 +131,11 @@ public final class RestoreJob {
     return journal.task();
   }
 
+  /// The same, without a job.
+  public static @Nullable RestoreTask unfinished(ClusterConnection cluster, Duration retryTimeout) {
+    return journal(cluster, retryTimeout).task();
+  }
+
   /// Starts or continues the restore of `source`.
   public Result run(RestoreSource source) {
     return new Run(source).complete();

@@ -36,6 +36,11 @@ public record FullManifest(
     }
   }
 
+  /// Whether a store gives this name to a data file of a full backup.
+  public static boolean isDataFile(String name) {
+    return name.matches("data/\\d+/\\d+-\\p{XDigit}{16}-\\d+");
+  }
+
   /// The first timestamp that a log backup can restore from this backup. Raw pairs have no
   /// versions, and were read at any time until its end.
   public long earliestPoint() {

@@ -59,7 +59,8 @@ public final class BackupCatalog {
     return paths.stream().map(path -> describe(path, opener)).toList();
   }
 
-  private static Entry describe(String path, Function<String, ExternalStorage> opener) {
+  /// Returns the backup at `path`, which `opener` opens.
+  public static Entry describe(String path, Function<String, ExternalStorage> opener) {
     try (var storage = opener.apply(path)) {
       var manifest = JsonFile.read(storage, FullManifest.NAME, FullManifest.class);
       if (manifest != null) {
@@ -75,7 +76,7 @@ public final class BackupCatalog {
       }
       var progress = ProgressFile.read(storage);
       return progress == null
-          ? unreadable(path, "it changed while it was being read")
+          ? unreadable(path, FullManifest.NAME + " in " + storage.location() + " is missing")
           : new Entry(
               path,
               State.UNFINISHED,

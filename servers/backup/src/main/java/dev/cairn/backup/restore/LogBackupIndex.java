@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -111,9 +112,45 @@ public final class LogBackupIndex {
   /// returns once all names are done.
   public static LogBackupIndex read(
       ExternalStorage log, BiConsumer<List<String>, Consumer<String>> forEach) {
+    var ranges = new ConcurrentHashMap<KeyRange, KeyRange>();
+    return read(log, forEach, flush -> withSharedRanges(flush, ranges), _ -> {});
+  }
+
+  /// Like [#read(ExternalStorage, BiConsumer)], in memory that does not grow with the Regions times
+  /// the flushes. The last flush has the checkpoints of all, so the result serves for
+  /// [#checkpoint], [#gaps] and a truncation, but not for a restore.
+  public static LogBackupIndex readSummary(
+      ExternalStorage log, BiConsumer<List<String>, Consumer<String>> forEach) {
+    var reached = new RangeMax<>(0L);
+    return read(
+        log,
+        forEach,
+        flush -> {
+          synchronized (reached) {
+            flush.checkpoints().forEach(one -> reached.raise(one.range(), one.ts()));
+          }
+          return withCheckpoints(flush, List.of());
+        },
+        byName -> {
+          var all =
+              reached.spans().stream()
+                  .map(span -> new FlushManifest.Checkpoint(span.range(), span.value()))
+                  .toList();
+          if (!byName.isEmpty()) {
+            byName.put(byName.lastKey(), withCheckpoints(byName.lastEntry().getValue(), all));
+          }
+        });
+  }
+
+  /// @param compact gives the form in which a manifest is kept
+  /// @param complete may change the manifests once all are read
+  private static LogBackupIndex read(
+      ExternalStorage log,
+      BiConsumer<List<String>, Consumer<String>> forEach,
+      UnaryOperator<FlushManifest> compact,
+      Consumer<NavigableMap<String, FlushManifest>> complete) {
     long taskStartTs = readHeader(log).startTs();
     var byName = new ConcurrentSkipListMap<String, FlushManifest>();
-    var ranges = new ConcurrentHashMap<KeyRange, KeyRange>();
     var seen = new LinkedHashSet<>(log.list(FlushManifest.DIRECTORY));
     // Read after the listing, they cover all its flushes but those that are just ending.
     var inventories = LogInventories.read(log, taskStartTs, forEach);
@@ -130,7 +167,7 @@ public final class LogBackupIndex {
             var flush = JsonFile.read(log, name, FlushManifest.class);
             if (flush != null) {
               validate(flush, name, taskStartTs, log);
-              byName.put(name, withSharedRanges(flush, ranges));
+              byName.put(name, compact.apply(flush));
             }
           });
       // A listing is not atomic, so it may have a flush without the previous one.
@@ -143,6 +180,7 @@ public final class LogBackupIndex {
       }
       pending = missed;
     }
+    complete.accept(byName);
     var end =
         LogEvents.BREAKS.list(log).stream().findFirst().map(ts -> LogEvents.BREAKS.read(log, ts));
     // A truncation writes the header first, so this one accounts for all that it has deleted.
@@ -158,6 +196,11 @@ public final class LogBackupIndex {
                 new FlushManifest.Checkpoint(
                     ranges.computeIfAbsent(one.range(), range -> range), one.ts()))
             .toList();
+    return withCheckpoints(flush, checkpoints);
+  }
+
+  private static FlushManifest withCheckpoints(
+      FlushManifest flush, List<FlushManifest.Checkpoint> checkpoints) {
     return new FlushManifest(
         flush.taskStartTs(),
         flush.store(),

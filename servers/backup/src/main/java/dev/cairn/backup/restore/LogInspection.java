@@ -3,6 +3,7 @@ package dev.cairn.backup.restore;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.base.tso.Timestamps;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -30,6 +31,18 @@ public record LogInspection(
         window,
         Stream.concat(data, definitions).distinct().toList(),
         index.undetectableLoss(window.from(), window.to()).stream().toList());
+  }
+
+  /// A timestamp that is at least that of every change in the lost manifests and data files of
+  /// `log`; 0 if none is known to be lost. `index` may be a summary.
+  public static long lastLoss(ExternalStorage log, LogBackupIndex index) {
+    var listed = Set.copyOf(log.list(LogBackupIndex.DATA_DIRECTORY));
+    var incomplete =
+        index.flushes().stream()
+            .filter(flush -> !flush.files().stream().map(FileRef::name).allMatch(listed::contains))
+            .map(flush -> Timestamps.max(flush.maxTs(), flush.flushTs()));
+    return Stream.concat(incomplete, index.gaps().stream().map(LogBackupIndex.Gap::maxTs))
+        .reduce(0L, Timestamps::max);
   }
 
   /// Whether nothing is known to be lost.

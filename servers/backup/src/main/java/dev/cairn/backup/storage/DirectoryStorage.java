@@ -4,12 +4,14 @@ import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.RandomSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// External storage in a directory, which several processes may share.
@@ -25,6 +27,8 @@ final class DirectoryStorage implements ExternalStorage {
 
   /// Ends a listing that runs into a cycle of symbolic links.
   private static final int DEPTH_MAX = 16;
+
+  private static final Pattern TEMPORARY = Pattern.compile("~\\p{XDigit}{16}\\.tmp");
 
   private final Path root;
   private final Disk disk;
@@ -137,6 +141,50 @@ final class DirectoryStorage implements ExternalStorage {
       }
     } catch (IOException e) {
       throw failure("delete " + name + " from", e);
+    }
+  }
+
+  @Override
+  public void prune(String directory) {
+    ObjectRules.checkDirectory(directory);
+    checkRoot();
+    try {
+      var path = root.resolve(directory);
+      pruneBelow(path, 0);
+      while (!path.equals(root) && deleteIfEmpty(path)) {
+        path = Objects.requireNonNull(path.getParent());
+      }
+    } catch (IOException e) {
+      throw failure("remove " + directory + " from", e);
+    }
+  }
+
+  private void pruneBelow(Path directory, int depth) throws IOException {
+    for (var entry : disk.list(directory)) {
+      var path = directory.resolve(entry);
+      if (TEMPORARY.matcher(entry).matches()) {
+        disk.delete(path);
+      } else if (depth < DEPTH_MAX) {
+        try {
+          pruneBelow(path, depth + 1);
+          var _ = deleteIfEmpty(path);
+        } catch (NotDirectoryException _) {
+          // An object stays.
+        }
+      }
+    }
+  }
+
+  private boolean deleteIfEmpty(Path directory) throws IOException {
+    try {
+      if (!disk.list(directory).isEmpty()) {
+        return false;
+      }
+      disk.delete(directory);
+      return true;
+    } catch (DirectoryNotEmptyException _) {
+      // Another process has just written to it.
+      return false;
     }
   }
 

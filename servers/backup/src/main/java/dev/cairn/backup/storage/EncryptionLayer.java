@@ -39,6 +39,11 @@ record EncryptionLayer(ExternalStorage storage, @Nullable BackupCipher cipher)
   }
 
   @Override
+  public void prune(String directory) {
+    storage.prune(directory);
+  }
+
+  @Override
   public String location() {
     return storage.location();
   }

@@ -24,6 +24,10 @@ public interface ExternalStorage extends AutoCloseable {
   /// Deletes an object if it exists.
   void delete(String name);
 
+  /// Removes what is not an object in and above `directory`, to which nobody writes any more: empty
+  /// directories, and the temporary files of writes that crashed.
+  default void prune(String directory) {}
+
   /// The location, without secrets, for messages.
   String location();
 

@@ -22,6 +22,27 @@ public record StorageConfig(String url, String keyFile) {
         keyFile.isEmpty() ? "" : absolute(keyFile));
   }
 
+  /// The storage in the directory `path` of this one; this one if `path` is empty.
+  public StorageConfig resolve(String path) {
+    if (path.isEmpty()) {
+      return this;
+    }
+    var base = url.substring(0, url.length() - query().length());
+    return new StorageConfig(base + (base.endsWith("/") ? "" : "/") + path + query(), keyFile);
+  }
+
+  /// The storage at `location`, a URL without parameters, with this key. If both are in S3, it also
+  /// has these parameters.
+  public StorageConfig withLocation(String location) {
+    return new StorageConfig(
+        location + (location.startsWith(S3Url.SCHEME) ? query() : ""), keyFile);
+  }
+
+  /// With its `?`, or empty.
+  private String query() {
+    return url.startsWith(S3Url.SCHEME) && url.contains("?") ? url.substring(url.indexOf('?')) : "";
+  }
+
   String localPath() {
     return url.startsWith(LOCAL) ? url.substring(LOCAL.length()) : url;
   }

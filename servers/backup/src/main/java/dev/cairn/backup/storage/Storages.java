@@ -25,6 +25,23 @@ public final class Storages {
     }
   }
 
+  /// One spelling of `config` that means the same in every process. Throws [StorageException] if
+  /// the URL is invalid or a relative path. It accesses neither the storage nor the key file.
+  public static StorageConfig canonical(StorageConfig config) {
+    var url = config.url();
+    if (url.startsWith(S3Url.SCHEME)) {
+      var query = url.contains("?") ? url.substring(url.indexOf('?')) : "";
+      return new StorageConfig(S3Url.parse(url).location() + query, config.keyFile());
+    }
+    if (!config.isLocal()) {
+      throw unsupported(config);
+    }
+    if (!config.localPath().startsWith("/")) {
+      throw new StorageException("a directory needs an absolute path, the same on all stores");
+    }
+    return new StorageConfig("local://" + path(config.localPath()), config.keyFile()).toAbsolute();
+  }
+
   private static ExternalStorage backend(StorageConfig config, Env env) {
     if (config.url().startsWith(S3Url.SCHEME)) {
       return new S3Storage(S3Url.parse(config.url()), S3Limits.DEFAULT);
@@ -32,7 +49,11 @@ public final class Storages {
     if (config.isLocal() && !config.localPath().isEmpty()) {
       return new DirectoryStorage(path(config.localPath()), env.disk(), env.random());
     }
-    throw new StorageException(
+    throw unsupported(config);
+  }
+
+  private static StorageException unsupported(StorageConfig config) {
+    return new StorageException(
         "unsupported storage '"
             + config.redactedUrl()
             + "': use a directory, local://DIRECTORY or s3://BUCKET/PREFIX");

@@ -1,5 +1,6 @@
 package dev.cairn.pd.extension;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.base.env.Clock;
 import dev.cairn.pd.health.HealthConfig;
 import dev.cairn.pd.metadata.member.Member;
@@ -18,6 +19,7 @@ import kvproto.mvccpb.KeyValue;
 /// @param clock the clock that timestamps follow
 /// @param isAlive whether a PD member has responded to the leader recently
 /// @param etcdKeys lists the keys under a directory; blocks
+/// @param backupSchedule gives the status of the backup schedule, as its route does
 public record LeaderState(
     Clock clock,
     PlacementDriver driver,
@@ -27,4 +29,5 @@ public record LeaderState(
     LogBackupTasks logTasks,
     PeerLogReader peerLogs,
     Function<String, List<KeyValue>> etcdKeys,
-    Supplier<FenceSet> writeFences) {}
+    Supplier<FenceSet> writeFences,
+    Supplier<ObjectNode> backupSchedule) {}

@@ -132,6 +132,8 @@ final class PdPermissions {
           .with(Permission.INSPECT, "cairnpb.Fences/", "GetFences")
           .with(Permission.MEMBER, "cairnpb.Fences/", "FenceHeartbeat")
           .with(Permission.CLIENT, "cairnpb.ClusterTime/", "GetClusterTime")
+          .with(Permission.INSPECT, "cairnpb.BackupSchedules/", "GetBackupSchedule")
+          .with(Permission.MEMBER, "cairnpb.BackupSchedules/", "BackupScheduleHeartbeat")
           .with(Permission.MEMBER, "cairnpb.LogBackupTask/", "LogTaskHeartbeat");
 
   /// The routes of the peer port.

@@ -22,6 +22,7 @@ import dev.cairn.pd.metadata.format.FormatCoordinator;
 import dev.cairn.pd.metadata.membership.MembershipService;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.operator.ScheduleCommand;
+import dev.cairn.pd.service.backupschedule.BackupSchedules;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.resourcegroup.ResourceControl;
 import dev.cairn.pd.service.safepoint.GcStateManager;
@@ -88,7 +89,8 @@ public final class HttpApi {
       KeyspaceManager keyspaces,
       GcStateManager gc,
       TsoAllocator oracle,
-      ResourceControl control) {
+      ResourceControl control,
+      BackupSchedules backupSchedules) {
     var router = new JsonRouter(this, server, API);
     new MemberRoutes(membershipService, apiJson, formats).register(router);
     new FormatRoutes(formats).register(router);
@@ -106,6 +108,7 @@ public final class HttpApi {
     new RegionLabelRoutes(driver).register(router);
     new GcRoutes(gc, driver).register(router);
     new GcBarrierRoutes(gc, oracle.clock()).register(router);
+    router.get("/backup-schedule", _ -> ok(backupSchedules.status().toJson()));
     new QuotaRoutes(control, keyspaces, driver).register(router);
     new RateLimitRoutes(limits).register(router);
     new UnsafeRecoveryRoutes(driver, apiJson).register(router);

@@ -48,12 +48,15 @@ import java.util.HexFormat;
 /// break/<id>              cairnpb.BreakInfo   a break in history
 /// write-fences            cairnpb.FenceSet
 /// log-backup/task         cairnpb.LogTaskInfo   with its checkpoint and storage credentials
+/// backup-schedule/record  cairnpb.BackupScheduleRecord
+/// backup-schedule/ages    cairnpb.TimestampAges
 /// rescue/finished         number   when unsafe recovery finished, Unix ms
 /// rescue/store/<id>       number   when a store was declared failed, Unix ms
 /// rescue/region/<id>      text     the recovery action for a Region that lost its quorum
 /// rescue/new/<id>         metapb.Region   an empty Region that recovery creates on a store
 /// recovery/replaced-id    number   the cluster id that PD had before `pd-recover`
 /// recovery/held           number   since when replica scheduling waits for the operator, Unix ms
+/// recovery/backup-schedule-url  text   the schedule's storage URL, if it has credentials
 /// recovery/...                     see recovery.RecoveryRecords
 /// ```
 ///
@@ -137,6 +140,16 @@ public final class MetaKeys {
 
   /// The log backup task; absent if there is none.
   public static final Key LOG_BACKUP_TASK = Key.of("log-backup/task");
+
+  /// The backup schedule, without credentials; absent before the first.
+  public static final Key BACKUP_SCHEDULE = Key.of("backup-schedule/record");
+
+  /// The ages of timestamps, by which the schedule's retention counts.
+  public static final Key BACKUP_SCHEDULE_AGES = Key.of("backup-schedule/ages");
+
+  /// The schedule's URL with its credentials. Saved metadata omits this prefix, also under a leader
+  /// of a release that does not know the key.
+  public static final Key BACKUP_SCHEDULE_URL = Key.of("recovery/backup-schedule-url");
 
   /// When the last unsafe recovery finished; absent before the first and while one is running.
   public static final Key RECOVERY_FINISHED = Key.of("rescue/finished");

@@ -123,7 +123,7 @@ final class MetadataRebuild {
             ? "restored the metadata saved at %s; later changes to it are lost"
                 .formatted(time(file.savedMillis()))
             : "warning: settings changed online, placement rules, GC barriers, the GC owner, the"
-                + " log backup task and etcd keys are lost");
+                + " log backup task, the backup schedule and etcd keys are lost");
   }
 
   private void warnOfLostBreaks() {

@@ -60,14 +60,18 @@ public final class LogBackupTasks {
 
   /// Starts a task. GC is held at its start ts when this returns.
   ///
-  /// A request for the paused task and its location replaces the URL, and so the credentials.
+  /// A request for the paused task and its location replaces the flush interval and the URL, and so
+  /// the credentials.
   public synchronized void start(StartLogTaskRequest request) {
     var wanted = TaskDefinitions.validate(request, timestamps.getAsLong());
     var existing = current;
     if (existing != null) {
       var task = existing.task();
       if (task.getPaused() && TaskDefinitions.hasSameLocation(request, task)) {
-        var changed = task.toBuilder().setStorageUrl(request.getStorageUrl());
+        var changed =
+            task.toBuilder()
+                .setStorageUrl(request.getStorageUrl())
+                .setFlushIntervalMs(wanted.getFlushIntervalMs());
         if (task.getError().equals(CREDENTIALS_MISSING)) {
           changed.clearError();
         }
@@ -130,6 +134,11 @@ public final class LogBackupTasks {
   /// The task without credentials, if there is one. Never blocks.
   public Optional<LogTaskInfo> task() {
     return Optional.ofNullable(current).map(found -> TaskDefinitions.redact(found.task()));
+  }
+
+  /// The task as only a verified store may get it, if there is one. Never blocks.
+  public Optional<LogTaskInfo> taskWithCredentials() {
+    return Optional.ofNullable(current).map(Current::task);
   }
 
   /// The task without credentials and the stores' reports; no header. Never blocks.

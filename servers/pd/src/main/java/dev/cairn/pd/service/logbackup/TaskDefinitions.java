@@ -1,9 +1,9 @@
 package dev.cairn.pd.service.logbackup;
 
+import static dev.cairn.pd.service.logbackup.StorageUrls.location;
+
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import kvproto.cairnpb.LogTaskInfo;
 import kvproto.cairnpb.StartLogTaskRequest;
 
@@ -14,10 +14,6 @@ final class TaskDefinitions {
   private static final Duration FLUSH_INTERVAL_MAX = Duration.ofHours(1);
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
   private static final int LOCATION_LENGTH_MAX = 8192;
-
-  /// The parameters of a storage URL that are known not to be secret.
-  private static final Pattern PUBLIC_PARAMETER =
-      Pattern.compile("(endpoint|region|force-path-style)=[^@?=]*");
 
   private TaskDefinitions() {}
 
@@ -56,11 +52,13 @@ final class TaskDefinitions {
         && (request.getStartTs() == 0 || request.getStartTs() == task.getStartTs());
   }
 
-  /// Whether `request` describes `task`, except for the query and user information of its URL.
+  /// Whether `request` describes `task`, except for its flush interval and the query and user
+  /// information of its URL.
   static boolean hasSameLocation(StartLogTaskRequest request, LogTaskInfo task) {
     return request.getStartTs() == task.getStartTs()
         && location(request.getStorageUrl()).equals(location(task.getStorageUrl()))
-        && isRepeat(request.toBuilder().setStorageUrl(task.getStorageUrl()).build(), task);
+        && request.getName().equals(task.getName())
+        && request.getKeyFile().equals(task.getKeyFile());
   }
 
   /// Removes the query and user information from the URL of a remote storage.
@@ -70,29 +68,9 @@ final class TaskDefinitions {
 
   /// Removes all that may be secret from the URL, and keeps the parameters that find the storage.
   static LogTaskInfo withoutCredentials(LogTaskInfo task) {
-    var url = task.getStorageUrl();
-    if (isLocal(url)) {
-      return task;
-    }
-    var query =
-        Arrays.stream(url.replaceFirst("^[^?]*\\??", "").split("&"))
-            .filter(PUBLIC_PARAMETER.asMatchPredicate())
-            .collect(Collectors.joining("&"));
     return task.toBuilder()
-        .setStorageUrl(location(url) + (query.isEmpty() ? "" : "?" + query))
+        .setStorageUrl(StorageUrls.withoutCredentials(task.getStorageUrl()))
         .build();
-  }
-
-  /// A typing mistake can put a secret after another separator than `?`.
-  private static String location(String url) {
-    return isLocal(url)
-        ? url
-        : url.replaceFirst("(?s)[?&#=].*", "").replaceFirst("(?s)://.*@", "://");
-  }
-
-  private static boolean isLocal(String url) {
-    return url.startsWith("local://")
-        || !(url.contains("://") || url.contains("?") || url.startsWith("s3:"));
   }
 
   private static long flushIntervalMillis(StartLogTaskRequest request) {

@@ -1,5 +1,6 @@
 package dev.cairn.server.feature.backup;
 
+import dev.cairn.backup.cluster.ScheduleRunner;
 import dev.cairn.backup.full.FullBackupWorker;
 import dev.cairn.backup.log.FlushResult;
 import dev.cairn.backup.log.LogBackupLimits;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs a store's full backup and log backup workers, and serves the requests of a restore.
+/// Runs a store's full backup and log backup workers and its part of the backup schedule, and
+/// serves the requests of a restore.
 public final class BackupExtension implements StoreExtension {
   private static final Logger log = LoggerFactory.getLogger(BackupExtension.class);
 
@@ -97,7 +99,11 @@ public final class BackupExtension implements StoreExtension {
 
   @Override
   public List<BindableService> services() {
-    return List.of(fullBackup, logBackup, restore);
+    return List.of(
+        fullBackup,
+        logBackup,
+        restore,
+        new BackupStorageService(context.clusterId(), context.unwatchedEnv()));
   }
 
   @Override
@@ -128,6 +134,20 @@ public final class BackupExtension implements StoreExtension {
     guard.attach(worker);
     LogBackupMetrics.register(context.metrics(), worker);
     worker.start();
+    startScheduleRunner(running);
+  }
+
+  private void startScheduleRunner(RunningStore running) {
+    var runner =
+        new ScheduleRunner(
+            new ScheduleRunner.Dependencies(
+                running.store().id(),
+                running.pd(),
+                logBackup.token(),
+                running.tls(),
+                context.unwatchedEnv()));
+    context.teardown().push("backup schedule", runner::close);
+    runner.start();
   }
 
   /// Only a leader can advance checkpoints, so it flushes before the transfer. A second flush takes

@@ -51,6 +51,7 @@ final class FencedRpcsTest {
               "Upload Write RawWrite SwitchMode GetMode DuplicateDetect ClearFiles"
                   + " AddForcePartitionRange RemoveForcePartitionRange"),
           Map.entry("backup.Backup", "backup"),
+          Map.entry("cairnpb.BackupStorage", "ProbeStorage"),
           Map.entry("logbackup.LogBackup", "GetLastFlushTSOfRegion SubscribeFlushEvent FlushNow"),
           Map.entry("cdcpb.ChangeData", "EventFeed EventFeedV2"),
           Map.entry(

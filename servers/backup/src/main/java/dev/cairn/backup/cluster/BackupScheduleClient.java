@@ -1,0 +1,185 @@
+package dev.cairn.backup.cluster;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import dev.cairn.backup.schedule.BackupSchedule;
+import dev.cairn.backup.schedule.BackupSchedule.Owner;
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.net.placement.LogTaskClient;
+import dev.cairn.net.placement.PdCall;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.placement.PdRefusedException;
+import io.grpc.MethodDescriptor;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import kvproto.cairnpb.BackupScheduleInfo;
+import kvproto.cairnpb.BackupScheduleResponse;
+import kvproto.cairnpb.BackupSchedulesGrpc;
+import kvproto.cairnpb.GetBackupScheduleRequest;
+import kvproto.cairnpb.RemoveBackupScheduleRequest;
+import kvproto.cairnpb.RunBackupScheduleRequest;
+import kvproto.cairnpb.SetBackupScheduleRequest;
+import kvproto.pdpb.RequestHeader;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads and changes a cluster's backup schedule. It needs no access to the schedule's storage.
+/// Calls block and throw [CairnException].
+public final class BackupScheduleClient {
+  private static final Logger log = LoggerFactory.getLogger(BackupScheduleClient.class);
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(30);
+
+  private final ClusterConnection cluster;
+  private final Clock clock;
+
+  /// How the cluster's schedule relates to a wanted one.
+  public enum State {
+    /// PD's leader is of a release without schedules.
+    UNSUPPORTED,
+    ABSENT,
+    /// It has the same settings and credentials, whoever has set it.
+    EQUAL,
+    DIFFERENT
+  }
+
+  /// @param owner who has set the cluster's schedule; null if it has none
+  public record Comparison(State state, @Nullable Owner owner) {}
+
+  /// A server is of a release without schedules.
+  public static final class UnsupportedException extends CairnException {
+    private static final long serialVersionUID = 1;
+
+    UnsupportedException(String server, @Nullable Throwable cause) {
+      super(
+          ErrorCode.REQUEST_FAILED,
+          server
+              + " is of a release without backup schedules; upgrade all PD members and stores first",
+          cause);
+    }
+  }
+
+  public BackupScheduleClient(ClusterConnection cluster, Clock clock) {
+    this.cluster = cluster;
+    this.clock = clock;
+  }
+
+  /// Takes one call to PD. Any schedule is `DIFFERENT` from null.
+  public Comparison compare(@Nullable BackupSchedule wanted) {
+    BackupScheduleResponse found;
+    try {
+      found = get(wanted == null ? "" : wanted.storage().url());
+    } catch (UnsupportedException _) {
+      return new Comparison(State.UNSUPPORTED, null);
+    }
+    if (!found.hasSchedule()) {
+      return new Comparison(State.ABSENT, null);
+    }
+    var stored = found.getSchedule();
+    var owner = stored.getSetBy().equals(Owner.TOPOLOGY.label()) ? Owner.TOPOLOGY : Owner.COMMAND;
+    boolean isEqual =
+        wanted != null
+            && found.getStorageUrlMatches()
+            && encode(wanted, owner).setStorageUrl(stored.getStorageUrl()).build().equals(stored);
+    return new Comparison(isEqual ? State.EQUAL : State.DIFFERENT, owner);
+  }
+
+  /// Creates or replaces the schedule, once the stores have tested its storage. It returns before
+  /// the first backup, with warnings about stores that are down. Throws [UnsupportedException]
+  /// while PD's leader or a store is too old.
+  public List<String> set(BackupSchedule schedule, Owner owner) {
+    var _ = get("");
+    var warnings = ClusterStorageProbe.run(cluster, schedule.storage());
+    var request = SetBackupScheduleRequest.newBuilder().setSchedule(encode(schedule, owner));
+    var _ =
+        call(
+            BackupSchedulesGrpc.getSetBackupScheduleMethod(),
+            header -> request.setHeader(header).build());
+    return warnings;
+  }
+
+  /// Removes the schedule, and returns whether there was one to remove. Its backups stay.
+  ///
+  /// @param onlyOf if not null, a schedule of another owner stays
+  /// @param keepLog otherwise the log backup that the schedule has started is flushed and stopped
+  public boolean remove(@Nullable Owner onlyOf, boolean keepLog) {
+    var found = get("");
+    var setBy = onlyOf == null ? "" : onlyOf.label();
+    if (!found.hasSchedule() || !(onlyOf == null || found.getSchedule().getSetBy().equals(setBy))) {
+      return false;
+    }
+    if (found.getOwnsLog() && !keepLog) {
+      flushIfPossible(cluster, clock);
+    }
+    var request = RemoveBackupScheduleRequest.newBuilder().setSetBy(setBy).setKeepLog(keepLog);
+    return !call(
+            BackupSchedulesGrpc.getRemoveBackupScheduleMethod(),
+            header -> request.setHeader(header).build())
+        .hasSchedule();
+  }
+
+  /// Makes a full backup due at once, and returns before it begins.
+  public void runNow() {
+    var _ =
+        call(
+            BackupSchedulesGrpc.getRunBackupScheduleMethod(),
+            header -> RunBackupScheduleRequest.newBuilder().setHeader(header).build());
+  }
+
+  /// Brings the log's checkpoint up to date. A log that cannot flush keeps the one that it has.
+  static void flushIfPossible(ClusterConnection cluster, Clock clock) {
+    String problem;
+    try {
+      var result = ClusterLogFlush.run(cluster, clock, FLUSH_TIMEOUT);
+      if (result.complete()) {
+        return;
+      }
+      problem = "timed out; " + String.join("; ", result.problems());
+    } catch (CairnException e) {
+      problem = String.valueOf(e.getMessage());
+    }
+    log.atWarn()
+        .addKeyValue("reason", problem)
+        .log("cannot flush the log backup; it lacks the changes after its checkpoint");
+  }
+
+  private BackupScheduleResponse get(String storageUrl) {
+    var digest = Hashing.sha256().hashString(storageUrl, StandardCharsets.UTF_8).asBytes();
+    var request =
+        GetBackupScheduleRequest.newBuilder().setStorageUrlDigest(ByteString.copyFrom(digest));
+    return call(
+        BackupSchedulesGrpc.getGetBackupScheduleMethod(),
+        header -> request.setHeader(header).build());
+  }
+
+  private <Q> BackupScheduleResponse call(
+      MethodDescriptor<Q, BackupScheduleResponse> method, Function<RequestHeader, Q> request) {
+    try {
+      return PdClient.await(
+          cluster.pd().call(new PdCall<>(method, request, BackupScheduleResponse::getHeader)));
+    } catch (PdRefusedException e) {
+      throw new CairnException(ErrorCode.REQUEST_FAILED, e.reason(), e);
+    } catch (CairnException e) {
+      if (LogTaskClient.isUnsupported(e)) {
+        throw new UnsupportedException("the PD leader", e);
+      }
+      throw e;
+    }
+  }
+
+  private static BackupScheduleInfo.Builder encode(BackupSchedule schedule, Owner owner) {
+    return BackupScheduleInfo.newBuilder()
+        .setStorageUrl(schedule.storage().url())
+        .setKeyFile(schedule.storage().keyFile())
+        .setIntervalMs(schedule.interval().toMillis())
+        .setRetentionMs(schedule.retention().toMillis())
+        .setRateLimit(schedule.rateLimit())
+        .setFlushIntervalMs(schedule.flushInterval().toMillis())
+        .setSetBy(owner.label());
+  }
+}

@@ -1,0 +1,188 @@
+package dev.cairn.backup.cluster;
+
+import dev.cairn.backup.full.BackupCatalog;
+import dev.cairn.backup.restore.LogBackupIndex;
+import dev.cairn.backup.restore.LogInspection;
+import dev.cairn.backup.restore.LogTruncation;
+import dev.cairn.backup.schedule.Retention;
+import dev.cairn.backup.schedule.Retention.State;
+import dev.cairn.backup.schedule.ScheduleCatalog.FullEntry;
+import dev.cairn.backup.schedule.ScheduleCatalog.LogEntry;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.backup.storage.StorageException;
+import dev.cairn.base.error.Invariant;
+import dev.cairn.base.tso.Timestamps;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The step of a scheduled run that checks the backups and the log, deletes what [Retention]
+/// allows, and finds the recoverable window.
+final class ScheduledCleanup {
+  private static final Logger log = LoggerFactory.getLogger(ScheduledCleanup.class);
+
+  private final ScheduledRun run;
+
+  /// By name, oldest first.
+  private final Map<String, FullEntry> backups = new LinkedHashMap<>();
+
+  private final Map<String, LogEntry> logs = new LinkedHashMap<>();
+
+  ScheduledCleanup(ScheduledRun run) {
+    this.run = run;
+  }
+
+  /// Blocks. Throws `CairnException` if the storage fails, or if no backup continues the log.
+  void clean() {
+    var contents = run.catalog().read();
+    var task = run.logTask();
+    // The lease is confirmed after these reads, so they show nothing of a later run.
+    long horizonTs = run.lease().report("cleanup");
+    contents.problems().forEach(problem -> run.lease().incident("an entry is ignored: " + problem));
+    contents.backups().forEach(entry -> backups.put(entry.name(), entry));
+    backups.remove(run.lease().progress().getUnfinishedPath());
+    good().forEach(this::checkFiles);
+    LogEntry running = null;
+    for (var entry : contents.logs()) {
+      if (task != null && run.writes(task, entry)) {
+        running = entry;
+        logs.put(entry.name(), entry);
+      } else if (run.catalog().isEmpty(entry)) {
+        run.catalog().delete(entry);
+      } else {
+        logs.put(entry.name(), entry);
+      }
+    }
+    var plan = verifiedPlan(running, horizonTs);
+    try {
+      apply(plan);
+    } finally {
+      recordBackups();
+    }
+    if (running != null) {
+      recordWindow(running);
+    } else if (task != null && task.getStartTs() != run.grant().getLogTask().getStartTs()) {
+      throw new StorageException("a log backup was started meanwhile, and is not recorded yet");
+    }
+  }
+
+  private List<FullEntry> good() {
+    return backups.values().stream().filter(entry -> entry.state() == State.GOOD).toList();
+  }
+
+  private void checkFiles(FullEntry entry) {
+    var found = BackupCatalog.describe(entry.name(), run::open);
+    if (found.state() != BackupCatalog.State.COMPLETE) {
+      markDamaged(entry, found.error());
+    }
+  }
+
+  private void markDamaged(FullEntry entry, String problem) {
+    run.lease().incident("the backup %s is damaged: %s".formatted(entry.name(), problem));
+    run.catalog().put(entry.with(State.DAMAGED));
+    backups.put(entry.name(), entry.with(State.DAMAGED));
+  }
+
+  /// A base was verified about one retention period ago. It is read again before it replaces older
+  /// backups.
+  private Retention.Plan verifiedPlan(@Nullable LogEntry running, long horizonTs) {
+    while (true) {
+      var plan =
+          Retention.plan(
+              backups.values().stream().map(ScheduledCleanup::toRetention).toList(),
+              logs.values().stream()
+                  .map(one -> new Retention.Log(one.name(), one.startTs(), one.equals(running)))
+                  .toList(),
+              horizonTs);
+      var base = plan.base();
+      if (base == null || plan.backups().stream().noneMatch(one -> one.state() == State.GOOD)) {
+        return plan;
+      }
+      var problem = run.verify(base.name());
+      if (problem.isEmpty()) {
+        return plan;
+      }
+      markDamaged(Invariant.present(backups.get(base.name()), "base"), problem.get());
+    }
+  }
+
+  private static Retention.Backup toRetention(FullEntry entry) {
+    return new Retention.Backup(
+        entry.name(), entry.backupTs(), entry.earliestPoint(), entry.state());
+  }
+
+  /// Backups go first, so that the catalog never offers one whose log is gone.
+  private void apply(Retention.Plan plan) {
+    for (var backup : plan.backups()) {
+      run.catalog().delete(Invariant.present(backups.remove(backup.name()), "backup"));
+      logDeletion(backup.name());
+    }
+    for (var ended : plan.logs()) {
+      run.catalog().delete(Invariant.present(logs.remove(ended.name()), "log"));
+      logDeletion(ended.name());
+    }
+    var base = plan.base();
+    for (var old : plan.truncated()) {
+      if (base != null && Invariant.present(logs.get(old.name()), "log").hasOwnFiles()) {
+        truncate(old.name(), base.backupTs());
+      }
+    }
+  }
+
+  private static void logDeletion(String name) {
+    log.atInfo().addKeyValue("name", name).log("the backup schedule has deleted a backup or log");
+  }
+
+  /// A log that has stopped before `untilTs` stays whole until it has ended or caught up.
+  private void truncate(String name, long untilTs) {
+    try (var storage = run.open(name)) {
+      var index = LogBackupIndex.readSummary(storage, LogIndexReader::fetchAll);
+      if (untilTs <= index.checkpoint()) {
+        var _ = LogTruncation.truncate(storage, index, untilTs, false);
+      }
+    } catch (StorageException e) {
+      throw new StorageException("cannot truncate " + name + ": " + e.getMessage(), e);
+    }
+  }
+
+  private void recordBackups() {
+    var good = good();
+    var progress = run.lease().progress().setBackups(good.size()).clearLastBackup();
+    if (!good.isEmpty()) {
+      progress.setLastBackup(ScheduledFullBackup.describe(good.getLast()));
+    }
+  }
+
+  private void recordWindow(LogEntry running) {
+    var granted = run.grant().getLogTask();
+    var config =
+        running.hasOwnFiles()
+            ? run.storage().resolve(running.name())
+            : new StorageConfig(granted.getStorageUrl(), granted.getKeyFile());
+    long intactTs = intactFrom(config);
+    var first = good().stream().filter(entry -> entry.backupTs() >= intactTs).findFirst();
+    run.lease().progress().setRecoverableFromTs(first.map(FullEntry::earliestPoint).orElse(0L));
+    if (first.isEmpty()) {
+      throw new StorageException("no good full backup continues the log");
+    }
+  }
+
+  /// The first timestamp of a full backup from which the log is complete.
+  private long intactFrom(StorageConfig config) {
+    try (var storage = run.open(config)) {
+      var index = LogBackupIndex.readSummary(storage, LogIndexReader::fetchAll);
+      long startTs = Math.max(index.header().startTs(), index.header().truncatedTs());
+      long lossTs = LogInspection.lastLoss(storage, index);
+      if (lossTs > startTs) {
+        run.lease()
+            .incident(
+                "the log has lost files with changes up to %s; see `cairn log status --storage %s`"
+                    .formatted(Timestamps.toInstant(lossTs), config));
+      }
+      return Math.max(startTs, lossTs);
+    }
+  }
+}

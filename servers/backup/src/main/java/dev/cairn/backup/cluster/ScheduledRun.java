@@ -1,0 +1,99 @@
+package dev.cairn.backup.cluster;
+
+import dev.cairn.backup.full.BackupVerifier;
+import dev.cairn.backup.schedule.ScheduleCatalog;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.net.placement.PdClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import kvproto.cairnpb.BackupRunGrant;
+import kvproto.cairnpb.LogTaskInfo;
+import org.jspecify.annotations.Nullable;
+
+/// One run of the backup schedule, and what its three steps share.
+///
+/// [ScheduledLog] keeps the log backup running, [ScheduledFullBackup] takes a full backup if one is
+/// needed, and [ScheduledCleanup] applies the retention. A step also runs after a failure of the
+/// one before: a full backup is useful without a log, and a cleanup makes room in a full storage.
+///
+/// @param storage the schedule's
+record ScheduledRun(
+    ClusterConnection cluster,
+    Env env,
+    BackupRunGrant grant,
+    ScheduleLease lease,
+    StorageConfig storage,
+    ScheduleCatalog catalog) {
+  /// Blocks, and returns why the run failed, or an empty string.
+  static String execute(
+      ClusterConnection cluster, Env env, BackupRunGrant grant, ScheduleLease lease) {
+    var schedule = grant.getSchedule();
+    var storage = new StorageConfig(schedule.getStorageUrl(), schedule.getKeyFile());
+    try (var root = lease.guard(Storages.open(storage, env))) {
+      var catalog = new ScheduleCatalog(root, PdClient.await(cluster.pd().clusterId()));
+      var run = new ScheduledRun(cluster, env, grant, lease, storage, catalog);
+      var errors = new ArrayList<String>();
+      run.step("log backup", new ScheduledLog(run)::ensure, errors);
+      run.step("full backup", new ScheduledFullBackup(run)::takeIfNeeded, errors);
+      run.step("cleanup", new ScheduledCleanup(run)::clean, errors);
+      return String.join("; ", errors);
+    }
+  }
+
+  private void step(String phase, Runnable step, List<String> errors) {
+    var _ = lease.report(phase);
+    try {
+      step.run();
+    } catch (CairnException e) {
+      var cause = e instanceof FullBackup.ResumableException resumable ? resumable.failure() : e;
+      errors.add(phase + ": " + cause.getMessage());
+    }
+  }
+
+  /// Opens a directory of the schedule's storage; see [ScheduleLease#guard].
+  ExternalStorage open(String name) {
+    return open(storage.resolve(name));
+  }
+
+  ExternalStorage open(StorageConfig config) {
+    return lease.guard(Storages.open(config, env));
+  }
+
+  /// The cluster's log backup task without its credentials, or null.
+  @Nullable LogTaskInfo logTask() {
+    var status = new LogTaskAdmin(cluster.pd()).status();
+    return status.hasTask() ? status.getTask() : null;
+  }
+
+  /// Whether `task` writes the log of `entry`.
+  boolean writes(LogTaskInfo task, ScheduleCatalog.LogEntry entry) {
+    var location = new StorageConfig(task.getStorageUrl(), "").redactedUrl();
+    return entry.hasOwnFiles()
+        ? location.equals(storage.resolve(entry.name()).redactedUrl())
+        : location.equals(entry.location()) && task.getStartTs() == entry.startTs();
+  }
+
+  /// Reads every file of a full backup, and returns the first problem of its data. Throws
+  /// [CairnException] if the storage fails.
+  Optional<String> verify(String name) {
+    try (var backup = open(name)) {
+      try {
+        return new BackupVerifier(backup).verify(_ -> lease.check()).stream().findFirst();
+      } catch (StorageException e) {
+        return Optional.of(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  /// A fresh timestamp.
+  long now() {
+    return PdClient.await(cluster.pd().timestamp());
+  }
+}

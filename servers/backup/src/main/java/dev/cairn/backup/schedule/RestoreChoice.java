@@ -1,0 +1,184 @@
+package dev.cairn.backup.schedule;
+
+import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.full.BackupCatalog;
+import dev.cairn.backup.full.BackupVerifier;
+import dev.cairn.backup.restore.LogBackupIndex;
+import dev.cairn.backup.restore.RestoreWindow;
+import dev.cairn.backup.schedule.ScheduleCatalog.FullEntry;
+import dev.cairn.backup.schedule.ScheduleCatalog.LogEntry;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.StrictStorage;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.tso.Timestamps;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The full backup and the log in a schedule's storage from which a time is restored.
+///
+/// @param index that of `log`
+/// @param warnings about the newer backups that were passed over
+public record RestoreChoice(
+    StorageConfig full, StorageConfig log, LogBackupIndex index, List<String> warnings) {
+  /// What to restore.
+  ///
+  /// @param clusterId 0 for the only cluster in the storage
+  /// @param ts empty for the latest time
+  /// @param backupTs that of the full backup which an interrupted restore has used; otherwise 0
+  /// @param log where the log is, if not where the schedule found it
+  public record Request(
+      StorageConfig storage,
+      long clusterId,
+      OptionalLong ts,
+      long backupTs,
+      @Nullable StorageConfig log) {}
+
+  /// Chooses the newest verified backup that lacks no file and restores the time. Blocks, and
+  /// throws [CairnException] if there is none.
+  public static RestoreChoice of(
+      Request request,
+      Function<StorageConfig, ExternalStorage> opener,
+      Function<ExternalStorage, LogBackupIndex> indexReader) {
+    try (var root = opener.apply(request.storage())) {
+      var contents = new ScheduleCatalog(root, clusterId(root, request.clusterId())).read();
+      return new Search(request, contents, opener, indexReader).run();
+    }
+  }
+
+  private static long clusterId(ExternalStorage root, long wanted) {
+    var clusters = ScheduleCatalog.clusters(root);
+    if (clusters.isEmpty()) {
+      throw new StorageException(
+          root.location() + " holds no scheduled backups; for others, give --full and --log");
+    }
+    if (wanted == 0 ? clusters.size() == 1 : clusters.contains(wanted)) {
+      return wanted == 0 ? clusters.getFirst() : wanted;
+    }
+    throw new StorageException(
+        "choose a cluster with --cluster-id; %s holds the scheduled backups of %s"
+            .formatted(
+                root.location(),
+                clusters.stream().map(id -> describe(root, id)).collect(Collectors.joining(", "))));
+  }
+
+  private static String describe(ExternalStorage root, long clusterId) {
+    var backups = good(new ScheduleCatalog(root, clusterId).read());
+    return Long.toUnsignedString(clusterId)
+        + (backups.isEmpty()
+            ? " (no readable backup)"
+            : " (last backup at " + Timestamps.toInstant(backups.getLast().backupTs()) + ")");
+  }
+
+  private static List<FullEntry> good(ScheduleCatalog.Contents contents) {
+    return contents.backups().stream()
+        .filter(backup -> backup.state() == Retention.State.GOOD)
+        .toList();
+  }
+
+  private static final class Search {
+    private final Request request;
+    private final ScheduleCatalog.Contents contents;
+    private final Function<StorageConfig, ExternalStorage> opener;
+    private final Function<ExternalStorage, LogBackupIndex> indexReader;
+    private final Map<StorageConfig, LogBackupIndex> indexes = new HashMap<>();
+    private final List<String> problems;
+
+    Search(
+        Request request,
+        ScheduleCatalog.Contents contents,
+        Function<StorageConfig, ExternalStorage> opener,
+        Function<ExternalStorage, LogBackupIndex> indexReader) {
+      this.request = request;
+      this.contents = contents;
+      this.opener = opener;
+      this.indexReader = indexReader;
+      this.problems = new ArrayList<>(contents.problems());
+    }
+
+    RestoreChoice run() {
+      var all = good(contents);
+      var candidates =
+          all.stream()
+              .filter(backup -> backup.earliestPoint() <= request.ts().orElse(Long.MAX_VALUE))
+              .toList();
+      var resumed =
+          candidates.stream().filter(one -> one.backupTs() == request.backupTs()).toList();
+      for (var backup : resumed.isEmpty() ? candidates.reversed() : resumed) {
+        try {
+          return use(backup);
+        } catch (StorageException e) {
+          problems.add("cannot use " + backup.name() + ": " + e.getMessage());
+        }
+      }
+      var reason =
+          all.isEmpty()
+              ? "it has no verified full backup"
+              : "its verified full backups restore the times from %s on, as far as a log continues them"
+                  .formatted(Timestamps.toInstant(all.getFirst().earliestPoint()).plusMillis(1));
+      throw new StorageException(
+          "cannot restore that time from %s: %s%s"
+              .formatted(
+                  request.storage(), reason, problems.isEmpty() ? "" : "; " + problems.getFirst()));
+    }
+
+    /// Throws [StorageException] if another backup may serve better.
+    private RestoreChoice use(FullEntry backup) {
+      var full = request.storage().resolve(backup.name());
+      var found = BackupCatalog.describe(backup.name(), _ -> open(full));
+      if (found.state() != BackupCatalog.State.COMPLETE) {
+        throw new StorageException("it is damaged: " + found.error());
+      }
+      var log = request.log() == null ? logOf(backup) : request.log();
+      var index = indexes.computeIfAbsent(log, this::readIndex);
+      try (var storage = open(full)) {
+        var window = RestoreWindow.of(new BackupVerifier(storage).manifest(), index);
+        if (window.to() < window.from()) {
+          throw new StorageException(
+              "the log does not reach it; `cairn restore full` restores it alone");
+        }
+        request.ts().ifPresent(window::require);
+      }
+      return new RestoreChoice(full, log, index, List.copyOf(problems));
+    }
+
+    /// The last log that was started before `backup`.
+    private StorageConfig logOf(FullEntry backup) {
+      for (var entry : contents.logs().reversed()) {
+        if (entry.startTs() <= backup.backupTs() && (!entry.hasOwnFiles() || hasHeader(entry))) {
+          return entry.hasOwnFiles()
+              ? request.storage().resolve(entry.name())
+              : request.storage().withLocation(entry.location());
+        }
+      }
+      throw new StorageException("no log continues it; `cairn restore full` restores it alone");
+    }
+
+    private boolean hasHeader(LogEntry entry) {
+      try (var log = open(request.storage().resolve(entry.name()))) {
+        return log.read(LogHeader.NAME) != null;
+      }
+    }
+
+    /// A log that cannot be read ends the search. An older one would restore an earlier state.
+    private LogBackupIndex readIndex(StorageConfig config) {
+      try (var log = opener.apply(config)) {
+        return indexReader.apply(log);
+      } catch (StorageException e) {
+        throw new CairnException(
+            e.code(), e.getMessage() + "; if the log is elsewhere, give its URL with --log", e);
+      }
+    }
+
+    private ExternalStorage open(StorageConfig config) {
+      return new StrictStorage(opener.apply(config));
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package dev.cairn.backup.schedule;
+
+import dev.cairn.backup.format.DefinitionsFile;
+import dev.cairn.backup.format.FullManifest;
+import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.full.ProgressFile;
+import dev.cairn.backup.schedule.Retention.State;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.StrictStorage;
+import dev.cairn.backup.storage.UnusableDataException;
+import dev.cairn.base.env.RandomSource;
+import dev.cairn.base.tso.Timestamps;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The record, in a schedule's storage, of the full backups and logs that it has for one cluster.
+///
+/// ```
+/// schedule/CLUSTER_ID/NAME    a FullEntry or LogEntry, as a JsonFile
+/// NAME/                       the full backup or log
+/// NAME = ("full" | "log") "-" UTC time "-" 8 random hexadecimal digits
+/// ```
+///
+/// An entry is written before the first file of its directory and deleted after the last. The
+/// schedule deletes nothing that has no entry. Calls block and throw [StorageException].
+public final class ScheduleCatalog {
+  static final String DIRECTORY = "schedule/";
+
+  private static final Pattern ENTRY =
+      Pattern.compile(DIRECTORY + "(\\d{1,19})/((full|log)-\\d{8,10}T\\d{6}Z-\\p{XDigit}{8})");
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private final ExternalStorage root;
+  private final String directory;
+
+  /// A full backup. Until it is verified, `backupTs` is a lower bound and the other numbers are 0.
+  ///
+  /// @param earliestPoint see [FullManifest#earliestPoint]
+  public record FullEntry(
+      String name, State state, long backupTs, long earliestPoint, long storedBytes) {
+    public FullEntry with(State changed) {
+      return new FullEntry(name, changed, backupTs, earliestPoint, storedBytes);
+    }
+  }
+
+  /// A log.
+  ///
+  /// @param startTs at most that of its task, and after the end of every earlier log
+  /// @param location empty for a log that the schedule has started. Otherwise its URL without
+  ///   parameters; the directory `name` does not exist then.
+  public record LogEntry(String name, long startTs, String location) {
+    public boolean hasOwnFiles() {
+      return location.isEmpty();
+    }
+  }
+
+  /// The entries, oldest first.
+  ///
+  /// @param problems about those that cannot be read, which are left out
+  public record Contents(List<FullEntry> backups, List<LogEntry> logs, List<String> problems) {}
+
+  /// The caller closes `root`, the schedule's storage.
+  public ScheduleCatalog(ExternalStorage root, long clusterId) {
+    this.root = root;
+    this.directory = DIRECTORY + Long.toUnsignedString(clusterId) + "/";
+  }
+
+  /// The ids of the clusters that have entries in `root`.
+  public static List<Long> clusters(ExternalStorage root) {
+    return root.list(DIRECTORY).stream()
+        .map(ENTRY::matcher)
+        .filter(Matcher::matches)
+        .map(entry -> Long.parseUnsignedLong(entry.group(1)))
+        .distinct()
+        .toList();
+  }
+
+  /// Records a full backup that is about to begin at `now`.
+  public FullEntry addBackup(long now, RandomSource random) {
+    var entry = new FullEntry(newName("full", now, random), State.UNFINISHED, now, 0, 0);
+    put(entry);
+    return entry;
+  }
+
+  /// Records a log; see [LogEntry].
+  public LogEntry addLog(long startTs, String location, RandomSource random) {
+    var entry = new LogEntry(newName("log", startTs, random), startTs, location);
+    JsonFile.write(root, directory + entry.name(), entry);
+    return entry;
+  }
+
+  private static String newName(String kind, long ts, RandomSource random) {
+    return "%s-%s-%08x"
+        .formatted(kind, TIME.format(Timestamps.toInstant(ts)), (int) random.nextLong());
+  }
+
+  /// Replaces the entry of a full backup.
+  public void put(FullEntry entry) {
+    JsonFile.write(root, directory + entry.name(), entry);
+  }
+
+  /// Reads all entries.
+  public Contents read() {
+    var backups = new ArrayList<FullEntry>();
+    var logs = new ArrayList<LogEntry>();
+    var problems = new ArrayList<String>();
+    for (var file : root.list(directory)) {
+      var parts = ENTRY.matcher(file);
+      if (!parts.matches()) {
+        continue;
+      }
+      try {
+        if (parts.group(3).equals("full")) {
+          readEntry(file, FullEntry.class, FullEntry::name).ifPresent(backups::add);
+        } else {
+          readEntry(file, LogEntry.class, LogEntry::name).ifPresent(logs::add);
+        }
+      } catch (StorageException e) {
+        problems.add(String.valueOf(e.getMessage()));
+      }
+    }
+    backups.sort(Comparator.comparingLong(FullEntry::backupTs));
+    logs.sort(Comparator.comparingLong(LogEntry::startTs));
+    return new Contents(backups, logs, problems);
+  }
+
+  /// The name in an entry decides what is deleted, so it must be that of its file.
+  private <T extends Record> Optional<T> readEntry(
+      String file, Class<T> type, Function<T, String> name) {
+    var entry = JsonFile.read(new StrictStorage(root), file, type);
+    if (entry != null && !file.equals(directory + name.apply(entry))) {
+      throw new UnusableDataException(file + " in " + root.location() + " has been renamed");
+    }
+    return Optional.ofNullable(entry);
+  }
+
+  /// Deletes a full backup, and spares other files in its directory.
+  ///
+  /// The stores may still be writing to an unfinished one. Its entry therefore stays until a call
+  /// finds no file.
+  public void delete(FullEntry entry) {
+    var prefix = entry.name() + "/";
+    if (entry.state() != State.UNFINISHED) {
+      put(entry.with(State.UNFINISHED));
+    }
+    var files =
+        root.list(prefix).stream()
+            .filter(file -> isBackupFile(file.substring(prefix.length())))
+            .toList();
+    files.forEach(root::delete);
+    root.prune(prefix + "data/");
+    if (files.isEmpty() || entry.state() != State.UNFINISHED) {
+      root.delete(directory + entry.name());
+    }
+  }
+
+  private static boolean isBackupFile(String name) {
+    return FullManifest.isDataFile(name)
+        || List.of(FullManifest.NAME, ProgressFile.NAME, DefinitionsFile.NAME).contains(name);
+  }
+
+  /// Deletes a log that has ended, and spares other files in its directory. Of a log that the
+  /// schedule has not started, only the entry is deleted.
+  public void delete(LogEntry entry) {
+    if (entry.hasOwnFiles()) {
+      // Without its header, no restore takes the rest for a log.
+      root.delete(entry.name() + "/" + LogHeader.NAME);
+      root.list(logFiles(entry)).forEach(root::delete);
+      root.prune(logFiles(entry));
+    }
+    root.delete(directory + entry.name());
+  }
+
+  /// Whether the schedule has tried to start this log, and it has no files.
+  public boolean isEmpty(LogEntry entry) {
+    return entry.hasOwnFiles() && root.list(logFiles(entry)).isEmpty();
+  }
+
+  private static String logFiles(LogEntry entry) {
+    return entry.name() + "/log/";
+  }
+}
