@@ -21,11 +21,12 @@ import picocli.CommandLine.Command;
       "  cairn cluster apply --dry-run topology.toml"
     },
     subcommands = {
+      CheckCommand.class,
       ClusterCommand.Deploy.class,
       ClusterCommand.Apply.class,
       ClusterCommand.Upgrade.class,
       ClusterStatusCommand.class,
-      RestartCommand.class, ReplaceCommand.class, MaintenanceCommand.class, PrometheusCommand.class, StopCommand.class, DestroyCommand.class
+LogsCommand.class,      RestartCommand.class, ReplaceCommand.class, MaintenanceCommand.class, PrometheusCommand.class, StopCommand.class, DestroyCommand.class
     })
 public final class ClusterCommand {
   private ClusterCommand() {}

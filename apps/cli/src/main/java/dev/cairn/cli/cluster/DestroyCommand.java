@@ -24,7 +24,7 @@ final class DestroyCommand extends TopologyCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    var file = topology.read(false);
+    var file = readFile(false);
     try (var platform = new SshPlatform(file, !dryRun);
         var controller = new Controller(file.topology(), platform)) {
       var seen = controller.observe();
@@ -41,8 +41,11 @@ final class DestroyCommand extends TopologyCommand {
       }
       confirm(file.settings().name());
       shutdown.stop(waitTime);
-      servers.forEach(platform::destroy);
+      var kept = servers.stream().flatMap(server -> platform.destroy(server).stream()).toList();
       platform.destroyHosts();
+      if (!kept.isEmpty()) {
+        throw failure("the servers are deleted, but not all data: " + String.join("; ", kept));
+      }
       report("the cluster is destroyed");
       return Exit.OK;
     }

@@ -33,14 +33,15 @@ abstract class GoalCommand extends TopologyCommand {
 
   @Override
   public final Integer call() throws IOException, InterruptedException {
-    var file = topology.read(mayCreateCluster());
+    var file = readFile(mayCreateCluster());
     try (var platform = new SshPlatform(file, !dryRun);
         var controller = new Controller(file.topology(), platform)) {
       var planned = controller.observe();
       var goal = goal(planned, controller);
       check(goal.next(planned), platform);
-      if (platform.hasOtherRelease()) {
-        note(
+      var _ = CheckCommand.requireHealthyHosts(platform, planned, console());
+ if (platform.hasOtherRelease()) {
+ note(
             "warning: a finished upgrade cannot be undone, unless you first run 'cairn ctl format-level hold'");
       }
       if (confirmation.obtain(this, goal.changes(planned))) {

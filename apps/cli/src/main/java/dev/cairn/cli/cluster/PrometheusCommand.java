@@ -18,7 +18,7 @@ final class PrometheusCommand extends CliCommand {
 
   @Override
   public Integer call() throws IOException {
-    var files = topology.prometheusFiles(topology.read(false));
+    var files = topology.prometheusFiles(topology.preview(false));
     var _ = files.write();
     say("wrote " + files.directory());
     var problems = files.tryScrapes();

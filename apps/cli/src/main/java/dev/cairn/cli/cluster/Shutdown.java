@@ -56,15 +56,15 @@ record Shutdown(SshPlatform platform, Controller controller, Observation seen) {
     while (true) {
       var instances = platform.inspect(seen.cluster());
       var left = instances.stream().filter(instance -> !DOWN.contains(instance.state())).toList();
-      var answering = left.isEmpty() ? listening(instances.stream().map(Instance::server).toList()) : "";
-      if (left.isEmpty() && answering.isEmpty()) {
-        return;
-      }
-      if (left.isEmpty() && (deadline.expired() || !hasLostServer(instances))) {
+      if (left.isEmpty()) {
+        var answering = listening(instances.stream().map(Instance::server).toList());
+        if (answering.isEmpty()) {
+          return;
+        }
         throw TopologyCommand.failure("other processes answer at the addresses of " + answering);
       }
       if (deadline.expired()
-          || (!left.isEmpty() && left.stream().allMatch(instance -> instance.state() == Instance.State.UNREACHABLE))) {
+          || left.stream().allMatch(instance -> instance.state() == Instance.State.UNREACHABLE)) {
         throw TopologyCommand.failure(
             left.stream()
                 .map(instance -> (instance.server().name() + " " + instance.detail()).strip())
@@ -72,11 +72,6 @@ record Shutdown(SshPlatform platform, Controller controller, Observation seen) {
       }
       Thread.sleep(TopologyCommand.POLL_INTERVAL);
     }
-  }
-
-  /// The state of such a server does not tell whether its process has ended.
-  private static boolean hasLostServer(List<Instance> instances) {
-    return instances.stream().anyMatch(instance -> instance.state() == Instance.State.LOST);
   }
 
   private String listening(List<Server> servers) {

@@ -17,7 +17,7 @@ final class StopCommand extends TopologyCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    var file = topology.read(false);
+    var file = readFile(false);
     try (var platform = new SshPlatform(file, !dryRun);
         var controller = new Controller(file.topology(), platform)) {
       var seen = controller.observe();

@@ -1,5 +1,6 @@
 package dev.cairn.cli.cluster;
 
+import dev.cairn.cluster.ssh.TopologyFile;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.CliCommand;
@@ -31,6 +32,11 @@ abstract class TopologyCommand extends CliCommand {
       converter = DurationConverter.class,
       description = "Give up after this long without progress. Default: 10m.")
   Duration waitTime = Duration.ofMinutes(10);
+
+  /// A dry run issues no certificate.
+  final TopologyFile readFile(boolean mayCreateCa) {
+    return dryRun ? topology.preview(mayCreateCa) : topology.read(mayCreateCa);
+  }
 
   final void showPlan(List<String> changes) {
     say(changes.isEmpty() ? "Plan: no changes" : "Plan:");

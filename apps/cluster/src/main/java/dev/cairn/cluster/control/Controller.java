@@ -1,5 +1,8 @@
 package dev.cairn.cluster.control;
 
+import java.util.ArrayList;
+import dev.cairn.backup.cluster.BackupScheduleClient;
+import org.jspecify.annotations.Nullable;
 import java.net.Socket;
 import java.net.InetSocketAddress;
 import java.io.IOException;
@@ -40,6 +43,7 @@ public final class Controller implements AutoCloseable {
   private final JsonHttpClient http;
   private final PdHttpClient pd;
   private final ClusterReader reader;
+ private @Nullable ClusterConnection connection;
 
   public Controller(Topology topology, Platform platform) {
     this.topology = topology;
@@ -67,7 +71,17 @@ public final class Controller implements AutoCloseable {
   }
 
   private List<Setting> differences(ClusterState cluster) {
-    return new Locations(topology, platform, pd).differences(cluster);
+    var differences = new ArrayList<>(new Locations(topology, platform, pd).differences(cluster));
+    var schedules = new BackupScheduleClient(connection(), SystemEnv.create().clock());
+    new ScheduleSetting(topology.backup(), schedules).difference().ifPresent(differences::add);
+    return differences;
+  }
+
+  private ClusterConnection connection() {
+    if (connection == null) {
+      connection = ClusterConnection.connect(topology.pdAddresses(), TIMEOUT, 1, tls);
+    }
+    return connection;
   }
 
   /// Whether any process accepts connections at the server's address.
@@ -172,19 +186,17 @@ public final class Controller implements AutoCloseable {
 
   /// Waits until a running log backup has all earlier writes.
   public void flushLogBackup() {
-    try (var connection = ClusterConnection.connect(topology.pdAddresses(), TIMEOUT, 1, tls)) {
-      var status = new LogTaskAdmin(connection.pd()).status();
-      if (!status.hasTask() || status.getTask().getPaused()) {
-        return;
-      }
-      var flush = ClusterLogFlush.run(connection, SystemEnv.create().clock(), FLUSH_TIMEOUT);
-      if (!flush.complete()) {
-        throw new CairnException(
-            ErrorCode.REQUEST_FAILED,
-            "the log backup did not flush "
-                + flush.problems()
-                + "; see 'cairn log status', or go on without it after 'cairn log pause'");
-      }
+    var status = new LogTaskAdmin(connection().pd()).status();
+    if (!status.hasTask() || status.getTask().getPaused()) {
+      return;
+    }
+    var flush = ClusterLogFlush.run(connection(), SystemEnv.create().clock(), FLUSH_TIMEOUT);
+    if (!flush.complete()) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "the log backup did not flush "
+              + flush.problems()
+              + "; see 'cairn log status', or go on without it after 'cairn log pause'");
     }
   }
 
@@ -214,5 +226,6 @@ public final class Controller implements AutoCloseable {
   @Override
   public void close() {
     http.close();
+ if (connection != null) { connection.close(); }
   }
 }
