@@ -1,6 +1,5 @@
 package dev.cairn.cli.cluster;
 
-import java.io.IOException;
 import picocli.CommandLine.Command;
 
 /// `cairn cluster`.
@@ -26,7 +25,13 @@ import picocli.CommandLine.Command;
       ClusterCommand.Apply.class,
       ClusterCommand.Upgrade.class,
       ClusterStatusCommand.class,
-LogsCommand.class,      RestartCommand.class, ReplaceCommand.class, MaintenanceCommand.class, PrometheusCommand.class, StopCommand.class, DestroyCommand.class
+      LogsCommand.class,
+      RestartCommand.class,
+      ReplaceCommand.class,
+      MaintenanceCommand.class,
+      PrometheusCommand.class,
+      StopCommand.class,
+      DestroyCommand.class
     })
 public final class ClusterCommand {
   private ClusterCommand() {}
@@ -35,7 +40,8 @@ public final class ClusterCommand {
   @Command(name = "deploy", description = "Creates a cluster, and its CA if there is none.")
   static final class Deploy extends GoalCommand {
     @Override
-    boolean mayCreateCluster() { return true;
+    boolean mayCreateCluster() {
+      return true;
     }
   }
 
@@ -44,9 +50,7 @@ public final class ClusterCommand {
       name = "apply",
       description =
           "Adds, starts, reconfigures and removes servers until the cluster matches the file.")
-  static final class Apply extends GoalCommand {
-    
-  }
+  static final class Apply extends GoalCommand {}
 
   /// `cairn cluster upgrade`.
   @Command(
@@ -54,7 +58,8 @@ public final class ClusterCommand {
       description = "Like apply, but also changes the release, one server at a time.")
   static final class Upgrade extends GoalCommand {
     @Override
-    boolean mayChangeRelease() { return true;
+    boolean mayChangeRelease() {
+      return true;
     }
   }
 }

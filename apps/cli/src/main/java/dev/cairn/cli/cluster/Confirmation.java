@@ -12,9 +12,12 @@ final class Confirmation {
   /// Shows the plan, and throws unless it is confirmed. Returns false for a dry run.
   boolean obtain(TopologyCommand command, List<String> changes) throws IOException {
     command.showPlan(changes);
-    if (!command.dryRun && !yes && !changes.isEmpty()
+    if (!command.dryRun
+        && !yes
+        && !changes.isEmpty()
         && !command.ask("Type yes to continue:").equalsIgnoreCase("yes")) {
-      throw TopologyCommand.failure("not confirmed, so no server was changed; --yes skips the question");
+      throw TopologyCommand.failure(
+          "not confirmed, so no server was changed; --yes skips the question");
     }
     return !command.dryRun;
   }

@@ -1,5 +1,6 @@
 package dev.cairn.cli.cluster;
 
+import java.nio.file.Path;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cluster.control.Controller;
 import dev.cairn.cluster.plan.Instance;
@@ -19,7 +20,10 @@ import picocli.CommandLine.Option;
     description =
         "Stops all servers, and deletes them and all their data from the hosts. Backups and the certificates stay.")
 final class DestroyCommand extends TopologyCommand {
-  @Option(names = "--name", paramLabel = "NAME", description = "The cluster's name, instead of typing it.")
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "The cluster's name, instead of typing it.")
   private @Nullable String name;
 
   @Override
@@ -33,13 +37,14 @@ final class DestroyCommand extends TopologyCommand {
       var servers = seen.instances().stream().map(Instance::server).toList();
       servers.forEach(server -> requireOwn(server, seen, file));
       var plan = new ArrayList<String>();
-      servers.forEach(server -> plan.add("delete " + server.name() + " at " + server.address() + " and its data"));
+      servers.forEach(server ->
+          plan.add("delete " + server.name() + " at " + server.address() + " and its data"));
       plan.add("delete the cluster's files in " + file.settings().directory() + " on each host");
       showPlan(plan);
       if (dryRun) {
         return Exit.OK;
       }
-      confirm(file.settings().name());
+      confirm(nameOf(file.settings()));
       shutdown.stop(waitTime);
       var kept = servers.stream().flatMap(server -> platform.destroy(server).stream()).toList();
       platform.destroyHosts();
@@ -64,8 +69,15 @@ final class DestroyCommand extends TopologyCommand {
     }
   }
 
+  private static String nameOf(TopologyFile.Settings settings) {
+    return settings.name().isEmpty() ? String.valueOf(Path.of(settings.directory()).getFileName()) : settings.name();
+  }
+
   private void confirm(String expected) throws IOException {
-    var answer = name != null ? name : ask("This cannot be undone. Type the cluster's name, " + expected + ", to continue:");
+    var answer =
+        name != null
+            ? name
+            : ask("This cannot be undone. Type the cluster's name, " + expected + ", to continue:");
     if (!answer.equals(expected)) {
       throw failure("the cluster's name is '" + expected + "', so nothing was deleted");
     }

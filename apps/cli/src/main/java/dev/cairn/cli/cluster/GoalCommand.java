@@ -14,7 +14,8 @@ import dev.cairn.tools.io.ErrorLine;
 import java.io.IOException;
 import picocli.CommandLine.Mixin;
 
-/// Executes the steps to a [Goal], once the hosts have passed their checks and the plan is confirmed.
+/// Executes the steps to a [Goal], once the hosts have passed their checks and the plan is
+/// confirmed.
 abstract class GoalCommand extends TopologyCommand {
   @Mixin private final Confirmation confirmation = new Confirmation();
 
@@ -40,8 +41,8 @@ abstract class GoalCommand extends TopologyCommand {
       var goal = goal(planned, controller);
       check(goal.next(planned), platform);
       var _ = CheckCommand.requireHealthyHosts(platform, planned, console());
- if (platform.hasOtherRelease()) {
- note(
+      if (platform.hasOtherRelease()) {
+        note(
             "warning: a finished upgrade cannot be undone, unless you first run 'cairn ctl format-level hold'");
       }
       if (confirmation.obtain(this, goal.changes(planned))) {

@@ -29,9 +29,11 @@ final class MaintenanceCommand {
     private String host = "";
 
     final List<Server> servers(Observation seen) {
-      var servers = seen.wanted().stream().filter(server -> server.address().host().equals(host)).toList();
+      var servers =
+          seen.wanted().stream().filter(server -> server.address().host().equals(host)).toList();
       if (servers.isEmpty()) {
-        throw new CairnException(ErrorCode.CONFIG_INVALID, "the topology has no host '" + host + "'");
+        throw new CairnException(
+            ErrorCode.CONFIG_INVALID, "the topology has no host '" + host + "'");
       }
       return servers;
     }

@@ -25,7 +25,7 @@ final class ProgressTimeout {
   boolean hasExpired(Step step, Observation seen) {
     boolean isNew = !(step instanceof Step.Wait) && reached.add(step.text());
     isNew |= reached.add("Regions that lack a replica: " + seen.cluster().underReplicated());
- for (var server : seen.cluster().servers()) {
+    for (var server : seen.cluster().servers()) {
       isNew |=
           reached.add(
               server.key()

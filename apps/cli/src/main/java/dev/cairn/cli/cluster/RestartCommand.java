@@ -12,9 +12,13 @@ import picocli.CommandLine.Parameters;
 /// `cairn cluster restart`.
 @Command(
     name = "restart",
-    description = "Like apply, but also restarts servers, one at a time and while all others are ready.")
+    description =
+        "Like apply, but also restarts servers, one at a time and while all others are ready.")
 final class RestartCommand extends GoalCommand {
-  @Parameters(index = "1..*", paramLabel = "NAME", description = "Servers or hosts. Default: all servers.")
+  @Parameters(
+      index = "1..*",
+      paramLabel = "NAME",
+      description = "Servers or hosts. Default: all servers.")
   private final List<String> names = new ArrayList<>();
 
   @Override

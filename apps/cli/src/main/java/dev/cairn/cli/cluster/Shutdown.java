@@ -1,5 +1,7 @@
 package dev.cairn.cli.cluster;
 
+import static java.util.stream.Collectors.joining;
+
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.cluster.control.Controller;
@@ -11,7 +13,6 @@ import dev.cairn.net.channel.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import static java.util.stream.Collectors.joining;
 
 /// Stops all servers of a cluster, and verifies that none is left at their addresses.
 record Shutdown(SshPlatform platform, Controller controller, Observation seen) {
@@ -31,7 +32,8 @@ record Shutdown(SshPlatform platform, Controller controller, Observation seen) {
   /// In the order in which they stop: PD is last.
   List<Server> running() {
     return seen.instances().reversed().stream()
-        .filter(instance -> !Set.of(Instance.State.STOPPED, Instance.State.MAINTENANCE).contains(instance.state()))
+        .filter(instance ->
+            !Set.of(Instance.State.STOPPED, Instance.State.MAINTENANCE).contains(instance.state()))
         .map(Instance::server)
         .toList();
   }
@@ -41,7 +43,8 @@ record Shutdown(SshPlatform platform, Controller controller, Observation seen) {
     if (seen.cluster().isKnown()
         && seen.instances().stream()
             .map(Instance::state)
-            .noneMatch(state -> state == Instance.State.STOPPED || state == Instance.State.STOPPING)) {
+            .noneMatch(
+                state -> state == Instance.State.STOPPED || state == Instance.State.STOPPING)) {
       controller.flushLogBackup();
     }
     stop(timeout);

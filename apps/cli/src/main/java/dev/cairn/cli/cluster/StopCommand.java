@@ -24,9 +24,11 @@ final class StopCommand extends TopologyCommand {
       var shutdown = new Shutdown(platform, controller, seen);
       shutdown.requireControl();
       if (seen.instances().isEmpty()) {
-        throw failure("the hosts have no server in " + file.settings().directory() + "; check 'directory'");
+        throw failure(
+            "the hosts have no server in " + file.settings().directory() + "; check 'directory'");
       }
-      if (confirmation.obtain(this, shutdown.running().stream().map(server -> "stop " + server.name()).toList())) {
+      if (confirmation.obtain(
+          this, shutdown.running().stream().map(server -> "stop " + server.name()).toList())) {
         shutdown.run(waitTime);
         report("all servers are stopped");
       }

@@ -1,8 +1,8 @@
 package dev.cairn.cli.cluster;
 
-import dev.cairn.cluster.control.PrometheusFiles;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.cli.server.ConfigSourceBuilder;
+import dev.cairn.cluster.control.PrometheusFiles;
 import dev.cairn.cluster.ssh.TopologyFile;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -22,8 +22,9 @@ final class TopologyArgument {
   }
 
   PrometheusFiles prometheusFiles(TopologyFile file) {
-    return new PrometheusFiles(file.topology(), file.base().resolve("prometheus"), String.valueOf(path.getFileName()));
-}
+    return new PrometheusFiles(
+        file.topology(), base().resolve("prometheus"), String.valueOf(path.getFileName()));
+  }
 
   /// Writes nothing.
   ///

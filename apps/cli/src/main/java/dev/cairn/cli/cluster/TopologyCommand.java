@@ -1,10 +1,12 @@
 package dev.cairn.cli.cluster;
 
-import dev.cairn.cluster.ssh.TopologyFile;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.DurationConverter;
+import dev.cairn.cluster.ssh.TopologyFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -12,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /// A command that changes the cluster of a topology file. It shows its plan first.
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them

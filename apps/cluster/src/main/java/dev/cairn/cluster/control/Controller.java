@@ -1,14 +1,9 @@
 package dev.cairn.cluster.control;
 
-import java.util.ArrayList;
-import dev.cairn.backup.cluster.BackupScheduleClient;
-import org.jspecify.annotations.Nullable;
-import java.net.Socket;
-import java.net.InetSocketAddress;
-import java.io.IOException;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.cairn.backup.cluster.BackupScheduleClient;
 import dev.cairn.backup.cluster.ClusterLogFlush;
 import dev.cairn.backup.cluster.LogTaskAdmin;
 import dev.cairn.base.env.SystemEnv;
@@ -25,10 +20,15 @@ import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Observes one cluster and executes steps. Only one may change a cluster at a time. Not
 /// thread-safe; methods block.
@@ -43,7 +43,7 @@ public final class Controller implements AutoCloseable {
   private final JsonHttpClient http;
   private final PdHttpClient pd;
   private final ClusterReader reader;
- private @Nullable ClusterConnection connection;
+  private @Nullable ClusterConnection connection;
 
   public Controller(Topology topology, Platform platform) {
     this.topology = topology;
@@ -88,7 +88,8 @@ public final class Controller implements AutoCloseable {
   public boolean isListening(Server server) {
     try (var socket = new Socket()) {
       var address = server.address();
-      socket.connect(new InetSocketAddress(address.host(), address.port()), (int) CONNECT_TIMEOUT.toMillis());
+      socket.connect(
+          new InetSocketAddress(address.host(), address.port()), (int) CONNECT_TIMEOUT.toMillis());
       return true;
     } catch (IOException _) {
       return false;
@@ -109,7 +110,7 @@ public final class Controller implements AutoCloseable {
   /// unless its code is CONFIG_INVALID.
   public void execute(Step step, Observation seen, Goal goal) {
     switch (step) {
-      case Step.Act act -> act(act, seen.cluster(), goal);
+      case Step.Act act -> act(act, seen, goal);
       case Step.SetEdgeReplicas(var count) -> setEdgeReplicas(count);
       case Step.Configure _ ->
           differences(seen.cluster()).stream()
@@ -120,7 +121,8 @@ public final class Controller implements AutoCloseable {
     }
   }
 
-  private void act(Step.Act step, ClusterState cluster, Goal goal) {
+  private void act(Step.Act step, Observation seen, Goal goal) {
+ var cluster = seen.cluster();
     var server = step.server();
     var id = cluster.find(server).map(Registration::id).orElse("");
     switch (step.action()) {
@@ -144,7 +146,7 @@ public final class Controller implements AutoCloseable {
       case STOP -> stop(step, goal, platform::stop);
       case STOP_FOR_MAINTENANCE -> stop(step, goal, platform::stopForMaintenance);
       case STOP_FAILING -> platform.stop(server);
-      case ALLOW_LEADERS -> allowLeaders(server, cluster.find(server).orElseThrow());
+      case ALLOW_LEADERS -> allowLeaders(server, seen);
       case REMOVE -> pd.send("DELETE", (server.isPd() ? "/members/id/" : "/store/") + id, null);
       case CANCEL_REMOVAL -> pd.send("POST", "/store/" + id + "/state?state=Up", null);
       case RETIRE -> platform.retire(server);
@@ -167,12 +169,13 @@ public final class Controller implements AutoCloseable {
             .put("store_id", Long.parseLong(id)));
   }
 
-  private void allowLeaders(Server server, Registration store) {
+  private void allowLeaders(Server server, Observation seen) {
+ var store = seen.cluster().find(server).orElseThrow();
     if (store.isEvicted()) {
       pd.send(
           "DELETE", "/scheduler-config/" + ClusterReader.EVICTION + "/delete/" + store.id(), null);
     }
-    platform.setEvicting(server, false);
+    if (seen.instance(server).isPresent()) { platform.setEvicting(server, false); }
   }
 
   private void stop(Step.Act step, Goal goal, Consumer<Server> stop) {
@@ -226,6 +229,8 @@ public final class Controller implements AutoCloseable {
   @Override
   public void close() {
     http.close();
- if (connection != null) { connection.close(); }
+    if (connection != null) {
+      connection.close();
+    }
   }
 }

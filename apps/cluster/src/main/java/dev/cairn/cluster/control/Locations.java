@@ -83,7 +83,12 @@ record Locations(Topology topology, Platform platform, PdHttpClient pd) {
   /// A label has no colons, as an IPv6 address has, and begins and ends with a letter or digit.
   private SortedMap<String, String> wantedLabels(Server server) {
     var labels = new TreeMap<>(platform.location(server));
-    labels.replaceAll((_, value) -> value.replaceAll("^:", "0:").replaceAll(":$", ":0").replace(':', '-').replaceAll("[.]$", ""));
+    labels.replaceAll((_, value) ->
+        value
+            .replaceAll("^:", "0:")
+            .replaceAll(":$", ":0")
+            .replace(':', '-')
+            .replaceAll("[.]$", ""));
     return labels;
   }
 

@@ -1,15 +1,15 @@
 package dev.cairn.cluster.control;
 
-import dev.cairn.net.tls.TlsConfig;
-import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.channel.HostPort;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.io.Resources;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.plan.Server;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.tls.Tls;
+import dev.cairn.net.tls.TlsConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,14 +51,18 @@ public record PrometheusFiles(Topology topology, Path directory, String source) 
       if (!topology.roles().contains(CLIENT)) {
         throw new CairnException(
             ErrorCode.CONFIG_INVALID,
-            "Prometheus needs a role: add 'prometheus = {}' to [roles] in " + source + ", and run 'cairn cluster apply'");
+            "Prometheus needs a role: add 'prometheus = {}' to [roles] in "
+                + source
+                + ", and run 'cairn cluster apply'");
       }
       certificates.ensure(CLIENT, CLIENT, List.of());
       for (var name : List.of("ca.pem", CLIENT + ".pem", CLIENT + ".key")) {
         files.put(name, certificates.read(name));
       }
     }
-    files.put("alerts.yml", Resources.toString(Resources.getResource(PrometheusFiles.class, "alerts.yml"), UTF_8));
+    files.put(
+        "alerts.yml",
+        Resources.toString(Resources.getResource(PrometheusFiles.class, "alerts.yml"), UTF_8));
     files.put(CONFIG, config());
     Files.createDirectories(directory);
     boolean hasChanged = false;
@@ -80,7 +84,8 @@ public record PrometheusFiles(Topology topology, Path directory, String source) 
           int status = http.send("GET", uri, null).statusCode();
           if (status != 200) {
             problems.add(
-                "%s answers %s with %d; 'cairn cluster apply' sends it the roles".formatted(server.name(), uri, status));
+                "%s answers %s with %d; 'cairn cluster apply' sends it the roles"
+                    .formatted(server.name(), uri, status));
           }
         } catch (IOException e) {
           problems.add("%s does not answer %s: %s".formatted(server.name(), uri, e.getMessage()));
@@ -91,7 +96,9 @@ public record PrometheusFiles(Topology topology, Path directory, String source) 
   }
 
   private String header() {
-    return "# Written by 'cairn cluster' from " + TomlText.value(source) + ". Changes are overwritten.\n";
+    return "# Written by 'cairn cluster' from "
+        + TomlText.value(source)
+        + ". Changes are overwritten.\n";
   }
 
   private String config() {
@@ -110,13 +117,16 @@ public record PrometheusFiles(Topology topology, Path directory, String source) 
     var text = new StringBuilder("  - job_name: " + name + "\n");
     if (topology.certificates() != null) {
       text.append("    scheme: https\n");
-      text.append("    tls_config: {ca_file: ca.pem, cert_file: prometheus.pem, key_file: prometheus.key}\n");
+      text.append(
+          "    tls_config: {ca_file: ca.pem, cert_file: prometheus.pem, key_file: prometheus.key}\n");
     }
     text.append("    static_configs:\n");
     topology.servers().stream()
         .filter(isMember)
         .forEach(server ->
-            text.append("      - {targets: [\"%s\"], labels: {server: \"%s\"}}\n".formatted(target(server), server.name())));
+            text.append(
+                "      - {targets: [\"%s\"], labels: {server: \"%s\"}}\n"
+                    .formatted(target(server), server.name())));
     return text.toString();
   }
 

@@ -17,21 +17,25 @@ record ScheduleSetting(Map<String, String> keys, BackupScheduleClient client) {
   Optional<Setting> difference() {
     if (keys.isEmpty()) {
       return client.compare(null).owner() == Owner.TOPOLOGY
-          ? Optional.of(new Setting(new Step.Configure("remove the backup schedule, and keep its backups", true), this::remove))
+          ? Optional.of(
+              new Setting(
+                  new Step.Configure("remove the backup schedule, and keep its backups", true),
+                  this::remove))
           : Optional.empty();
     }
     var wanted = BackupSchedule.parse(keys);
     return client.compare(wanted).state() == State.EQUAL
         ? Optional.empty()
-        : Optional.of(new Setting(new Step.Configure("set the backup schedule", true), () -> set(wanted)));
+        : Optional.of(
+            new Setting(new Step.Configure("set the backup schedule", true), () -> set(wanted)));
   }
 
   private void remove() {
     var _ = client.remove(Owner.TOPOLOGY, /* keepLog= */ false);
   }
 
-  /// All servers are up to date and ready by now. So there is no warning about a store that is down,
-  /// and a refusal needs a correction.
+  /// All servers are up to date and ready by now. So there is no warning about a store that is
+  /// down, and a refusal needs a correction.
   private void set(BackupSchedule wanted) {
     try {
       var _ = client.set(wanted, Owner.TOPOLOGY);
@@ -39,7 +43,8 @@ record ScheduleSetting(Map<String, String> keys, BackupScheduleClient client) {
       if (e instanceof UnavailableException || e.code() == ErrorCode.PD_UNREACHABLE) {
         throw e;
       }
-      throw new CairnException(ErrorCode.CONFIG_INVALID, "cannot set the backup schedule: " + e.getMessage(), e);
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID, "cannot set the backup schedule: " + e.getMessage(), e);
     }
   }
 }

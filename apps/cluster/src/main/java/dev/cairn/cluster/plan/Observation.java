@@ -35,15 +35,18 @@ public record Observation(
     return new Observation(wanted, instances.stream().map(change).toList(), cluster, settings);
   }
 
-  /// The wanted servers that have one of these names or hosts. Throws [CairnException] for an unknown
-  /// one.
+  /// The wanted servers that have one of these names or hosts. Throws [CairnException] for an
+  /// unknown one.
   public List<Server> named(List<String> names) {
     for (var name : names) {
       if (wanted.stream().noneMatch(server -> isNamed(server, name))) {
-        throw new CairnException(ErrorCode.CONFIG_INVALID, "the topology has no server or host '" + name + "'");
+        throw new CairnException(
+            ErrorCode.CONFIG_INVALID, "the topology has no server or host '" + name + "'");
       }
     }
-    return wanted.stream().filter(server -> names.stream().anyMatch(name -> isNamed(server, name))).toList();
+    return wanted.stream()
+        .filter(server -> names.stream().anyMatch(name -> isNamed(server, name)))
+        .toList();
   }
 
   private static boolean isNamed(Server server, String name) {

@@ -2,12 +2,12 @@ package dev.cairn.cluster.plan;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import java.util.stream.Stream;
 import dev.cairn.cluster.plan.Instance.State;
 import dev.cairn.cluster.plan.Step.Action;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The cluster of the topology, in which empty servers have taken the names and addresses of some
 /// that lost their data, and every Region has its voters again.
@@ -19,7 +19,8 @@ public record Replacement(List<Server> servers) implements Goal {
   /// [CairnException] if a name has no server that needs it.
   public static Replacement of(Observation seen, List<String> names) {
     if (!seen.cluster().isKnown()) {
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "a replacement needs PD's quorum: " + seen.cluster().outage());
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED, "a replacement needs PD's quorum: " + seen.cluster().outage());
     }
     for (var name : names) {
       var named = seen.named(List.of(name));
@@ -32,7 +33,8 @@ public record Replacement(List<Server> servers) implements Goal {
                 .formatted(server.name(), problem.isEmpty() ? "ready" : problem));
       }
     }
-    return new Replacement(seen.named(names).stream().filter(server -> isNeeded(seen, server)).toList());
+    return new Replacement(
+        seen.named(names).stream().filter(server -> isNeeded(seen, server)).toList());
   }
 
   /// Whether the server's data is gone, although the cluster counts on it.
@@ -52,6 +54,10 @@ public record Replacement(List<Server> servers) implements Goal {
     return new Planner(seen)
         .conflict()
         .or(() -> {
+          // Otherwise PD would keep the old store's id in its list of evictions.
+          if (seen.cluster().find(server).filter(Registration::isEvicted).isPresent()) {
+            return Planner.act(Action.ALLOW_LEADERS, server);
+          }
           if (seen.isIn(State.LOST, server)) {
             return Planner.act(Action.RETIRE, server);
           }

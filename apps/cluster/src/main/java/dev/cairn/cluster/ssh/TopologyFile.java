@@ -24,7 +24,7 @@ public final class TopologyFile {
   private final Path base;
 
   /// The keys outside the tables of servers.
-  public record Settings(
+  public record Settings(String name,
       String release,
       String directory,
       String listen,

@@ -37,7 +37,9 @@ final class GoalsTest {
 
     cluster.reach(restart);
 
-    assertThat(cluster.nodes.values()).extracting(node -> node.starts).containsExactly(2, 2, 1, 1, 1, 1);
+    assertThat(cluster.nodes.values())
+        .extracting(node -> node.starts)
+        .containsExactly(2, 2, 1, 1, 1, 1);
     assertThat(cluster.nodes.values()).noneMatch(node -> node.isEvicted);
   }
 
@@ -54,7 +56,10 @@ final class GoalsTest {
 
     assertThat(host).allMatch(server -> cluster.nodes.get(server).state == State.MAINTENANCE);
     assertThat(Planner.next(cluster.observe())).isInstanceOf(Step.Blocked.class);
-    assertThat(new MaintenanceStart(cluster.observe().named(List.of("b")), _ -> 0).next(cluster.observe()).text())
+    assertThat(
+            new MaintenanceStart(cluster.observe().named(List.of("b")), _ -> 0)
+                .next(cluster.observe())
+                .text())
         .contains("n0 is stopped for maintenance");
 
     cluster.reach(new MaintenanceEnd(host));
@@ -63,20 +68,28 @@ final class GoalsTest {
 
   @Test
   void maintenanceIsRefusedForAHostThatAQuorumNeeds() {
-    assertThat(new MaintenanceStart(host, ids -> ids.contains(store.name()) ? 6 : 0).next(cluster.observe()))
-        .isEqualTo(new Step.Blocked("Regions that have no quorum without this host: 6; see 'cairn status'"));
+    assertThat(
+            new MaintenanceStart(host, ids -> ids.contains(store.name()) ? 6 : 0)
+                .next(cluster.observe()))
+        .isEqualTo(
+            new Step.Blocked(
+                "Regions that have no quorum without this host: 6; see 'cairn status'"));
 
     cluster.want(Kind.PD, new HostPort("a", 5));
     cluster.reach(Goal.TOPOLOGY);
-    assertThat(new MaintenanceStart(cluster.observe().named(List.of("a")), _ -> 0).next(cluster.observe()))
-        .isEqualTo(new Step.Blocked("PD has no quorum without this host, which has 2 of its 4 members"));
+    assertThat(
+            new MaintenanceStart(cluster.observe().named(List.of("a")), _ -> 0)
+                .next(cluster.observe()))
+        .isEqualTo(
+            new Step.Blocked("PD has no quorum without this host, which has 2 of its 4 members"));
   }
 
   @Test
   void aServerThatLostItsDataStartsOnlyAsAReplacement() {
     host.forEach(server -> cluster.nodes.get(server).state = State.LOST);
     cluster.revision++;
-    assertThat(Planner.next(cluster.observe()).text()).contains("has lost its data", "cairn cluster replace");
+    assertThat(Planner.next(cluster.observe()).text())
+        .contains("has lost its data", "cairn cluster replace");
     cluster.revision--;
 
     assertThat(cluster.reach(Replacement.of(cluster.observe(), List.of("a"))))
@@ -93,18 +106,21 @@ final class GoalsTest {
     var node = cluster.nodes.get(store);
     node.isInstalled = false;
     node.state = State.STOPPED;
-    cluster.underReplicated = 100;
+    node.isEvicted = true;
+ cluster.underReplicated = 100;
 
     assertThat(cluster.reach(Replacement.of(cluster.observe(), List.of(store.name()))))
-        .containsExactly(new Act(Action.START, store));
+        .containsExactly(new Act(Action.ALLOW_LEADERS, store), new Act(Action.START, store));
     assertThat(cluster.underReplicated).isZero();
   }
 
   @Test
   void aServerWithDataIsNotReplaced() {
-    assertThatThrownBy(() -> Replacement.of(cluster.observe(), List.of("a"))).hasMessageContaining("n0 is ready");
+    assertThatThrownBy(() -> Replacement.of(cluster.observe(), List.of("a")))
+        .hasMessageContaining("n0 is ready");
     cluster.nodes.get(store).isCutOff = true;
-    assertThatThrownBy(() -> Replacement.of(cluster.observe(), List.of("n1"))).hasMessageContaining("n1 is unreachable");
+    assertThatThrownBy(() -> Replacement.of(cluster.observe(), List.of("n1")))
+        .hasMessageContaining("n1 is unreachable");
   }
 
   @Test
@@ -112,9 +128,14 @@ final class GoalsTest {
     var seen = cluster.observe();
     var elsewhere = new Observation(seen.wanted(), List.of(), seen.cluster(), List.of());
 
-    for (var goal : List.of(Goal.TOPOLOGY, Replacement.of(elsewhere, List.of("a")), new MaintenanceStart(host, _ -> 0))) {
-      assertThat(goal.next(elsewhere)).isInstanceOfSatisfying(
-          Step.Blocked.class, step -> assertThat(step.text()).contains("check 'directory'"));
+    for (var goal :
+        List.of(
+            Goal.TOPOLOGY,
+            Replacement.of(elsewhere, List.of("a")),
+            new MaintenanceStart(host, _ -> 0))) {
+      assertThat(goal.next(elsewhere))
+          .isInstanceOfSatisfying(
+              Step.Blocked.class, step -> assertThat(step.text()).contains("check 'directory'"));
     }
   }
 }

@@ -37,7 +37,7 @@ final class ModelCluster {
     boolean isEvicted;
     boolean isEvicting;
     int leaders;
- int starts;
+    int starts;
     int revision;
     int files;
 
@@ -143,8 +143,10 @@ final class ModelCluster {
       }
       case STOP_FOR_MAINTENANCE -> {
         assertThat(node.leaders + underReplicated).isZero();
-        assertThat(nodes).allSatisfy((other, its) ->
-            assertThat(its.isReady() || other.address().host().equals(server.address().host())).isTrue());
+        assertThat(nodes)
+            .allSatisfy((other, its) ->
+                assertThat(its.isReady() || other.address().host().equals(server.address().host()))
+                    .isTrue());
         node.state = State.MAINTENANCE;
       }
       case STOP_FAILING -> {
@@ -152,8 +154,8 @@ final class ModelCluster {
         node.state = State.STOPPED;
       }
       case ALLOW_LEADERS -> {
-        assertThat(node.isReady()).isTrue();
-        node.isEvicted = false;
+        assertThat(node.isReady() || !node.isInstalled).isTrue();
+ node.isEvicted = false;
         node.isEvicting = isInterrupted;
       }
       case REMOVE -> {

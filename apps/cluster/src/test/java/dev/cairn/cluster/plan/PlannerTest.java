@@ -26,7 +26,9 @@ final class PlannerTest {
           .as("seed %d", seed)
           .doesNotThrowAnyException();
     }
-    assertThat(executed).containsAll(EnumSet.complementOf(EnumSet.of(Action.CANCEL_REMOVAL, Action.STOP_FOR_MAINTENANCE)));
+    assertThat(executed)
+        .containsAll(
+            EnumSet.complementOf(EnumSet.of(Action.CANCEL_REMOVAL, Action.STOP_FOR_MAINTENANCE)));
   }
 
   @Test

@@ -38,6 +38,7 @@ final class SshSite implements AutoCloseable {
   private final List<ExternalProgram> daemons = new ArrayList<>();
   private final Network network;
   private final Path home;
+ private String sshConfig = ", config = \"none\"";
 
   SshSite(Network network) {
     this.network = network;
@@ -112,6 +113,11 @@ final class SshSite implements AutoCloseable {
     Command.run(List.of("tar", "-C", home.toString(), "-cf", archive, release), "").assertSuccess();
   }
 
+  /// Whether the topology leaves out `ssh.config`, which release 0.3 does not know.
+  void writeForOldCommand(boolean isOld) {
+    sshConfig = isOld ? "" : ", config = \"none\"";
+  }
+
   /// Writes the topology file, with TLS and the role `app`.
   ///
   /// @param more further tables
@@ -122,14 +128,14 @@ final class SshSite implements AutoCloseable {
             """
             release = "%s.tar"
             directory = "%s/root/"
-            ssh = { key = "user", known-hosts = "known" }
+            ssh = { key = "user", known-hosts = "known"%s }
             roles = { app = "read-write", prometheus = {} }
             listen = "0.0.0.0"
-            environment.NOTE = "it's $(text)"
+            environment = { NOTE = "it's $(text)", JAVA_HOME = "%s" }
             [store-config]
             %s
             """
-                .formatted(release, home, storeConfig));
+                .formatted(release, home, sshConfig, System.getProperty("java.home"), storeConfig));
     for (int i = 0; i < stores; i++) {
       var host = i + "]\nhost = '" + host(i).ipv4() + "'\n";
       text.append("[store.s" + host).append(i < members ? "[pd.pd" + host : "");
