@@ -60,6 +60,7 @@ import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.pd.service.tso.ExternalTimestamp;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import dev.cairn.pd.service.tso.TsoClock;
+import dev.cairn.pd.tolerance.FaultToleranceMonitor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,6 +98,7 @@ final class PdLeaderServices implements LeadershipListener {
   private volatile @Nullable GcStateManager gcStates;
   private volatile @Nullable LogBackupTasks logBackupTasks;
   private volatile @Nullable GroupUsage groupUsage;
+  private volatile @Nullable FaultToleranceMonitor faultTolerance;
 
   /// The objects that outlive a term.
   ///
@@ -237,6 +239,11 @@ final class PdLeaderServices implements LeadershipListener {
   Map<String, Consumption> groupUsage() {
     var current = groupUsage;
     return current == null ? Map.of() : current.all();
+  }
+
+  /// Tells what the cluster survives, or null unless this member is the leader. Any thread.
+  @Nullable FaultToleranceMonitor faultTolerance() {
+    return faultTolerance;
   }
 
   private RunningServices startServices(
@@ -403,6 +410,19 @@ final class PdLeaderServices implements LeadershipListener {
         timer, FAST_TICK, () -> service.heartbeats().send(driver.continueScheduling()));
   }
 
+  private FaultToleranceMonitor openFaultTolerance(
+      PlacementDriver driver, MembershipService membershipService) {
+    var monitor =
+        new FaultToleranceMonitor(
+            dependencies.env().clock(),
+            driver,
+            dependencies.config().health(),
+            dependencies.membership(),
+            membershipService::isAlive);
+    faultTolerance = monitor;
+    return monitor;
+  }
+
   private HttpApi openHttpApi(
       MembershipService membershipService,
       FormatCoordinator formats,
@@ -410,7 +430,11 @@ final class PdLeaderServices implements LeadershipListener {
       PdService service) {
     var json =
         new ApiJson(
-            dependencies.membership(), driver, dependencies.env().clock(), PdServer.VERSION);
+            dependencies.membership(),
+            driver,
+            dependencies.env().clock(),
+            PdServer.VERSION,
+            openFaultTolerance(driver, membershipService));
     return new HttpApi(
         membershipService,
         formats,
@@ -600,6 +624,7 @@ final class PdLeaderServices implements LeadershipListener {
     gcStates = null;
     logBackupTasks = null;
     groupUsage = null;
+    faultTolerance = null;
     var stopping = running;
     running = null;
     if (stopping != null) {

@@ -49,6 +49,7 @@ import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.metadata.raft.MemberIdentity;
 import dev.cairn.pd.metadata.raft.MetaReplica;
 import dev.cairn.pd.metadata.raft.RaftTimingConfig;
+import dev.cairn.pd.monitoring.metrics.FaultToleranceMetrics;
 import dev.cairn.pd.monitoring.metrics.GcMetrics;
 import dev.cairn.pd.monitoring.metrics.LogBackupMetrics;
 import dev.cairn.pd.monitoring.metrics.PdMetrics;
@@ -60,6 +61,7 @@ import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcState;
 import dev.cairn.pd.service.tso.TsoClock;
+import dev.cairn.pd.tolerance.FaultToleranceMonitor;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -370,11 +372,17 @@ public final class PdServer implements AutoCloseable {
         metrics, () -> tsoClock(leaderServices.get()), () -> logBackupTasks(leaderServices.get()));
     ResourceGroupMetrics.register(metrics, () -> groupUsage(leaderServices.get()));
     PdMetrics.register(metrics, () -> driver(leaderServices.get()));
+    FaultToleranceMetrics.register(metrics, () -> faultTolerance(leaderServices.get()));
     var cheapRoutes = new ArrayList<>(ReadyRoutes.of(readiness));
     cheapRoutes.add(StatusRoutes.live(() -> livenessProblems(failureCause(failure))));
     var slowRoutes = new ArrayList<>(DebugRoutes.all());
     slowRoutes.add(StatusRoutes.metrics(metrics));
     return new LocalStatusRoutes(cheapRoutes, slowRoutes, routeDependencies);
+  }
+
+  private static @Nullable FaultToleranceMonitor faultTolerance(
+      @Nullable PdLeaderServices services) {
+    return services == null ? null : services.faultTolerance();
   }
 
   private static Member withUrls(Member stored, ClientUrl client, PdPeers peers) {

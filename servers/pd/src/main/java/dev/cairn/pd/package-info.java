@@ -6,6 +6,7 @@
 /// - `schedule`: decisions on Region changes, and the operators that carry them out.
 /// - `service`: timestamps, the etcd store, keyspaces, resource groups, GC and log backup state.
 /// - `metadata`: the replicated map in which all of these keep their state, and PD's members.
+/// - `tolerance`: whether the cluster survives the loss of a store, member, host or zone.
 /// - `config`: the settings that can be changed online.
 /// - `monitoring`: metrics and readiness checks.
 /// - `extension`: the interface through which the module `dashboard` runs inside a member.

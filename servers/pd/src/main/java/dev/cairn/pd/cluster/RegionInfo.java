@@ -1,5 +1,6 @@
 package dev.cairn.pd.cluster;
 
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import java.util.List;
@@ -27,6 +28,19 @@ public record RegionInfo(
   /// A Region loaded from PD metadata, before its first heartbeat.
   public static RegionInfo unreported(Region region) {
     return new RegionInfo(region, null, 0, List.of(), List.of(), Traffic.NONE);
+  }
+
+  /// The number of key ranges that none of these Regions, which are in key order, covers. It is 0
+  /// if there is no Region at all.
+  public static int gaps(List<RegionInfo> regions) {
+    int gaps = 0;
+    var covered = KeyRange.ALL.start();
+    for (var info : regions) {
+      var range = info.region().range();
+      gaps += range.start().compareTo(covered) > 0 ? 1 : 0;
+      covered = range.end();
+    }
+    return covered.isEmpty() ? gaps : gaps + 1;
   }
 
   /// A copy with `peer` as the leader.

@@ -12,6 +12,7 @@ import java.util.List;
 /// @param tuning the configured weights and store limits
 /// @param withinLimit whether the store limit allows adding a replica of any size now
 /// @param formatMatches false if its raw format differs from the cluster's, or is yet to be checked
+/// @param startsSinceHeartbeat how many new processes have registered since the last heartbeat
 public record StoreInfo(
     StoreMeta meta,
     StoreStats stats,
@@ -20,9 +21,11 @@ public record StoreInfo(
     Condition condition,
     StoreTuning tuning,
     boolean withinLimit,
-    boolean formatMatches) {
+    boolean formatMatches,
+    int startsSinceHeartbeat) {
 
   private static final Duration PLANNED_STOP_MAX = Duration.ofMinutes(5);
+  private static final Duration PLANNED_START_MAX = Duration.ofMinutes(1);
 
   /// Creates a store with the default weights and limits.
   public StoreInfo(
@@ -39,7 +42,8 @@ public record StoreInfo(
         condition,
         StoreTuning.DEFAULT,
         true,
-        true);
+        true,
+        0);
   }
 
   /// A placeholder tombstone for a store whose record was purged.
@@ -106,13 +110,15 @@ public record StoreInfo(
     };
   }
 
-  /// Whether the store has announced its shutdown, and may still be expected to restart. A newer
-  /// process that has registered ends that, so that one which keeps crashing counts as failed.
+  /// Whether the store has announced its shutdown, and may still be expected to serve again. A new
+  /// process registers before it opens its Regions, and gets some time for that. A second one gets
+  /// none, so that a store that keeps crashing counts as failed.
   public boolean isInPlannedStop() {
+    var limit = startsSinceHeartbeat == 0 ? PLANNED_STOP_MAX : PLANNED_START_MAX;
     return stats.stopping()
-        && meta.startTimestamp() <= stats.startTime()
+        && startsSinceHeartbeat <= 1
         && condition != Condition.TOMBSTONE
-        && millisSinceHeartbeat < PLANNED_STOP_MAX.toMillis();
+        && millisSinceHeartbeat < limit.toMillis();
   }
 
   /// Whether the store may receive another replica.

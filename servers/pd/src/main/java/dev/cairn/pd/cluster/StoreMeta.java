@@ -21,6 +21,9 @@ public record StoreMeta(
     boolean physicallyDestroyed,
     long lastHeartbeatMillis) {
 
+  /// The key of the label that names a store.
+  public static final String NAME_LABEL = "name";
+
   public StoreMeta {
     labels = List.copyOf(labels);
   }
@@ -50,6 +53,31 @@ public record StoreMeta(
 
   /// A store label, such as `zone=a`.
   public record Label(String key, String value) {}
+
+  /// The value of the label, whatever the case of its key; empty if the store lacks it.
+  public String label(String key) {
+    for (var label : labels) {
+      if (label.key().equalsIgnoreCase(key) && !label.value().isEmpty()) {
+        return label.value();
+      }
+    }
+    return "";
+  }
+
+  /// Empty if the store has no name.
+  public String name() {
+    return label(NAME_LABEL);
+  }
+
+  /// What follows the word "store" in a sentence: `4 (s1)`, or `4` if it has no name.
+  public String title() {
+    return title(id, name());
+  }
+
+  /// Like [#title()].
+  public static String title(long id, String name) {
+    return Long.toUnsignedString(id) + (name.isEmpty() ? "" : " (" + name + ")");
+  }
 
   /// A copy with the given state.
   public StoreMeta withState(State newState, boolean destroyed) {

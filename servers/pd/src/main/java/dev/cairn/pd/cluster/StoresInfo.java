@@ -76,8 +76,8 @@ public final class StoresInfo {
     downAfterMillis = maxDownTime.toMillis();
   }
 
-  /// Requires stores to have exactly these label keys, apart from engine labels. An empty list
-  /// allows any.
+  /// Requires stores to have exactly these label keys, apart from engine labels and the name. An
+  /// empty list allows any.
   public void requireLabels(List<String> keys) {
     requiredLabels = List.copyOf(keys);
   }
@@ -93,6 +93,9 @@ public final class StoresInfo {
         .filter(label -> !label.value().isEmpty())
         .forEach(label -> keys.add(label.key()));
     keys.removeAll(ENGINE_LABELS);
+    if (!requiredLabels.contains(StoreMeta.NAME_LABEL)) {
+      keys.remove(StoreMeta.NAME_LABEL);
+    }
     return requiredLabels.isEmpty() || keys.equals(new TreeSet<>(requiredLabels))
         ? null
         : "store %d has the labels %s, but strictly-match-label requires exactly the location-labels %s"
@@ -225,6 +228,9 @@ public final class StoresInfo {
           .addKeyValue("version", store.build().version())
           .log("store registered");
     } else {
+      if (store.startTimestamp() != entry.meta.startTimestamp()) {
+        entry.startsSinceHeartbeat++;
+      }
       // Keep labels set through the API unless the store overrides them.
       entry.meta =
           store
@@ -245,6 +251,7 @@ public final class StoresInfo {
       return StoreHeartbeatResult.TOMBSTONE;
     }
     entry.stats = stats;
+    entry.startsSinceHeartbeat = 0;
     recordHeartbeat(entry);
     long unsavedMillis = Math.abs(entry.heartbeatMillis - entry.meta.lastHeartbeatMillis());
     if (unsavedMillis >= SAVE_HEARTBEAT_EVERY_MILLIS) {
@@ -447,7 +454,8 @@ public final class StoresInfo {
         condition,
         limits.tuning(entry.meta.id()),
         limits.allowsAnyAdd(entry.meta.id()),
-        formatMatches.test(entry.meta.id()));
+        formatMatches.test(entry.meta.id()),
+        entry.startsSinceHeartbeat);
   }
 
   private long millisSinceHeartbeat(Entry entry) {
@@ -461,6 +469,7 @@ public final class StoresInfo {
     private boolean heartbeatSeen;
     private long heartbeatNanos;
     private long heartbeatMillis;
+    private int startsSinceHeartbeat;
     private boolean unsaved;
     private StoreInfo.Condition loggedCondition = StoreInfo.Condition.UP;
 

@@ -1,6 +1,7 @@
 package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -14,6 +15,7 @@ import dev.cairn.pd.health.StoreHealthStatus;
 import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.tolerance.FaultToleranceMonitor;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -26,15 +28,23 @@ import java.util.function.ToIntFunction;
 /// human-readable sizes and omitted empty fields. Thread-safe.
 public final class ApiJson {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+  private static final ObjectMapper JSON = new ObjectMapper();
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
   private final Membership membership;
   private final PlacementDriver driver;
   private final Clock clock;
   private final String version;
+  private final FaultToleranceMonitor tolerance;
   private final long startedMillis;
 
-  public ApiJson(Membership membership, PlacementDriver driver, Clock clock, String version) {
+  public ApiJson(
+      Membership membership,
+      PlacementDriver driver,
+      Clock clock,
+      String version,
+      FaultToleranceMonitor tolerance) {
+    this.tolerance = tolerance;
     this.membership = membership;
     this.driver = driver;
     this.clock = clock;
@@ -71,6 +81,10 @@ public final class ApiJson {
       node.put("health", alive.test(member));
     }
     return out;
+  }
+
+  JsonNode faultTolerance() {
+    return JSON.valueToTree(tolerance.get());
   }
 
   long clusterId() {
@@ -162,6 +176,7 @@ public final class ApiJson {
     if (member.leaderPriority() != 0) {
       out.put("leader_priority", member.leaderPriority());
     }
+    membership.labels(member.id()).forEach(out.putObject("labels")::put);
     return out.put("deploy_path", "").put("binary_version", version).put("git_hash", "");
   }
 

@@ -94,6 +94,7 @@ public final class HttpApi {
     new FormatRoutes(formats).register(router);
     router.get("/version", _ -> ok(apiJson.version()));
     router.get("/status", _ -> ok(apiJson.status()));
+    router.get("/fault-tolerance", _ -> ok(apiJson.faultTolerance()));
     new ClusterRoutes(driver, apiJson).register(router);
     new TimestampRoutes(oracle).register(router);
     new StoreRoutes(this, driver, apiJson).register(server);

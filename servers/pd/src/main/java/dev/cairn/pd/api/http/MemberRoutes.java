@@ -9,6 +9,7 @@ import dev.cairn.pd.metadata.format.FormatCoordinator;
 import dev.cairn.pd.metadata.format.FormatRefusedException;
 import dev.cairn.pd.metadata.membership.MembershipException;
 import dev.cairn.pd.metadata.membership.MembershipService;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /// Routes for PD's members and leader. Tools print the response texts.
@@ -22,6 +23,7 @@ record MemberRoutes(
     router.get("/health", _ -> HttpApi.ok(apiJson.health(membershipService::isAlive)));
     router.post("/members", withErrorMapping((_, body) -> join(body)));
     router.post("/members/name/{name}", withErrorMapping(this::setLeaderPriority));
+    router.post("/members/name/{name}/labels", withErrorMapping(this::setLabels));
     router.delete(
         "/members/name/{name}", ctx -> withErrorMapping(this::removeByName).apply(ctx, null));
     router.delete("/members/id/{id}", ctx -> withErrorMapping(this::removeById).apply(ctx, null));
@@ -69,6 +71,23 @@ record MemberRoutes(
     }
     membershipService.setLeaderPriority(name(context), priority.asInt());
     return okMessage("success");
+  }
+
+  /// Replaces all labels of the member. A label with an empty value is left out.
+  private JsonResponse setLabels(ServiceRequestContext context, JsonNode body) {
+    if (!body.isObject() || !body.valueStream().allMatch(JsonNode::isTextual)) {
+      throw new IllegalArgumentException(
+          "the body must be a JSON object of strings, such as {\"zone\": \"a\"}");
+    }
+    var labels = new TreeMap<String, String>();
+    for (var label : body.properties()) {
+      LabelSyntax.checkKey(label.getKey());
+      LabelSyntax.checkValue(label.getValue().asText());
+      labels.put(label.getKey(), label.getValue().asText());
+    }
+    labels.values().removeIf(String::isEmpty);
+    membershipService.setLabels(name(context), labels);
+    return okMessage("The member's labels are updated.");
   }
 
   private JsonResponse removeByName(ServiceRequestContext context, JsonNode unusedBody) {

@@ -29,7 +29,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Routes for stores:
@@ -51,13 +50,6 @@ import java.util.stream.Collectors;
 ///
 /// With `?ttlSecond=`, a limit is temporary. Thread-safe.
 final class StoreRoutes {
-  /// Upstream's label syntax, so that labels are portable.
-  private static final Pattern LABEL_KEY =
-      Pattern.compile("[$]?[A-Za-z0-9]([-A-Za-z0-9_./]*[A-Za-z0-9])?");
-
-  private static final Pattern LABEL_VALUE =
-      Pattern.compile("([A-Za-z0-9]([-A-Za-z0-9_./]*[A-Za-z0-9])?)?");
-
   private final ObjectMapper json = new ObjectMapper();
   private final HttpApi http;
   private final PlacementDriver driver;
@@ -206,14 +198,8 @@ final class StoreRoutes {
         .properties()
         .forEach(entry -> {
           var value = entry.getValue().asText();
-          checkLabelKey(entry.getKey());
-          if (!LABEL_VALUE.matcher(value).matches()) {
-            throw new IllegalArgumentException(
-                "invalid label value '"
-                    + value
-                    + "': use letters, digits and -_./, starting and ending with a letter or"
-                    + " digit");
-          }
+          LabelSyntax.checkKey(entry.getKey());
+          LabelSyntax.checkValue(value);
           labels.add(new StoreMeta.Label(entry.getKey(), value));
         });
     return toResponse(
@@ -224,7 +210,7 @@ final class StoreRoutes {
   private JsonResponse deleteLabel(ServiceRequestContext context, String body) {
     long id = HttpApi.longPathParam(context, "id");
     var key = parse(body).asText();
-    checkLabelKey(key);
+    LabelSyntax.checkKey(key);
     var outcome =
         driver.withCluster(cluster -> {
           var store = cluster.stores().get(id);
@@ -237,15 +223,6 @@ final class StoreRoutes {
           return cluster.stores().setLabels(id, others, true);
         });
     return toResponse(outcome, "The label " + key + " is deleted for store " + id + ".");
-  }
-
-  private static void checkLabelKey(String key) {
-    if (!LABEL_KEY.matcher(key).matches()) {
-      throw new IllegalArgumentException(
-          "invalid label key '"
-              + key
-              + "': use letters, digits and -_./, starting and ending with a letter or digit");
-    }
   }
 
   private JsonResponse setWeights(ServiceRequestContext context, String body) {

@@ -19,6 +19,7 @@ import java.util.HexFormat;
 /// former-member/group/<id>   text   a Raft group that was forced to end: its peer addresses
 /// former-member/cluster-id   number   the first cluster id of these members
 /// member-settings/<id>    text     key=value lines: a member's settings when it last led
+/// member-labels/<id>      text     see member.MemberLabels
 /// id/bound                number   lower ids may have been allocated
 /// tso/bound               number   timestamps with a lower physical part may have been issued
 /// tso/external            number   see tso.ExternalTimestamp
@@ -87,6 +88,8 @@ public final class MetaKeys {
   public static final KeyRange MEMBERS = prefixRange("member");
 
   public static final KeyRange MEMBER_SETTINGS = prefixRange("member-settings");
+
+  public static final KeyRange MEMBER_LABELS = prefixRange("member-labels");
 
   public static final KeyRange LEARNERS = prefixRange("learner");
 
@@ -239,6 +242,10 @@ public final class MetaKeys {
 
   public static Key memberSettings(long member) {
     return Key.of("member-settings/" + HexFormat.of().toHexDigits(member));
+  }
+
+  public static Key memberLabels(long member) {
+    return Key.of("member-labels/" + HexFormat.of().toHexDigits(member));
   }
 
   public static Key messageLimit(long store) {

@@ -92,6 +92,11 @@ public final class Membership {
     return null;
   }
 
+  /// The member's labels, ordered by key.
+  public Map<String, String> labels(long id) {
+    return MemberLabels.decode(view.get(MetaKeys.memberLabels(id)));
+  }
+
   public Member self() {
     var member = find(self);
     if (member == null) {

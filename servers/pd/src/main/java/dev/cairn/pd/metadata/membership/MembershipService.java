@@ -6,6 +6,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.member.MemberLabels;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.metadata.membership.MembershipException.Reason;
 import dev.cairn.pd.metadata.raft.JoinState;
@@ -15,6 +16,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -308,6 +310,19 @@ public final class MembershipService {
 
   public void setLeaderPriority(String name, int priority) {
     update(find(name).id(), current -> current.withLeaderPriority(priority));
+  }
+
+  /// Replaces the member's labels. Also deletes those that removed members have left behind.
+  public synchronized void setLabels(String name, Map<String, String> labels) {
+    long id = find(name).id();
+    var members = membership.allMembers().stream().map(Member::id).toList();
+    var batch = new MetaBatch().put(MetaKeys.memberLabels(id), MemberLabels.encode(labels));
+    for (var stored : admin.range(MetaKeys.MEMBER_LABELS, Integer.MAX_VALUE)) {
+      if (!members.contains(MetaKeys.id(stored.key()))) {
+        batch.delete(stored.key());
+      }
+    }
+    admin.apply(batch);
   }
 
   private synchronized void update(long id, UnaryOperator<Member> change) {

@@ -49,6 +49,12 @@ public final class PdMetrics {
         .labelNames("address", "store", "type")
         .callback(metrics::collectStores)
         .register(registry);
+    GaugeWithCallback.builder()
+        .name("cairn_store_identity")
+        .help("1 for each store; the labels join its id, name and addresses")
+        .labelNames("store", "store_name", "address", "status_address")
+        .callback(metrics::collectIdentities)
+        .register(registry);
     // Really a counter, but the counter type would add a suffix that upstream's name lacks.
     GaugeWithCallback.builder()
         .name("pd_schedule_operators_count")
@@ -114,6 +120,18 @@ public final class PdMetrics {
       gauge.call((double) stats.capacity(), address, id, "store_capacity");
       gauge.call((double) stats.available(), address, id, "store_available");
       gauge.call((double) stats.usedSize(), address, id, "store_used");
+    }
+  }
+
+  private void collectIdentities(GaugeWithCallback.Callback gauge) {
+    var driver = leaderDriver.get();
+    if (driver == null) {
+      return;
+    }
+    for (var store : driver.stores().stream().filter(PdMetrics::isNotTombstone).toList()) {
+      var meta = store.meta();
+      gauge.call(
+          1, Long.toString(meta.id()), meta.name(), meta.address(), meta.endpoints().status());
     }
   }
 

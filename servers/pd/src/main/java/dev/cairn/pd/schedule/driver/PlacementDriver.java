@@ -37,6 +37,7 @@ import dev.cairn.pd.schedule.unsaferecovery.StoreRecoveryPlan;
 import dev.cairn.pd.schedule.unsaferecovery.SurvivingPeerReport;
 import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryController;
 import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryProgress;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A Region is checked on each of its heartbeats and by the patrol in [#tick].
 public final class PlacementDriver {
+  private static final int REGIONS_PER_CHUNK = 1024;
+
   private final AsyncMetaStore asyncMeta;
   private final RaftCluster cluster;
   private final SchedulingCoordinator coordinator;
@@ -154,6 +157,12 @@ public final class PlacementDriver {
   /// The store with that id, or null.
   public synchronized @Nullable StoreInfo store(long id) {
     return cluster.stores().get(id);
+  }
+
+  /// See [StoreMeta#title()]. Only the id if the store is unknown.
+  public String storeTitle(long id) {
+    var store = store(id);
+    return StoreMeta.title(id, store == null ? "" : store.meta().name());
   }
 
   /// Whether the store was removed and its record purged.
@@ -396,6 +405,28 @@ public final class PlacementDriver {
   /// Up to `limit` Regions that overlap `range`, in key order. A limit of 0 or less means no limit.
   public synchronized List<RegionInfo> scan(KeyRange range, int limit) {
     return cluster.regions().scan(range, limit);
+  }
+
+  /// All Regions at about one moment, in key order. It reads a chunk at a time, so that heartbeats
+  /// get the lock in between.
+  public List<RegionInfo> allRegions() {
+    var regions = new ArrayList<RegionInfo>();
+    var from = Key.EMPTY;
+    do {
+      var chunk = scan(new KeyRange(from, Key.EMPTY), REGIONS_PER_CHUNK);
+      if (chunk.isEmpty()) {
+        break;
+      }
+      // A merge between two chunks replaces the last Regions of the earlier one.
+      var start = chunk.getFirst().region().range().start();
+      while (!regions.isEmpty()
+          && regions.getLast().region().range().start().compareTo(start) >= 0) {
+        regions.removeLast();
+      }
+      regions.addAll(chunk);
+      from = chunk.getLast().region().range().end();
+    } while (!from.isEmpty());
+    return regions;
   }
 
   /// The status of the Region's running or most recent operator, or null.

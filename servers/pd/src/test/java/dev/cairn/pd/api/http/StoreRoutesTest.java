@@ -3,6 +3,7 @@ package dev.cairn.pd.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.net.placement.StoreLookup;
 import dev.cairn.pd.PdConfig;
@@ -257,5 +258,41 @@ final class StoreRoutesTest {
     assertResponse(404, "store 9 not found", send("POST", "/store/9/label", "{}"));
     assertResponse(404, "store 9 not found", send("DELETE", "/store/9", ""));
     assertResponse(400, "unknown state 'x'", send("GET", "/stores/check?state=x", ""));
+  }
+
+  @Test
+  void labelsSurviveARestartOfTheStoreAndANameIsAllowedWithStrictLabels()
+      throws IOException, InterruptedException {
+    assertResponse(200, "updated", send("POST", "/store/4/label", "{\"host\":\"a\"}"));
+    assertResponse(
+        200,
+        "",
+        send(
+            "POST", "/config", "{\"location-labels\":\"host\",\"strictly-match-label\":\"true\"}"));
+    assertResponse(200, "updated", send("POST", "/store/4/label", "{\"name\":\"s4\"}"));
+    assertThat(put(4).hasError()).isFalse();
+    assertThat(send("GET", "/store/4", "").body().replaceAll("[\\s\"]", ""))
+        .contains("labels:[{key:host,value:a},{key:name,value:s4}]");
+  }
+
+  @Test
+  void memberLabelsAreReplacedAndPlaceTheMember() throws IOException, InterruptedException {
+    var members = new ObjectMapper().readTree(send("GET", "/members", "").body());
+    assertThat(members.at("/members/0/labels").toString()).isEqualTo("{}");
+    var name = members.at("/members/0/name").asText();
+    var path = "/members/name/" + name + "/labels";
+    assertResponse(200, "updated", send("POST", path, "{\"rack\":\"7\"}"));
+    assertResponse(200, "updated", send("POST", path, "{\"host\":\"h1\",\"zone\":\"\"}"));
+    assertResponse(400, "JSON object of strings", send("POST", path, "{\"zone\":1}"));
+    assertResponse(400, "JSON object of strings", send("POST", path, ""));
+    assertResponse(400, "invalid label key", send("POST", path, "{\"a=b\":\"c\"}"));
+    assertResponse(400, "invalid label value", send("POST", path, "{\"a\":\"b c\"}"));
+    assertResponse(404, "not found", send("POST", "/members/name/nobody/labels", "{}"));
+    assertThat(send("GET", "/members", "").body().replaceAll("[\\s\"]", ""))
+        .contains("labels:{host:h1}");
+
+    assertThat(send("GET", "/fault-tolerance", "").body().replaceAll("[\\s\"]", ""))
+        .contains("member:{survives:no,regions:yes,pd:no,expected:{regions:false,pd:false},reason:")
+        .contains("{kind:host,name:h1,store_ids:[1],members:[" + name + "],regions:");
   }
 }

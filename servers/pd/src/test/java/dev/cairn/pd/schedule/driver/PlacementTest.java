@@ -261,4 +261,28 @@ final class PlacementTest {
         .containsExactly(2L, 3L, 1L);
     assertThat(broken.poll()).isNull();
   }
+
+  @Test
+  void locationLabelsMoveReplicasOffAHostThatHasTwoOfFourStores() {
+    var cluster = new MultiRegionCluster(4, 12, 96);
+    cluster.label(1, "zone=a", "host=h1").label(2, "zone=a", "host=h1");
+    cluster.label(3, "zone=b", "host=h2").label(4, "zone=c", "host=h3");
+    cluster.run(Duration.ofMinutes(10));
+    assertThat(cluster.stores(Peer.Role.VOTER))
+        .anyMatch(stores -> stores.containsAll(List.of(1L, 2L)));
+
+    cluster.configure(Map.of("location-labels", "zone,host")).run(Duration.ofMinutes(15));
+    assertThat(cluster.stores(Peer.Role.VOTER))
+        .allSatisfy(stores -> assertThat(stores).hasSize(3).contains(3L, 4L));
+    cluster.assertConverged();
+  }
+
+  @Test
+  void locationLabelsMoveReplicasApartOnHostsWithoutZones() {
+    var cluster = new MultiRegionCluster(4, 12, 96);
+    cluster.label(1, "host=h1").label(2, "host=h1").label(3, "host=h2").label(4, "host=h3");
+    cluster.configure(Map.of("location-labels", "zone,host")).run(Duration.ofMinutes(10));
+    assertThat(cluster.stores(Peer.Role.VOTER))
+        .allSatisfy(stores -> assertThat(stores).hasSize(3).contains(3L, 4L));
+  }
 }

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.pd.tolerance;
+
+import org.jspecify.annotations.NullMarked;
