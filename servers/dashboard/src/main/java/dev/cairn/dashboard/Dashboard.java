@@ -94,7 +94,10 @@ public final class Dashboard implements PdExtension {
     views.putAll(live.byName());
     return server -> {
       views.forEach((name, view) ->
-          get(server, API + name, (context, _) -> run(context, () -> answer(context, view))));
+          get(
+              server,
+              API + name,
+              (context, _) -> run(context, () -> answer(context, view, leader))));
       server.serviceUnder(API, (context, _) -> refuse(context, views.keySet()));
     };
   }
@@ -117,12 +120,13 @@ public final class Dashboard implements PdExtension {
     return run(context, () -> DashboardAssets.serve(name, cachedTags));
   }
 
-  private HttpResponse answer(ServiceRequestContext context, DashboardView view) {
+  private HttpResponse answer(
+      ServiceRequestContext context, DashboardView view, LeaderState leader) {
     boolean redacted =
         member.redactKeys() || context.request().headers().contains(BrowserPolicy.REDACT_HEADER);
     var request = new ViewRequest(context.queryParams(), redacted);
     try {
-      return JsonResponses.ok(meta(redacted), view.answer(request));
+      return JsonResponses.ok(meta(redacted, leader), view.answer(request));
     } catch (IllegalArgumentException e) {
       return JsonResponses.error(
           HttpStatus.BAD_REQUEST, request.message(String.valueOf(e.getMessage())));
@@ -131,7 +135,7 @@ public final class Dashboard implements PdExtension {
     }
   }
 
-  private JsonResponses.Meta meta(boolean redacted) {
+  private JsonResponses.Meta meta(boolean redacted, LeaderState leader) {
     var membership = member.membership();
     var urls = new ArrayList<JsonResponses.MemberUrl>();
     for (var each : membership.allMembers()) {
@@ -144,7 +148,15 @@ public final class Dashboard implements PdExtension {
         member.version(),
         membership.self().name(),
         redacted,
-        urls);
+        urls,
+        storeNames(leader));
+  }
+
+  private static Map<Long, String> storeNames(LeaderState leader) {
+    var names = new TreeMap<Long, String>();
+    leader.driver().stores().forEach(store -> names.put(store.id(), store.meta().name()));
+    names.values().removeIf(String::isEmpty);
+    return names;
   }
 
   private HttpResponse run(ServiceRequestContext context, Supplier<HttpResponse> handler) {

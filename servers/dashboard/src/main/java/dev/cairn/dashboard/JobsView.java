@@ -47,7 +47,9 @@ record JobsView(LeaderState leader, BackupView backup, FeedsView feeds) implemen
       continuous.add(
           new Continuous(
               "change feeds",
-              Wording.count(store.streams(), "stream") + " on store " + store.id(),
+              Wording.count(store.streams(), "stream")
+                  + " on store "
+                  + leader.driver().storeTitle(Long.parseUnsignedLong(store.id())),
               state(store.lagging()),
               store.lagMillis(),
               "feeds"));

@@ -12,6 +12,7 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.util.List;
+import java.util.Map;
 
 /// Writes the API's responses.
 final class JsonResponses {
@@ -21,13 +22,15 @@ final class JsonResponses {
   ///
   /// @param leader the name of the member that answered
   /// @param members where the page can turn if its member stops answering
+  /// @param storeNames by store id, for the stores that have one
   record Meta(
       long time,
       String clusterId,
       String version,
       String leader,
       boolean redacted,
-      List<MemberUrl> members) {}
+      List<MemberUrl> members,
+      Map<Long, String> storeNames) {}
 
   record MemberUrl(String name, String url) {}
 

@@ -2,6 +2,8 @@ package dev.cairn.dashboard;
 
 import dev.cairn.pd.extension.LeaderState;
 import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.tolerance.FaultToleranceMonitor;
+import java.time.Duration;
 import java.util.Map;
 
 /// The views of the cluster's current state, which share their caches for one term.
@@ -16,6 +18,9 @@ record LiveViews(
     StoresView stores,
     JobsView jobs) {
 
+  /// Only a safeguard: a [ReadinessClient] gives up much earlier.
+  private static final Duration READINESS_WAIT_MAX = Duration.ofSeconds(10);
+
   /// `scheme` is that of the members' URLs.
   static LiveViews of(
       LeaderState leader, Membership membership, String scheme, ReadinessCache.Source nodes) {
@@ -23,12 +28,15 @@ record LiveViews(
     var activities = new StoreActivities(leader.clock());
     var stores = new StoreStates(driver, leader.health(), activities);
     var census = new RegionCensusCache(leader, stores);
-    var readiness = new ReadinessCache(leader.clock(), nodes);
+    var readiness = new ReadinessCache(leader.clock(), nodes, READINESS_WAIT_MAX);
     var topology = new TopologyView(leader, membership, scheme, stores, readiness);
     var backup = new BackupView(leader);
     var feeds = new FeedsView(leader, stores);
+    var tolerance =
+        new FaultToleranceMonitor(
+            leader.clock(), driver, leader.health(), membership, leader.isAlive());
     return new LiveViews(
-        new OverviewView(topology, census, backup, leader.writeFences()),
+        new OverviewView(topology, census, backup, leader.writeFences(), tolerance),
         topology,
         new RegionsView(driver, census, new PageCursors(driver)),
         new RegionDetailView(driver, census, leader.peerLogs()),

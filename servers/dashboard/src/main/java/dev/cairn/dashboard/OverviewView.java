@@ -1,6 +1,8 @@
 package dev.cairn.dashboard;
 
 import dev.cairn.pd.cluster.StoreInfo;
+import dev.cairn.pd.tolerance.FaultTolerance;
+import dev.cairn.pd.tolerance.FaultToleranceMonitor;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Function;
@@ -11,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The verdict on the whole cluster, with its reasons and the totals.
 record OverviewView(
-    TopologyView topology, RegionCensusCache census, BackupView backup, Supplier<FenceSet> fences)
+    TopologyView topology,
+    RegionCensusCache census,
+    BackupView backup,
+    Supplier<FenceSet> fences,
+    FaultToleranceMonitor tolerance)
     implements DashboardView {
 
   record Overview(
@@ -21,7 +27,8 @@ record OverviewView(
       Nodes pds,
       RegionCensus.Counts regions,
       Capacity capacity,
-      List<Fence> writeFences) {}
+      List<Fence> writeFences,
+      FaultTolerance faultTolerance) {}
 
   /// @param keyspace null for the whole cluster
   record Fence(@Nullable Integer keyspace, String reason) {
@@ -60,7 +67,8 @@ record OverviewView(
             sum(onePerDisk(stores), StoreJson::capacity),
             sum(onePerDisk(stores), StoreJson::available),
             sum(stores, StoreJson::used)),
-        fences.get().getFencesList().stream().map(Fence::of).toList());
+        fences.get().getFencesList().stream().map(Fence::of).toList(),
+        tolerance.get());
   }
 
   private static List<StoreJson> onePerDisk(List<StoreJson> stores) {

@@ -17,11 +17,9 @@ final class ReadinessCache {
   /// An older result is not shown.
   private static final Duration AGE_MAX = Duration.ofSeconds(8);
 
-  /// How long after its start a request may delay a reader that has no other result.
-  private static final Duration WAIT_MAX = Duration.ofMillis(250);
-
   private final Clock clock;
   private final Source source;
+  private final Duration waitMax;
   private final Map<String, Node> nodes = new HashMap<>();
 
   /// Asks one node.
@@ -43,12 +41,15 @@ final class ReadinessCache {
     }
   }
 
-  ReadinessCache(Clock clock, Source source) {
+  /// `waitMax` is how long after its start a request may delay a reader that has no other result.
+  ReadinessCache(Clock clock, Source source, Duration waitMax) {
+    this.waitMax = waitMax;
     this.clock = clock;
     this.source = source;
   }
 
-  /// The readiness of each of these nodes. Any other node is forgotten.
+  /// The readiness of each of these nodes. Any other node is forgotten. It waits for the nodes that
+  /// have no recent result, because a reader such as `cairn status` asks only once.
   Map<String, NodeReadiness> read(Set<String> addresses) {
     var refreshed = refresh(addresses);
     long now = clock.monotonicNanos();
@@ -56,8 +57,8 @@ final class ReadinessCache {
         refreshed.values().stream()
             .filter(node -> node.current(now) == null)
             .map(Node::latest)
-            .filter(fetch -> now - fetch.startNanos < WAIT_MAX.toNanos());
-    BoundedWait.forAll(awaited.map(Fetch::result).toList(), WAIT_MAX);
+            .filter(fetch -> now - fetch.startNanos < waitMax.toNanos());
+    BoundedWait.forAll(awaited.map(Fetch::result).toList(), waitMax);
     var results = new HashMap<String, NodeReadiness>();
     refreshed.forEach((address, node) ->
         results.put(

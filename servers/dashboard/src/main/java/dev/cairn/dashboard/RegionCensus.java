@@ -1,6 +1,5 @@
 package dev.cairn.dashboard;
 
-import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.cluster.RegionInfo;
 import java.util.EnumMap;
 import java.util.List;
@@ -54,17 +53,6 @@ final class RegionCensus {
         (int) leaderless.stream().filter(info -> !diagnosis.hasQuorum(info)).count(),
         with(RegionProblem.PENDING).size(),
         with(RegionProblem.UNREPORTED).size(),
-        gaps());
-  }
-
-  private int gaps() {
-    int gaps = 0;
-    var covered = KeyRange.ALL.start();
-    for (var info : regions) {
-      var range = info.region().range();
-      gaps += range.start().compareTo(covered) > 0 ? 1 : 0;
-      covered = range.end();
-    }
-    return covered.isEmpty() ? gaps : gaps + 1;
+        RegionInfo.gaps(regions));
   }
 }

@@ -1,23 +1,17 @@
 package dev.cairn.dashboard;
 
-import dev.cairn.base.bytes.Key;
-import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Clock;
-import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.extension.LeaderState;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.driver.SchedulingCoordinator;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Takes a [RegionCensus] on demand, a chunk at a time so that heartbeats get the driver's lock in
 /// between, and shares it among the requests of the next second. Thread-safe.
 final class RegionCensusCache {
   private static final Duration AGE_MAX = Duration.ofSeconds(1);
-  private static final int REGIONS_PER_CHUNK = 1024;
 
   /// Twice the default interval of Region heartbeats.
   private static final Duration REPORTS_DUE_AFTER = Duration.ofMinutes(2);
@@ -42,7 +36,7 @@ final class RegionCensusCache {
   synchronized RegionCensus get() {
     var census = cached.get();
     if (census == null || clock.monotonicNanos() - cachedNanos >= AGE_MAX.toNanos()) {
-      census = new RegionCensus(scan(), diagnosis());
+      census = new RegionCensus(driver.allRegions(), diagnosis());
       cached = new WeakReference<>(census);
       cachedNanos = clock.monotonicNanos();
     }
@@ -57,25 +51,5 @@ final class RegionCensusCache {
         stores.liveIds(),
         clock.monotonicNanos() - termStartNanos < REPORTS_DUE_AFTER.toNanos()
             || sinceBootstrapMillis < REPORTS_DUE_AFTER.toMillis());
-  }
-
-  private List<RegionInfo> scan() {
-    var regions = new ArrayList<RegionInfo>();
-    var from = Key.EMPTY;
-    do {
-      var chunk = driver.scan(new KeyRange(from, Key.EMPTY), REGIONS_PER_CHUNK);
-      if (chunk.isEmpty()) {
-        break;
-      }
-      // A merge between two chunks replaces the last Regions of the earlier one.
-      var start = chunk.getFirst().region().range().start();
-      while (!regions.isEmpty()
-          && regions.getLast().region().range().start().compareTo(start) >= 0) {
-        regions.removeLast();
-      }
-      regions.addAll(chunk);
-      from = chunk.getLast().region().range().end();
-    } while (!from.isEmpty());
-    return regions;
   }
 }

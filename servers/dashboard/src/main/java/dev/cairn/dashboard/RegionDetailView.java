@@ -59,11 +59,11 @@ record RegionDetailView(PlacementDriver driver, RegionCensusCache censusCache, P
         : logs.read(store.meta().address(), region);
   }
 
-  private static Lag lag(Map<Peer, CompletableFuture<Position>> reads, @Nullable Peer leader) {
+  private Lag lag(Map<Peer, CompletableFuture<Position>> reads, @Nullable Peer leader) {
     var positions = new HashMap<Long, Position>();
     var errors = new ArrayList<String>();
     reads.forEach((peer, read) -> {
-      var store = "store " + Long.toUnsignedString(peer.store()) + ": ";
+      var store = "store " + driver.storeTitle(peer.store()) + ": ";
       switch (read.state()) {
         case SUCCESS -> positions.put(peer.id(), read.resultNow());
         case FAILED -> errors.add(store + read.exceptionNow().getMessage());

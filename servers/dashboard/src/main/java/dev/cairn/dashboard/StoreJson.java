@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A store as the dashboard shows it. The statistics are null until it reports them.
 ///
+/// @param name empty if it has none
 /// @param health [#UNHEALTHY] if it does not respond, [#SUSPECT] if it has any other problem
 /// @param reasons why it is not healthy
 /// @param heartbeatAgeMillis null if it has not contacted this PD leader
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param disk equal for stores that share one; empty if unknown
 record StoreJson(
     String id,
+    String name,
     String address,
     String statusAddress,
     String version,
@@ -54,6 +56,7 @@ record StoreJson(
     var healthIfResponding = reasons.isEmpty() ? HEALTHY : SUSPECT;
     return new StoreJson(
         Long.toUnsignedString(info.id()),
+        meta.name(),
         meta.address(),
         meta.endpoints().status(),
         meta.build().version(),
@@ -84,6 +87,11 @@ record StoreJson(
         && !hasState(StoreInfo.Condition.TOMBSTONE);
   }
 
+  /// Such as `Store 4 (s1)`.
+  String describe() {
+    return "Store " + StoreMeta.title(Long.parseUnsignedLong(id), name);
+  }
+
   boolean hasState(StoreInfo.Condition condition) {
     return state.equals(condition.label());
   }
@@ -94,7 +102,7 @@ record StoreJson(
       return List.of("it was removed from the cluster");
     }
     if (info.isInPlannedStop()) {
-      return List.of("it announced its shutdown, and has not started again yet");
+      return List.of("it announced its shutdown, and is not back yet");
     }
     if (store.isDead()) {
       return List.of(

@@ -2,7 +2,6 @@ package dev.cairn.dashboard;
 
 import dev.cairn.pd.cluster.RegionsInfo;
 import dev.cairn.pd.cluster.StoreInfo;
-import dev.cairn.pd.cluster.StoresInfo;
 import dev.cairn.pd.health.HealthConfig;
 import dev.cairn.pd.health.StoreHealthStatus;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
@@ -47,8 +46,7 @@ final class StoreStates {
   StoreStates(PlacementDriver driver, HealthConfig health, StoreActivities activities) {
     this.activities = activities;
     this.driver = driver;
-    this.silenceMillisMax =
-        Math.min(health.leaseTtl().toMillis(), StoresInfo.DISCONNECTED_AFTER.toMillis());
+    this.silenceMillisMax = health.silenceMax().toMillis();
   }
 
   /// All stores including tombstones, ordered by id.
@@ -82,14 +80,16 @@ final class StoreStates {
         activities.latest(store.id()));
   }
 
-  /// A busy machine is a problem only if PD avoids its store.
+  /// A busy machine is no fault of the store: other processes may be using it.
   private static List<String> notes(long store, SchedulingCoordinator scheduling) {
-    return scheduling.health().isTrusted(store) ? scheduling.health().cpuReasons(store) : List.of();
+    var health = scheduling.health();
+    var effect = health.isTrusted(store) ? "" : ", so PD gives it no more leaders or replicas";
+    return health.cpuReasons(store).stream().map(reason -> reason + effect).toList();
   }
 
   private List<String> reasons(long store, SchedulingCoordinator scheduling) {
     var reasons = new ArrayList<>(scheduling.health().reasons(store));
-    reasons.removeAll(notes(store, scheduling));
+    reasons.removeAll(scheduling.health().cpuReasons(store));
     var formatProblem = driver.formatProblem(store);
     if (formatProblem != null) {
       reasons.add(formatProblem);

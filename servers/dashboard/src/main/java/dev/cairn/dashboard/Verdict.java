@@ -151,7 +151,7 @@ final class Verdict {
   }
 
   private void judgeStore(StoreJson store) {
-    var name = "Store " + store.id();
+    var name = store.describe();
     if (store.awaitsFirstReport()) {
       awaitsStores = true;
       add(INFO, "topology", name + " has not reported to this PD leader yet");
@@ -186,13 +186,21 @@ final class Verdict {
   }
 
   private void judgeUnknownReadiness(List<StoreJson> stores) {
-    long unknown =
+    var unknown =
         stores.stream()
             .filter(store -> store.health().equals(StoreJson.HEALTHY))
             .filter(store -> store.readiness().ready() == null)
-            .count();
-    if (unknown > 0) {
-      add(INFO, "topology", "The readiness of " + Wording.count(unknown, "store") + " is unknown");
+            .toList();
+    if (!unknown.isEmpty()) {
+      var first = unknown.getFirst();
+      add(
+          INFO,
+          "topology",
+          "The readiness of %s is unknown. %s: %s"
+              .formatted(
+                  Wording.count(unknown.size(), "store"),
+                  first.describe(),
+                  first.readiness().error()));
     }
   }
 

@@ -19,7 +19,8 @@ final class ReadinessCacheTest {
           _ -> {
             requests.add(new CompletableFuture<>());
             return requests.getLast();
-          });
+          },
+          Duration.ofMillis(250));
 
   private NodeReadiness read() {
     return cache.read(Set.of("node:1")).get("node:1");

@@ -13,14 +13,18 @@ import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.api.tls.PdTls;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreLoad;
+import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.health.HealthConfig;
 import dev.cairn.pd.schedule.rule.PlacementRule;
 import dev.cairn.pd.schedule.scheduler.SchedulerType;
+import dev.cairn.pd.tolerance.FaultTolerance.Survival;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -230,7 +234,8 @@ final class VerdictTest {
   @Test
   void anUnreachableStatusPortIsMentionedButIsNoFailure() {
     cluster.readiness.put("store2:20180", NodeReadiness.unknown("refused"));
-    assertThat(cluster.verdict()).containsExactly("healthy", "The readiness of 1 store is unknown");
+    assertThat(cluster.verdict())
+        .containsExactly("healthy", "The readiness of 1 store is unknown. Store 2: refused");
   }
 
   @Test
@@ -278,5 +283,42 @@ final class VerdictTest {
     assertThat(cluster.verdict())
         .containsExactly(
             "healthy", "Store 1 is healthy, but its machine's CPU is at more than 95 %, for 600 s");
+  }
+
+  @Test
+  void aSingleRequestWaitsForTheReadinessOfStoresThatAnswerSlowly() {
+    cluster.readinessExecutor = CompletableFuture.delayedExecutor(600, TimeUnit.MILLISECONDS);
+    assertThat(cluster.verdict()).containsExactly("healthy");
+  }
+
+  @Test
+  void aStoreThatPdAvoidsForItsBusyMachineIsHealthy() {
+    var health = cluster.driver.inspect(scheduling -> scheduling.health());
+    var stores = Set.of(1L, 2L, 3L);
+    for (long now : List.of(1L, 600_001L)) {
+      health.recordChecks(
+          stores, stores, Map.of(1L, new StoreLoad(100, 0, 0)), HealthConfig.DEFAULT, now);
+    }
+    assertThat(cluster.verdict())
+        .containsExactly(
+            "healthy",
+            "Store 1 is healthy, but its machine's CPU is at more than 95 %, for 600 s, so PD gives it no more leaders or replicas");
+  }
+
+  @Test
+  void aLossThatIsNotSurvivedDoesNotChangeTheVerdict() {
+    var overview = cluster.overview();
+    assertThat(overview.faultTolerance().store().survives()).isEqualTo(Survival.YES);
+    assertThat(overview.faultTolerance().host().survives()).isEqualTo(Survival.NO);
+    assertThat(overview.verdict()).isEqualTo("healthy");
+  }
+
+  @Test
+  void aStoreIsShownWithItsName() {
+    var name = List.of(new StoreMeta.Label("name", "s3"));
+    cluster.driver.withCluster(raft -> raft.stores().setLabels(3, name, /* replace= */ false));
+    cluster.kill(3);
+    assertThat(cluster.verdict())
+        .contains("Store 3 (s3) is unhealthy: it has sent no heartbeat for 11 s");
   }
 }

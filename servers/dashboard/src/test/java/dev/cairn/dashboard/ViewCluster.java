@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import kvproto.cairnpb.FenceSet;
@@ -63,6 +64,10 @@ final class ViewCluster {
   final Map<String, PeerLogReader.Position> positions = new HashMap<>();
 
   final List<KeyValue> jobs = new ArrayList<>();
+
+  /// Delivers the nodes' answers.
+  Executor readinessExecutor = Runnable::run;
+
   PlacementDriver driver;
   GcStateManager gc;
   LogBackupTasks logTasks;
@@ -120,7 +125,9 @@ final class ViewCluster {
                 FenceSet::getDefaultInstance),
             new Membership(meta, 1, () -> 1),
             "http",
-            address -> CompletableFuture.completedFuture(readiness.getOrDefault(address, READY)));
+            address ->
+                CompletableFuture.supplyAsync(
+                    () -> readiness.getOrDefault(address, READY), readinessExecutor));
   }
 
   void join(long id) {

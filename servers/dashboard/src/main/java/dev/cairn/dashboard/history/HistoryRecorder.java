@@ -71,7 +71,7 @@ public final class HistoryRecorder {
     this.clock = clock;
     this.lastTick = clock.wallMillis();
     this.lastTickNanos = clock.monotonicNanos();
-    this.moves = new LeaderMoveRecorder(history);
+    this.moves = new LeaderMoveRecorder(history, driver);
     this.recoveries = new RecoveryRecorder(history, driver);
     this.storeEvents = new StoreEventRecorder(history, driver, recoveries, lastTick);
     this.series = new SeriesRecorder(history);

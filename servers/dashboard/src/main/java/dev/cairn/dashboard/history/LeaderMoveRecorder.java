@@ -1,5 +1,6 @@
 package dev.cairn.dashboard.history;
 
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SortedSet;
@@ -15,6 +16,7 @@ final class LeaderMoveRecorder {
   private static final int TARGETS_NAMED_MAX = 5;
 
   private final History history;
+  private final PlacementDriver driver;
   private final Map<Long, Group> bySource = new TreeMap<>();
 
   private static final class Group {
@@ -28,8 +30,9 @@ final class LeaderMoveRecorder {
     }
   }
 
-  LeaderMoveRecorder(History history) {
+  LeaderMoveRecorder(History history, PlacementDriver driver) {
     this.history = history;
+    this.driver = driver;
   }
 
   void record(Election election) {
@@ -55,7 +58,7 @@ final class LeaderMoveRecorder {
     bySource.values().removeIf(group -> now - group.first.time() >= GROUP_MILLIS);
   }
 
-  private static String text(Group group) {
+  private String text(Group group) {
     var leaders =
         group.count == 1
             ? "The leader of Region " + group.first.region()
@@ -64,9 +67,13 @@ final class LeaderMoveRecorder {
         group.targets.size() > TARGETS_NAMED_MAX
             ? group.targets.size() + " stores"
             : group.targets.stream()
-                .map(String::valueOf)
+                .map(driver::storeTitle)
                 .collect(
                     Collectors.joining(", ", group.targets.size() == 1 ? "store " : "stores ", ""));
-    return leaders + " moved from store " + group.first.from() + " to " + targets;
+    return leaders
+        + " moved from store "
+        + driver.storeTitle(group.first.from())
+        + " to "
+        + targets;
   }
 }

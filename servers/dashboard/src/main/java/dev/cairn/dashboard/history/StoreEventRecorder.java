@@ -161,7 +161,8 @@ final class StoreEventRecorder {
       if (causes.contains(cause) && known.evictions.add(cause)) {
         onEvictionStarted(store.id(), cause);
       } else if (!causes.contains(cause) && !unknown && known.evictions.remove(cause)) {
-        var text = "Store %d is no longer evicted (%s)".formatted(store.id(), cause.summary());
+        var text =
+            "Store %s is no longer evicted (%s)".formatted(store.meta().title(), cause.summary());
         put(Kind.EVICTION_ENDED, Severity.INFO, store.id(), cause.name(), text, 0);
       }
     }
@@ -170,13 +171,15 @@ final class StoreEventRecorder {
   private void onEvictionStarted(long store, EvictionCause cause) {
     int omitted =
         cause == EvictionCause.FAILED ? 0 : recoveries.start(store, Cause.EVICTION, previousCheck);
-    var text = "Evicting the leaders of store %d: %s".formatted(store, cause.reason());
+    var text =
+        "Evicting the leaders of store %s: %s".formatted(driver.storeTitle(store), cause.reason());
     var severity = cause == EvictionCause.STOPPING ? Severity.INFO : Severity.WARNING;
     put(Kind.EVICTION_STARTED, severity, store, cause.name(), text, omitted);
   }
 
   private void add(StoreInfo store, Kind kind, Severity severity, String what, int omitted) {
-    var text = "Store %d (%s) %s".formatted(store.id(), store.meta().address(), what);
+    var name = store.meta().name().isEmpty() ? "" : store.meta().name() + ", ";
+    var text = "Store %d (%s%s) %s".formatted(store.id(), name, store.meta().address(), what);
     put(kind, severity, store.id(), "", text, omitted);
   }
 

@@ -1,6 +1,7 @@
 // Reads PD's dashboard API, and moves to another PD member when the current one does not answer.
 
 import { queryString } from "./route.js";
+import { rememberStoreNames } from "./store-names.js";
 
 const TIMEOUT_MILLIS_MIN = 4000;
 const TIMEOUT_MILLIS_MAX = 32000;
@@ -77,6 +78,7 @@ function failOver(origin, problem) {
 
 function remember(meta) {
   clusterId = meta.clusterId;
+  rememberStoreNames(meta.storeNames);
   const members = meta.members
     .filter(({ url }) => /^https?:/.test(url) && URL.canParse(url))
     .map(({ url }) => new URL(url).origin);

@@ -2,6 +2,7 @@
 
 import { h, svg } from "./dom.js";
 import { link } from "./route.js";
+import { storeTitle } from "./store-names.js";
 
 /** @typedef {import("./dom.js").Child} Child */
 /** @typedef {"ok" | "warning" | "critical" | "info" | "neutral"} Tone */
@@ -71,7 +72,7 @@ export function key(boundary, side) {
 
 /** @type {(id: string) => HTMLElement} */
 export const storeLink = (id) =>
-  h("a", { href: link("topology", { store: id }) }, `Store\u00a0${id}`);
+  h("a", { href: link("topology", { store: id }) }, `Store\u00a0${storeTitle(id)}`);
 
 /** @type {(id: string) => HTMLElement} */
 export const regionLink = (id) => h("a", { href: link("regions", { by: "id", q: id }) }, id);

@@ -137,6 +137,17 @@ final class EventListTest {
   }
 
   @Test
+  void aSlowStartAfterAPlannedStopIsNoFailureForAMinute() {
+    cluster.shutDown(1);
+    cluster.run(10);
+    cluster.driver.putStore(RecordedCluster.store(1, 2));
+    cluster.run(59);
+    assertThat(kinds()).doesNotContain(Kind.STORE_FAILED);
+    cluster.run(2);
+    assertThat(kinds()).contains(Kind.STORE_FAILED);
+  }
+
+  @Test
   void aStoreThatKeepsCrashingAfterAPlannedStopFails() {
     cluster.shutDown(1);
     for (int start = 2; start < 8; start++) {

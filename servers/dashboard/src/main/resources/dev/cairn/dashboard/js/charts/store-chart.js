@@ -1,5 +1,6 @@
 // A chart of one measure of the stores API, with a line for each store.
 import { h } from "../dom.js";
+import { storeTitle } from "../store-names.js";
 import { card } from "../widgets.js";
 import { LineChart } from "./line-chart.js";
 import { windowUpTo } from "./time-axis.js";
@@ -20,20 +21,20 @@ export function storeChart(spec, signal) {
     const replaced = new AbortController();
     const lines = ids.map((id, i) => ({
       field: id,
-      label: `Store ${id}`,
+      label: `Store ${storeTitle(id)}`,
       color: COLORS[i % COLORS.length],
       dashed: (i + Math.floor(i / COLORS.length)) % 2 === 1,
     }));
     const chart = new LineChart({ ...spec, lines }, AbortSignal.any([signal, replaced.signal]));
     holder.replaceChildren(chart.element);
-    return { ids, chart, replaced };
+    return { titles: ids.map(storeTitle).join(), chart, replaced };
   }
 
   return {
     element: card(spec.title, spec.note, holder),
     show(answer, minutes) {
       const ids = answer.stores.map(({ id }) => id);
-      if (current?.ids.join() !== ids.join()) current = create(ids);
+      if (current?.titles !== ids.map(storeTitle).join()) current = create(ids);
       const lines = answer.stores.map(({ id, values }) => [id, values[spec.measure]]);
       const series = { time: answer.time, ...Object.fromEntries(lines) };
       const reported = answer.time.filter((_, i) =>

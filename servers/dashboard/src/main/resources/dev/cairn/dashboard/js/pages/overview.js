@@ -10,6 +10,7 @@ import { UNKNOWN, bytes, count, moment } from "../format.js";
 import { link } from "../route.js";
 import { VERDICTS } from "../verdict.js";
 import { card, icon, iconLine, meter, muted, text, tile } from "../widgets.js";
+import { faultToleranceCard } from "./fault-tolerance.js";
 
 /** @type {[import("../charts/line-chart.js").ChartSpec, string][]} */
 const CHARTS = [
@@ -36,7 +37,12 @@ export function overviewPage(signal) {
       charts.forEach((chart) => chart.show(series, window));
     },
     showOverview(overview, stale) {
-      patch(summary, verdictCard(overview, stale), h("div", { class: "tiles" }, tiles(overview)));
+      patch(
+        summary,
+        verdictCard(overview, stale),
+        h("div", { class: "tiles" }, tiles(overview)),
+        faultToleranceCard(overview.faultTolerance),
+      );
     },
   };
 }

@@ -4,6 +4,7 @@ import { InvalidRequest, get } from "../api.js";
 import { h, patch } from "../dom.js";
 import { bytes, capitalize, count, plural } from "../format.js";
 import { linkWith } from "../route.js";
+import { storeTitle } from "../store-names.js";
 import { table } from "../table.js";
 import { badge, card, empty, iconLine, key, muted, notice, text } from "../widgets.js";
 import { regionDetails } from "./region-details.js";
@@ -134,9 +135,12 @@ function regionColumns(opened) {
 
 function peerChip({ store, role, leader, state }) {
   const tone = { down: "critical", pending: "warning" }[state];
-  const words = [leader && "★", store, role !== "voter" && role, state !== "ok" && state].filter(
-    Boolean,
-  );
+  const words = [
+    leader && "★",
+    storeTitle(store),
+    role !== "voter" && role,
+    state !== "ok" && state,
+  ].filter(Boolean);
   return h(
     "span",
     { class: "chip peer", "data-tone": tone, "data-leader": leader },

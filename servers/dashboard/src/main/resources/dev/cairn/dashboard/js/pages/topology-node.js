@@ -2,6 +2,7 @@
 
 import { h } from "../dom.js";
 import { UNKNOWN, bytes, capitalize, count, dateTime, duration, percent } from "../format.js";
+import { storeTitle } from "../store-names.js";
 import { badge, facts, iconLine, muted, text } from "../widgets.js";
 
 /** @typedef {{compact: boolean, open: boolean, now: number}} View */
@@ -37,7 +38,7 @@ export function storeNode(store, view) {
   return node(store, view, {
     attributes: { "data-key": `store ${store.id}`, "data-store-id": store.id },
     title: [
-      h("b", {}, `Store ${store.id}`),
+      h("b", {}, `Store ${storeTitle(store.id)}`),
       muted(text(store.address)),
       store.state !== "Up" && chip(store.state),
     ],

@@ -5,6 +5,7 @@ import { choice } from "../controls.js";
 import { h, patch } from "../dom.js";
 import { plural } from "../format.js";
 import { link } from "../route.js";
+import { storeTitle } from "../store-names.js";
 import { card, empty, muted, notice, text } from "../widgets.js";
 import { needsAttention, pdNode, storeNode } from "./topology-node.js";
 
@@ -35,7 +36,7 @@ export function topologyPage() {
     load: () => get("topology"),
     render(topology, params) {
       const stores = topology.stores.toSorted((a, b) => naturalOrder(a.id, b.id));
-      // PD members have no labels.
+      // PD members are listed apart from the locations.
       const all = [...topology.pds.map((pd) => ({ labels: [], ...pd })), ...stores];
       const nodes = params.store
         ? stores.filter(({ id }) => id === params.store)
@@ -47,7 +48,8 @@ export function topologyPage() {
       const showAll = h("a", { href: link("topology") }, "Show all nodes");
       patch(
         body,
-        params.store && notice("info", "Showing only store ", text(params.store), ". ", showAll),
+        params.store &&
+          notice("info", "Showing only store ", text(storeTitle(params.store)), ". ", showAll),
         stores.length === 0 && notice("info", "No store has joined this cluster yet."),
         compact && filter.read(params) === "all" && problemsNotice(all),
         nodes.length > 0 ? zones(nodes, levels, view) : nothingFound(params),
