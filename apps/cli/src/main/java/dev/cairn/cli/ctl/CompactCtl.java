@@ -50,9 +50,9 @@ final class CompactCtl extends CtlSubcommand {
 
   @Option(
       names = "--store",
-      paramLabel = "ID",
-      description = "Store to compact. Default: all stores.")
-  private @Nullable Long store;
+      paramLabel = "STORE",
+      description = "ID or name of the store to compact. Default: all stores.")
+  private @Nullable String store;
 
   @Option(
       names = {"-d", "--db"},
@@ -112,7 +112,7 @@ final class CompactCtl extends CtlSubcommand {
     var stores = stores();
     int exit = Exit.OK;
     var response = JsonNodeFactory.instance.arrayNode();
-    var table = new TextTable("STORE", "CF", "BEFORE", "AFTER");
+    var table = new TextTable("STORE", "CF", "BEFORE", "AFTER", "NAME");
     try (var cluster = flags().cluster().connect(1)) {
       for (var target : stores.entrySet()) {
         long id = target.getKey();
@@ -121,9 +121,14 @@ final class CompactCtl extends CtlSubcommand {
                 id, cluster.channels().channel(target.getValue()), flags().cluster().timeout());
         try {
           for (var request : requests) {
-            note("compacting %s on store %d".formatted(request.getCf(), id));
+            note("compacting %s on %s".formatted(request.getCf(), storeNames().describe(id)));
             var sizes = compactor.compact(request);
-            table.row(id, request.getCf(), size(sizes.beforeBytes()), size(sizes.afterBytes()));
+            table.row(
+                id,
+                request.getCf(),
+                size(sizes.beforeBytes()),
+                size(sizes.afterBytes()),
+                storeNames().name(id));
             response
                 .addObject()
                 .put("store", id)
@@ -137,7 +142,7 @@ final class CompactCtl extends CtlSubcommand {
         }
       }
     }
-    int shown = show(response, table);
+    int shown = show(response, table.dropLastColumnIfEmpty());
     return exit == Exit.OK ? shown : exit;
   }
 
@@ -151,11 +156,12 @@ final class CompactCtl extends CtlSubcommand {
     if (store != null && !host.isEmpty()) {
       throw usageError("specify either --store or --host");
     }
+    Long chosen = store == null ? null : storeNames().id(store);
     var found = new TreeMap<Long, String>();
     for (var entry : http().get("/stores").path("stores")) {
       long id = entry.path("store").path("id").asLong();
       String address = entry.path("store").path("address").asText();
-      if ((store == null || store == id) && (host.isEmpty() || host.equals(address))) {
+      if ((chosen == null || chosen == id) && (host.isEmpty() || host.equals(address))) {
         found.put(id, address);
       }
     }

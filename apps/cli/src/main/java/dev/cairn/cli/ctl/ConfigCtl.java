@@ -52,13 +52,16 @@ final class ConfigCtl extends CommandGroup {
   static final class Show extends CtlSubcommand {
     @Option(
         names = "--store",
-        paramLabel = "ID",
-        description = "Show this store's settings instead of PD's; * marks changed settings.")
-    private @Nullable Long store;
+        paramLabel = "STORE",
+        description =
+            "Show the settings of the store with this ID or name instead of PD's; * marks changed settings.")
+    private @Nullable String store;
 
     @Override
     public Integer call() {
-      return store == null ? showPdConfig() : showStoreConfig(flags().stores(store).getFirst());
+      return store == null
+          ? showPdConfig()
+          : showStoreConfig(flags().stores(storeNames().id(store)).getFirst());
     }
 
     private int showPdConfig() {
@@ -124,9 +127,9 @@ final class ConfigCtl extends CommandGroup {
 
     @Option(
         names = "--store",
-        paramLabel = "ID|all",
+        paramLabel = "STORE|all",
         description =
-            "Change one store or all stores instead of PD. The value 'default' reverts a change.")
+            "Change one store, by ID or name, or all stores instead of PD. The value 'default' reverts a change.")
     private @Nullable String store;
 
     @Override
@@ -135,11 +138,6 @@ final class ConfigCtl extends CommandGroup {
     }
 
     private int changeStores(String selector) {
-      if (!selector.equals("all") && !selector.matches("[0-9]{1,18}")) {
-        throw new CairnException(
-            ErrorCode.CONFIG_INVALID,
-            "--store must be a store ID or 'all', not '" + selector + "'");
-      }
       if (seconds != null) {
         throw new CairnException(
             ErrorCode.CONFIG_INVALID,
@@ -148,12 +146,12 @@ final class ConfigCtl extends CommandGroup {
       int exit = Exit.OK;
       var body = NODES.objectNode();
       body.put(setting, value.equals("default") ? null : value);
-      for (var entry : flags().stores(selector.equals("all") ? null : Long.valueOf(selector))) {
+      for (var entry : flags().stores(selector.equals("all") ? null : storeNames().id(selector))) {
         try {
           var response = PdHttpClient.parse(entry.post("/config", body));
           boolean needsRestart = !response.path("after_restart").isEmpty();
           var result = needsRestart ? "takes effect after a restart" : "done";
-          say("store " + entry.id() + ": " + response.path("warning").asText(result));
+          say(entry.describe() + ": " + response.path("warning").asText(result));
         } catch (CairnException failure) {
           note("cairn: " + ErrorLine.of(failure));
           exit = Exit.FAILED;

@@ -5,11 +5,13 @@ import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
 /// Base of the commands that take the [CtlFlags].
 abstract class CtlSubcommand extends CliCommand {
   @Mixin private final CtlFlags flags = new CtlFlags();
+  private @Nullable StoreNames storeNames;
 
   final CtlFlags flags() {
     return flags;
@@ -17,6 +19,13 @@ abstract class CtlSubcommand extends CliCommand {
 
   final PdHttpClient http() {
     return flags.http();
+  }
+
+  final StoreNames storeNames() {
+    if (storeNames == null) {
+      storeNames = new StoreNames(http(), spec().commandLine());
+    }
+    return storeNames;
   }
 
   /// Prints the table, or the response with `--json`.

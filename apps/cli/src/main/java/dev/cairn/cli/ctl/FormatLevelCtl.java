@@ -23,16 +23,18 @@ final class FormatLevelCtl extends CtlSubcommand {
                   response.path("required").asText(),
                   response.path("hold").asText("none")));
     }
-    var table = new TextTable("KIND", "ID", "NAME", "SUPPORTED", "MARKED");
+    var table = new TextTable("KIND", "ID", "NAME", "SUPPORTED", "MARKED", "STORE-NAME");
     for (var member : response.path("members")) {
+      boolean isStore = member.path("kind").asText().equalsIgnoreCase("store");
       table.row(
           member.path("kind").asText(),
           member.path("id").asText(),
           member.path("name").asText(),
           member.path("supported").asText("unknown"),
-          member.path("marked").asText("unknown"));
+          member.path("marked").asText("unknown"),
+          isStore ? storeNames().name(member.path("id").asLong()) : "");
     }
-    return show(response, table);
+    return show(response, table.dropLastColumnIfEmpty());
   }
 
   @Command(

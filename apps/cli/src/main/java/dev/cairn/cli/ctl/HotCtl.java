@@ -3,6 +3,7 @@ package dev.cairn.cli.ctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.tools.io.TextTable;
 import java.util.ArrayList;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -51,34 +52,36 @@ final class HotCtl extends CtlSubcommand {
   }
 
   /// One row per Region, from its leader's statistics.
-  private static TextTable regions(JsonNode response) {
-    var table = new TextTable("REGION", "LEADER", "PEERS", "BYTES/S", "KEYS/S", "PERIODS");
+  private TextTable regions(JsonNode response) {
+    var table =
+        new TextTable("REGION", "LEADER", "PEERS", "BYTES/S", "KEYS/S", "PERIODS", "STORE-NAMES");
     response
         .path("as_leader")
         .valueStream()
         .flatMap(store -> store.path("statistics").valueStream())
         .sorted((a, b) -> Double.compare(bytes(b), bytes(a)))
         .forEach(region -> {
-          var stores = new ArrayList<String>();
-          region.path("stores").forEach(store -> stores.add(store.asText()));
+          var stores = region.path("stores").valueStream().map(JsonNode::asLong).toList();
           table.row(
               region.path("region_id").asText(),
               "store " + region.path("store_id").asText(),
-              "stores " + String.join(", ", stores),
+              "stores " + stores.stream().map(String::valueOf).collect(Collectors.joining(", ")),
               Math.round(bytes(region)),
               Math.round(region.path("flow_keys").asDouble()),
-              region.path("hot_degree").asText());
+              region.path("hot_degree").asText(),
+              storeNames().pairs(stores));
         });
-    return table;
+    return table.dropLastColumnIfEmpty();
   }
 
   private static double bytes(JsonNode region) {
     return region.path("flow_bytes").asDouble();
   }
 
-  private static TextTable stores(JsonNode response) {
+  private TextTable stores(JsonNode response) {
     var table =
-        new TextTable("STORE", "WRITTEN BYTES/S", "WRITTEN KEYS/S", "READ BYTES/S", "READ KEYS/S");
+        new TextTable(
+            "STORE", "WRITTEN BYTES/S", "WRITTEN KEYS/S", "READ BYTES/S", "READ KEYS/S", "NAME");
     response
         .path("bytes-write-rate")
         .properties()
@@ -88,8 +91,9 @@ final class HotCtl extends CtlSubcommand {
           Stream.of("bytes-write-rate", "keys-write-rate", "bytes-read-rate", "keys-read-rate")
               .forEach(rate ->
                   cells.add(Math.round(response.path(rate).path(entry.getKey()).asDouble())));
+          cells.add(storeNames().name(Long.parseLong(entry.getKey())));
           table.row(cells.toArray());
         });
-    return table;
+    return table.dropLastColumnIfEmpty();
   }
 }

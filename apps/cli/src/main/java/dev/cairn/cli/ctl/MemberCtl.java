@@ -10,7 +10,10 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -20,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "member",
     description = {
-      "Lists PD members, removes one, or controls which one is the leader.",
+      "Lists PD members, removes or labels one, or controls which one is the leader.",
       "",
       "Add a member with 'cairn pd --join'. It is a learner, and does not count toward the"
           + " quorum, until it has caught up.",
@@ -31,7 +34,12 @@ import picocli.CommandLine.Parameters;
       "To replace a machine, join a new PD, wait until it is a follower, then remove the old one:",
       "  cairn ctl member delete name pd2"
     },
-    subcommands = {MemberCtl.Delete.class, MemberCtl.Leader.class, MemberCtl.Priority.class})
+    subcommands = {
+      MemberCtl.Delete.class,
+      MemberCtl.Label.class,
+      MemberCtl.Leader.class,
+      MemberCtl.Priority.class
+    })
 final class MemberCtl extends CtlSubcommand {
   @Override
   public Integer call() {
@@ -43,7 +51,8 @@ final class MemberCtl extends CtlSubcommand {
     }
     var leader = response.path("leader").path("member_id").asText();
     var table =
-        new TextTable("NAME", "ID", "CLIENT URLS", "PEER URLS", "ROLE", "HEALTH", "PRIORITY");
+        new TextTable(
+            "NAME", "ID", "CLIENT URLS", "PEER URLS", "ROLE", "HEALTH", "PRIORITY", "LABELS");
     for (var member : response.path("members")) {
       var id = member.path("member_id").asText();
       boolean isHealthy = healthy.getOrDefault(id, false);
@@ -52,7 +61,7 @@ final class MemberCtl extends CtlSubcommand {
     for (var learner : response.path("learners")) {
       addRow(table, learner, "learner", "joining");
     }
-    return show(response, table);
+    return show(response, table.dropLastColumnIfEmpty());
   }
 
   private static void addRow(TextTable table, JsonNode member, String role, String health) {
@@ -63,7 +72,12 @@ final class MemberCtl extends CtlSubcommand {
         urls(member.path("peer_urls")),
         role,
         health,
-        member.path("leader_priority").asText("0"));
+        member.path("leader_priority").asText("0"),
+        member
+            .path("labels")
+            .propertyStream()
+            .map(label -> label.getKey() + "=" + label.getValue().asText())
+            .collect(Collectors.joining(",")));
   }
 
   private static String urls(JsonNode list) {
@@ -116,6 +130,34 @@ final class MemberCtl extends CtlSubcommand {
       }
       var path = "/members/" + kind + "/" + urlEncode(member);
       return printResponse(console(), flags(), http().send("DELETE", path, null));
+    }
+  }
+
+  /// `cairn ctl member label`.
+  @Command(
+      name = "label",
+      description = {
+        "Replaces the labels of a PD member.",
+        "",
+        "The labels host and zone tell 'cairn status' which servers fail together. Without them, a member is on the host of its address, and in the zone of the stores there.",
+        ""
+      },
+      footer = {"", "Example:", "  cairn ctl member label pd2 zone=b host=node7"})
+  static final class Label extends PdChangeCommand {
+    @Parameters(index = "0", paramLabel = "NAME", description = "Member name.")
+    private String name = "";
+
+    @Parameters(
+        index = "1..*",
+        paramLabel = "KEY=VALUE",
+        description = "All labels of the member. Default: none.")
+    private final Map<String, String> labels = new LinkedHashMap<>();
+
+    @Override
+    JsonNode send(PdHttpClient pd) {
+      var body = NODES.objectNode();
+      labels.forEach(body::put);
+      return pd.send("POST", "/members/name/" + urlEncode(name) + "/labels", body);
     }
   }
 

@@ -83,8 +83,8 @@ final class OperatorCtl extends CommandGroup {
         index = "1..*",
         arity = "1..*",
         paramLabel = "ID",
-        description = "The Region ID, then the operator's other IDs.")
-    private final List<Long> ids = new ArrayList<>();
+        description = "The Region ID, then the operator's other IDs. A store may be given by name.")
+    private final List<String> ids = new ArrayList<>();
 
     @Override
     JsonNode send(PdHttpClient pd) {
@@ -100,13 +100,23 @@ final class OperatorCtl extends CommandGroup {
       }
       var body = NODES.objectNode().put("name", name);
       for (int i = 0; i < ids.size(); i++) {
-        body.put(fields.get(i), ids.get(i));
+        body.put(fields.get(i), id(fields.get(i), ids.get(i)));
       }
       var response = pd.send("POST", PATH, body);
       note(
-          "the change is only requested and can still fail; follow it with 'cairn ctl operator list' and 'cairn ctl region %d'"
+          "the change is only requested and can still fail; follow it with 'cairn ctl operator list' and 'cairn ctl region %s'"
               .formatted(ids.getFirst()));
       return response;
+    }
+
+    private long id(String field, String argument) {
+      if (field.endsWith("store_id")) {
+        return storeNames().id(argument);
+      }
+      if (!argument.matches("[0-9]{1,18}")) {
+        throw usageError("'" + argument + "' is not a Region ID");
+      }
+      return Long.parseLong(argument);
     }
   }
 

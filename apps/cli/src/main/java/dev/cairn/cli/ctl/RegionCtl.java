@@ -94,7 +94,9 @@ final class RegionCtl extends CtlSubcommand {
   private int show() {
     var listed = http().get(path());
     var response = filter == null ? listed : filter.filter(listed);
-    var table = new TextTable("ID", "START", "END", "EPOCH", "LEADER", "PEERS", "KEYS", "MIB");
+    var table =
+        new TextTable(
+            "ID", "START", "END", "EPOCH", "LEADER", "PEERS", "KEYS", "MIB", "STORE-NAMES");
     for (var region : response.has("regions") ? response.path("regions") : List.of(response)) {
       var epoch = region.path("epoch");
       var bounds =
@@ -109,9 +111,14 @@ final class RegionCtl extends CtlSubcommand {
               : "-",
           peers(region),
           region.path("approximate_keys").asText("0"),
-          region.path("approximate_size").asText("0"));
+          region.path("approximate_size").asText("0"),
+          storeNames().pairs(storeIds(region)));
     }
-    return show(response, table);
+    return show(response, table.dropLastColumnIfEmpty());
+  }
+
+  private static List<Long> storeIds(JsonNode region) {
+    return region.path("peers").valueStream().map(peer -> peer.path("store_id").asLong()).toList();
   }
 
   private String path() {
@@ -120,7 +127,7 @@ final class RegionCtl extends CtlSubcommand {
       return "/region/key/" + HexFormat.of().formatHex(bytes) + "?format=hex";
     }
     if (filter != null) {
-      return filter.path(spec().commandLine(), limit);
+      return filter.path(spec().commandLine(), limit, storeNames());
     }
     return id == null ? "/regions" : "/region/id/" + id;
   }

@@ -41,9 +41,9 @@ final class RegionFilterOptions {
 
   @Option(
       names = "--store",
-      paramLabel = "ID",
-      description = "Only Regions with a peer on this store.")
-  private @Nullable Long store;
+      paramLabel = "STORE",
+      description = "Only Regions with a peer on the store with this ID or name.")
+  private @Nullable String store;
 
   @Option(
       names = "--beside",
@@ -62,7 +62,7 @@ final class RegionFilterOptions {
   }
 
   /// The PD API path for this filter. An invalid value is a usage error of `command`.
-  String path(CommandLine command, int limit) {
+  String path(CommandLine command, int limit, StoreNames names) {
     if (undecodable) {
       return "/regions";
     }
@@ -72,7 +72,7 @@ final class RegionFilterOptions {
     if (top != null) {
       return "/regions/" + oneOf(command, TOP_METRICS, top) + "?limit=" + limit;
     }
-    return store == null ? "/regions/sibling/" + beside : "/regions/store/" + store;
+    return store == null ? "/regions/sibling/" + beside : "/regions/store/" + names.id(store);
   }
 
   private static String oneOf(CommandLine command, List<String> known, String word) {

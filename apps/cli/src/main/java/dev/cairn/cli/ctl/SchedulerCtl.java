@@ -9,9 +9,11 @@ import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.net.URLEncoder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -138,9 +140,11 @@ final class SchedulerCtl extends CommandGroup {
       return pd.send("POST", PATH, body);
     }
 
-    private static JsonNode field(String name, String value) {
+    private JsonNode field(String name, String value) {
       return switch (name) {
-        case "store_id", "limit" ->
+        case "store_id" -> NODES.numberNode(storeNames().id(value));
+        case "store-leader-id", "store-id" -> NODES.textNode(storeIds(value));
+        case "limit" ->
             value.matches("[0-9]{1,18}")
                 ? NODES.numberNode(Long.parseLong(value))
                 : NODES.textNode(value);
@@ -150,6 +154,12 @@ final class SchedulerCtl extends CommandGroup {
         }
         default -> NODES.textNode(value);
       };
+    }
+
+    private String storeIds(String stores) {
+      return Arrays.stream(stores.split(",", -1))
+          .map(store -> Long.toString(storeNames().id(store.strip())))
+          .collect(Collectors.joining(","));
     }
   }
 
@@ -181,13 +191,15 @@ final class SchedulerCtl extends CommandGroup {
         index = "1",
         arity = "0..1",
         paramLabel = "STORE",
-        description = "Disable it for this store ID only.")
-    private @Nullable Long store;
+        description = "Disable it only for the store with this ID or name.")
+    private @Nullable String store;
 
     @Override
     JsonNode send(PdHttpClient pd) {
       return pd.send(
-          "DELETE", PATH + "/" + encodedName() + (store == null ? "" : "-" + store), null);
+          "DELETE",
+          PATH + "/" + encodedName() + (store == null ? "" : "-" + storeNames().id(store)),
+          null);
     }
   }
 

@@ -2,14 +2,20 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.pd.tolerance.Failure;
 import dev.cairn.tools.io.TextTable;
+import java.util.List;
 import picocli.CommandLine.Command;
 
 /// `cairn status`.
 @Command(
     name = "status",
-    description =
-        "Shows the cluster's health, as the dashboard judges it. Exits with 1 unless it is healthy.")
+    description = {
+      "Shows the cluster's health, as the dashboard judges it. Exits with 1 unless it is healthy.",
+      "",
+      "It also shows the age of the last scheduled backup, and whether the cluster would survive the loss of any one store, PD member, host or zone. A loss that it would not survive does not change the exit code.",
+      ""
+    })
 public final class StatusCommand extends CtlSubcommand {
   @Override
   public Integer call() {
@@ -26,7 +32,31 @@ public final class StatusCommand extends CtlSubcommand {
         .forEach(
             reason -> table.row(reason.path("severity").asText(), reason.path("text").asText()));
     show(overview, table);
+    if (!flags().json()) {
+      say("");
+      faultTolerance(overview.path("faultTolerance")).forEach(this::say);
+    }
     return verdict.equals("healthy") ? Exit.OK : Exit.FAILED;
+  }
+
+  private static List<String> faultTolerance(JsonNode tolerance) {
+    if (!tolerance.isObject()) {
+      return List.of(
+          "Cannot tell which losses the cluster survives: the PD leader runs an earlier release.");
+    }
+    var table = new TextTable("LOSS OF", "SURVIVED", "WHY");
+    for (var failure : Failure.values()) {
+      var answer = tolerance.path(failure.label());
+      table.row(
+          "one " + failure.noun(),
+          answer.path("survives").asText(),
+          answer.path("reason").asText());
+      var remedy = answer.path("remedy").asText();
+      if (!remedy.isEmpty()) {
+        table.row("", "", remedy);
+      }
+    }
+    return table.dropLastColumnIfEmpty().lines();
   }
 
   private static String describe(JsonNode fence) {

@@ -1,6 +1,7 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.tools.io.TextTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
       "  Offline       deleted; PD is moving its replicas away",
       "  Tombstone     empty and removed; its process can be stopped",
       "",
-      "SLOW-SCORE rates its disks from 1 (healthy) to 100 (slow or hung).",
+      "SLOW-SCORE rates its disks from 1 (healthy) to 100 (slow or hung). NAME is its label 'name', which all ctl commands accept in place of the ID.",
       ""
     },
     footer = {
@@ -42,8 +43,11 @@ import picocli.CommandLine.Parameters;
       StoreSubcommands.Limit.class
     })
 final class StoreCtl extends CtlSubcommand {
-  @Parameters(arity = "0..1", paramLabel = "ID", description = "Store ID. Default: all stores.")
-  private @Nullable Long id;
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "STORE",
+      description = "Store ID or name. Default: all stores.")
+  private @Nullable String selected;
 
   @Option(
       names = "--state",
@@ -60,11 +64,15 @@ final class StoreCtl extends CtlSubcommand {
     if (!flags().json()) {
       for (var entry : response.has("stores") ? response.path("stores") : List.of(response)) {
         for (var problem : problems(entry.path("status"))) {
-          say("store " + entry.path("store").path("id").asText() + ": " + problem);
+          say(describe(entry.path("store")) + ": " + problem);
         }
       }
     }
     return code;
+  }
+
+  private static String describe(JsonNode store) {
+    return "store " + StoreMeta.title(store.path("id").asLong(), StoreNames.nameIn(store));
   }
 
   private static List<String> problems(JsonNode status) {
@@ -80,8 +88,8 @@ final class StoreCtl extends CtlSubcommand {
   }
 
   private String path() {
-    if (id != null) {
-      return "/store/" + id;
+    if (selected != null) {
+      return "/store/" + storeNames().id(selected);
     }
     return states.isEmpty() ? "/stores" : "/stores/check?state=" + String.join("&state=", states);
   }
@@ -89,7 +97,16 @@ final class StoreCtl extends CtlSubcommand {
   static TextTable table(JsonNode response) {
     var table =
         new TextTable(
-            "ID", "ADDRESS", "STATE", "LEADERS", "REGIONS", "USED", "FREE", "LABELS", "SLOW-SCORE");
+            "ID",
+            "ADDRESS",
+            "STATE",
+            "LEADERS",
+            "REGIONS",
+            "USED",
+            "FREE",
+            "LABELS",
+            "SLOW-SCORE",
+            "NAME");
     for (var entry : response.has("stores") ? response.path("stores") : List.of(response)) {
       var store = entry.path("store");
       var status = entry.path("status");
@@ -102,9 +119,10 @@ final class StoreCtl extends CtlSubcommand {
           status.path("used_size").asText("-"),
           status.path("available").asText("-"),
           labels(store.path("labels")),
-          status.path("slow_score").asText("-"));
+          status.path("slow_score").asText("-"),
+          StoreNames.nameIn(store));
     }
-    return table;
+    return table.dropLastColumnIfEmpty();
   }
 
   private static String health(JsonNode status) {

@@ -5,6 +5,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,14 +13,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A client of one store's HTTP status port, at the address registered with PD.
-record StoreStatusClient(long id, HostPort address, JsonHttpClient http) {
+record StoreStatusClient(long id, String name, HostPort address, JsonHttpClient http) {
   /// The store with this ID, or all stores that PD lists if it is null.
   static List<StoreStatusClient> of(PdHttpClient pd, JsonHttpClient http, @Nullable Long id) {
     var found = new ArrayList<StoreStatusClient>();
     for (var entry : pd.get("/stores").path("stores")) {
       var store = entry.path("store");
       if (id == null || store.path("id").asLong() == id) {
-        found.add(new StoreStatusClient(store.path("id").asLong(), statusAddress(store), http));
+        found.add(
+            new StoreStatusClient(
+                store.path("id").asLong(), StoreNames.nameIn(store), statusAddress(store), http));
       }
     }
     if (found.isEmpty()) {
@@ -39,7 +42,11 @@ record StoreStatusClient(long id, HostPort address, JsonHttpClient http) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
           "store %s advertises the status address %s, which only its own machine can reach; start it with --status-addr %s:%d"
-              .formatted(store.path("id").asText(), status, clientAddress.host(), status.port()));
+              .formatted(
+                  StoreMeta.title(store.path("id").asLong(), StoreNames.nameIn(store)),
+                  status,
+                  clientAddress.host(),
+                  status.port()));
     }
     return status;
   }
@@ -48,6 +55,11 @@ record StoreStatusClient(long id, HostPort address, JsonHttpClient http) {
     return address.host().startsWith("127.")
         || address.host().equals("localhost")
         || address.host().equals("::1");
+  }
+
+  /// Such as `store 4 (s1)`.
+  String describe() {
+    return "store " + StoreMeta.title(id, name);
   }
 
   /// Sends a GET and returns the body. Throws [CairnException] on an error status or connection
@@ -68,11 +80,11 @@ record StoreStatusClient(long id, HostPort address, JsonHttpClient http) {
         return response.body();
       }
       throw new CairnException(
-          ErrorCode.REQUEST_FAILED, "store " + id + " returned: " + response.body().strip());
+          ErrorCode.REQUEST_FAILED, describe() + " returned: " + response.body().strip());
     } catch (IOException failed) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "store %d is unreachable at %s: %s".formatted(id, address, failed.getMessage()),
+          "%s is unreachable at %s: %s".formatted(describe(), address, failed.getMessage()),
           failed);
     }
   }

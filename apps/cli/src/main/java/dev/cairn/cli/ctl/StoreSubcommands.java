@@ -24,8 +24,9 @@ final class StoreSubcommands {
 
   /// A command that changes one store.
   abstract static class StoreChangeCommand extends CtlSubcommand {
-    @Parameters(index = "0", paramLabel = "ID", description = "Store ID.")
-    private long id;
+    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
+    @Parameters(index = "0", paramLabel = "STORE", description = "Store ID or name.")
+    private String selected = "";
 
     /// Applies the change and returns the message to print.
     abstract String change(PdHttpClient pd, String store);
@@ -33,14 +34,18 @@ final class StoreSubcommands {
     @Override
     public Integer call() {
       var pd = http();
-      var store = "/store/" + Long.toUnsignedString(id);
+      var store = "/store/" + id();
       var message = change(pd, store);
       say(flags().json() ? PdHttpClient.pretty(pd.get(store)) : message);
       return Exit.OK;
     }
 
+    long id() {
+      return storeNames().id(selected);
+    }
+
     String name() {
-      return "store " + Long.toUnsignedString(id);
+      return storeNames().describe(id());
     }
   }
 
@@ -81,8 +86,8 @@ final class StoreSubcommands {
           : name()
               + " is going offline with "
               + regions
-              + " Regions left to move; stop it when 'cairn ctl "
-              + name()
+              + " Regions left to move; stop it when 'cairn ctl store "
+              + id()
               + "' shows Tombstone";
     }
   }
@@ -124,7 +129,7 @@ final class StoreSubcommands {
       description = {
         "Sets a store's labels, which PD uses to isolate replicas by location.",
         "",
-        "When the store restarts, its own --labels override these.",
+        "They survive a restart of the store, except those that its own --labels set too.",
         ""
       },
       footer = {
@@ -219,9 +224,9 @@ final class StoreSubcommands {
     @Parameters(
         index = "0",
         arity = "0..1",
-        paramLabel = "ID|all|KEY=VALUE",
+        paramLabel = "STORE|all|KEY=VALUE",
         description =
-            "One store, all current and future stores, or the stores that have this label now.")
+            "One store by ID or name, all current and future stores, or the stores that have this label now.")
     private @Nullable String selector;
 
     @Parameters(
@@ -269,10 +274,9 @@ final class StoreSubcommands {
         var value = store.substring(equals + 1);
         requireStoreWithLabel(pd, key, value);
         body.putObject("labels").put(key, value);
-      } else if (!store.equals("all") && !store.matches("\\d+")) {
-        throw usageError("'" + store + "' is not a store ID, 'all', or a label such as disk=hdd");
       }
-      var path = store.matches("\\d+") ? "/store/" + store + "/limit" : "/stores/limit";
+      boolean isOneStore = equals <= 0 && !store.equals("all");
+      var path = isOneStore ? "/store/" + storeNames().id(store) + "/limit" : "/stores/limit";
       pd.send("POST", path + (seconds == null ? "" : "?ttlSecond=" + seconds), body);
     }
 
@@ -287,16 +291,17 @@ final class StoreSubcommands {
       }
     }
 
-    private static TextTable table(JsonNode limits) {
-      var table = new TextTable("STORE", "ADD-PEER/MIN", "REMOVE-PEER/MIN");
+    private TextTable table(JsonNode limits) {
+      var table = new TextTable("STORE", "ADD-PEER/MIN", "REMOVE-PEER/MIN", "NAME");
       limits
           .properties()
           .forEach(entry ->
               table.row(
                   entry.getKey(),
                   entry.getValue().path("add-peer").asText(),
-                  entry.getValue().path("remove-peer").asText()));
-      return table;
+                  entry.getValue().path("remove-peer").asText(),
+                  storeNames().name(Long.parseLong(entry.getKey()))));
+      return table.dropLastColumnIfEmpty();
     }
   }
 }

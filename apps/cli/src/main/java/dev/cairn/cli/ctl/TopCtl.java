@@ -35,6 +35,7 @@ final class TopCtl extends CtlSubcommand {
   private static final int PERCENT = 100;
 
   private final Set<String> failures = new LinkedHashSet<>();
+  private final Map<Long, String> names = new HashMap<>();
 
   @Option(
       names = "--interval",
@@ -86,6 +87,7 @@ final class TopCtl extends CtlSubcommand {
   private Map<Long, @Nullable MetricsScrape> scrapes() {
     var found = new TreeMap<Long, @Nullable MetricsScrape>();
     for (var store : flags().stores(null)) {
+      names.put(store.id(), store.name());
       try {
         found.put(store.id(), MetricsScrape.parse(System.nanoTime(), store.get("/metrics")));
       } catch (CairnException unreachable) {
@@ -96,15 +98,24 @@ final class TopCtl extends CtlSubcommand {
     return found;
   }
 
-  private static TextTable stores(
+  private TextTable stores(
       Map<Long, @Nullable MetricsScrape> before, Map<Long, @Nullable MetricsScrape> after) {
     var table =
         new TextTable(
-            "STORE", "CPU", "MEMORY", "REGIONS", "LEADERS", "REQUESTS/S", "COMMIT", "APPLY", "LOG");
+            "STORE",
+            "CPU",
+            "MEMORY",
+            "REGIONS",
+            "LEADERS",
+            "REQUESTS/S",
+            "COMMIT",
+            "APPLY",
+            "LOG",
+            "NAME");
     after.forEach((store, now) -> {
       var previous = before.get(store);
       if (now == null || previous == null) {
-        table.row(store, "unreachable", "", "", "", "", "", "", "");
+        table.row(store, "unreachable", "", "", "", "", "", "", "", names.getOrDefault(store, ""));
         return;
       }
       double requests =
@@ -118,9 +129,10 @@ final class TopCtl extends CtlSubcommand {
           Math.round(requests),
           mean(previous, now, "tikv_raftstore_commit_log_duration_seconds"),
           mean(previous, now, "tikv_raftstore_apply_log_duration_seconds"),
-          mebibytes(now.value("cairn_raft_log_bytes")));
+          mebibytes(now.value("cairn_raft_log_bytes")),
+          names.getOrDefault(store, ""));
     });
-    return table;
+    return table.dropLastColumnIfEmpty();
   }
 
   private static double rate(MetricsScrape previous, MetricsScrape now, String type) {

@@ -34,12 +34,17 @@ final class TransferCtl extends CtlSubcommand {
   @Parameters(index = "0", paramLabel = "REGION", description = "Region ID.")
   private long region;
 
-  @Parameters(index = "1", paramLabel = "TARGET", description = "Store ID of the new leader.")
-  private long target;
+  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
+  @Parameters(
+      index = "1",
+      paramLabel = "TARGET",
+      description = "Store ID or name of the new leader.")
+  private String targetStore = "";
 
   @Override
   public Integer call() {
     var http = http();
+    long target = storeNames().id(targetStore);
     if (!ctl.host().isEmpty()) {
       checkHostIsLeader(http);
     }
@@ -54,10 +59,10 @@ final class TransferCtl extends CtlSubcommand {
           return leader == target
               ? ""
               : "the leader of Region %d is %s"
-                  .formatted(region, leader == 0 ? "unknown" : "store " + leader);
+                  .formatted(region, leader == 0 ? "unknown" : storeNames().describe(leader));
         });
     say(response.asText());
-    note("store %d leads Region %d".formatted(target, region));
+    note("%s leads Region %d".formatted(storeNames().describe(target), region));
     return Exit.OK;
   }
 
@@ -76,8 +81,8 @@ final class TransferCtl extends CtlSubcommand {
     if (!isSameAddress(
         HostPort.parse(address, "a store's address"), HostPort.parse(ctl.host(), "--host"))) {
       throw failure(
-          "the leader of Region %d is store %d at %s, not the store at %s"
-              .formatted(region, leader, address, ctl.host()));
+          "the leader of Region %d is %s at %s, not the store at %s"
+              .formatted(region, storeNames().describe(leader), address, ctl.host()));
     }
   }
 

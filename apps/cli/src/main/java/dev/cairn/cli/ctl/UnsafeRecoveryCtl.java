@@ -48,13 +48,12 @@ class UnsafeRecoveryCtl extends CtlSubcommand {
   private static final long POLL_MILLIS = 500;
   private static final int PLAN_POLLS_MAX = 120;
 
-  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Parameters(
       paramLabel = "STORE",
       split = ",",
       hideParamSyntax = true,
       arity = "1..*",
-      description = "IDs of all permanently failed stores, or 'show'.")
+      description = "IDs or names of all permanently failed stores, or 'show'.")
   private List<String> stores = List.of();
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
@@ -88,11 +87,7 @@ class UnsafeRecoveryCtl extends CtlSubcommand {
     if (stores.equals(List.of("show"))) {
       return report(pd.get(UNSAFE + "/plan"));
     }
-    for (var store : stores) {
-      if (!store.matches("[0-9]{1,18}")) {
-        throw usageError("'" + store + "' is not a store ID");
-      }
-    }
+    stores = stores.stream().map(store -> Long.toString(storeNames().id(store))).toList();
     if (pd.get(UNSAFE + "/plan").path("state").asText().equals("running")) {
       if (!yes) {
         throw new CairnException(
@@ -145,9 +140,9 @@ class UnsafeRecoveryCtl extends CtlSubcommand {
             + lastStatus);
   }
 
-  private static String describeAwaited(JsonNode response) {
+  private String describeAwaited(JsonNode response) {
     var names = new ArrayList<String>();
-    response.path("awaited").forEach(store -> names.add("store " + store.asText()));
+    response.path("awaited").forEach(store -> names.add(storeNames().describe(store.asLong())));
     return names.isEmpty()
         ? "All surviving stores have reported"
         : "Waiting for reports from " + String.join(", ", names);
@@ -162,7 +157,8 @@ class UnsafeRecoveryCtl extends CtlSubcommand {
   }
 
   private void printPlan(JsonNode plan) {
-    note("Current recovery plan without stores " + String.join(", ", stores) + ":");
+    var titles = stores.stream().map(Long::valueOf).map(storeNames()::title).toList();
+    note("Current recovery plan without stores " + String.join(", ", titles) + ":");
     plan.path("regions").forEach(region -> note("  " + region.path("what").asText()));
     for (var range : plan.path("empty")) {
       note(

@@ -85,8 +85,12 @@ final class StoreCtlTest {
   }
 
   private String store(int code, String... arguments) {
-    var line = new ArrayList<>(List.of("ctl", "store"));
-    line.addAll(List.of(arguments));
+    return ctl(code, "store " + String.join(" ", arguments));
+  }
+
+  private String ctl(int code, String arguments) {
+    var line = new ArrayList<>(List.of("ctl"));
+    line.addAll(List.of(arguments.strip().split(" ", -1)));
     line.addAll(List.of("--pd", pd.clientAddress()));
     out.getBuffer().setLength(0);
     err.getBuffer().setLength(0);
@@ -148,7 +152,7 @@ final class StoreCtlTest {
     assertThat(store(Exit.FAILED, "limit", "4", "5", "x"))
         .contains("must be one of add-peer, remove-peer");
     assertThat(store(Exit.USAGE, "limit", "every", "5"))
-        .contains("not a store ID, 'all', or a label");
+        .contains("'every' is not a store ID or name");
     assertThat(store(Exit.FAILED, "limit", "zone=b", "7"))
         .contains("no store has the label zone=b");
     assertThat(store(Exit.OK, "limit", "zone=a", "7").lines().toList().getLast())
@@ -157,5 +161,49 @@ final class StoreCtlTest {
         .isEqualTo("4      9             9");
     assertThat(store(Exit.OK, "limit", "4", "9", "--for", "0").lines().toList().getLast())
         .isEqualTo("4      7             7");
+  }
+
+  @Test
+  void aNameIsShownBesideTheIdAndAcceptedInItsPlace() {
+    var _ = store(Exit.OK, "label", "1", "name=s1");
+    assertThat(store(Exit.OK, "s1").lines())
+        .satisfiesExactly(
+            header -> assertThat(header).startsWith("ID  ADDRESS").endsWith("SLOW-SCORE  NAME"),
+            row -> assertThat(row).startsWith("1 ").endsWith(" s1"));
+    assertThat(store(Exit.OK, "weight", "s1", "2", "2")).startsWith("store 1 (s1) has leader");
+    assertThat(store(Exit.OK, "limit", "s1", "7")).containsPattern("\n1 +7 +7 +s1");
+    assertThat(ctl(Exit.OK, "region --store s1")).containsPattern("stores 1 .* 1=s1");
+    assertThat(ctl(Exit.OK, "format-level")).containsPattern("\nstore +1 .* s1");
+    var _ = ctl(Exit.OK, "scheduler add evict-leader-scheduler s1");
+    assertThat(ctl(Exit.OK, "scheduler list")).containsPattern("evict-leader-scheduler .*\"1\"");
+    var _ = ctl(Exit.OK, "scheduler remove evict-leader-scheduler s1");
+    assertThat(ctl(Exit.OK, "scheduler list")).doesNotContain("evict-leader-scheduler");
+    assertThat(ctl(Exit.USAGE, "operator add add-peer s1 4")).contains("'s1' is not a Region ID");
+    for (var line :
+        List.of(
+            "store s9",
+            "store delete s9",
+            "region --store s9",
+            "operator add add-peer 2 s9",
+            "transfer-region-leader 2 s9",
+            "config show --store s9",
+            "config set --store s9 log.level info",
+            "compact --store s9",
+            "unsafe-recovery 4,s9")) {
+      assertThat(ctl(Exit.USAGE, line)).contains("'s9' is not a store ID or name");
+    }
+  }
+
+  @Test
+  void aNameThatTwoStoresShareIsRefusedUntilOneIsATombstone() {
+    var _ = store(Exit.OK, "label", "1", "name=s1");
+    var _ = store(Exit.OK, "label", "4", "name=s1");
+    assertThat(store(Exit.USAGE, "delete", "s1")).contains("give one of their IDs: 1 (");
+    var _ = store(Exit.OK, "delete", "4", "--force");
+    Confirmation.await(
+        "the removal",
+        Duration.ofMinutes(1),
+        () -> store(Exit.OK, "4").contains("Tombstone") ? "" : "store 4 is no tombstone");
+    assertThat(store(Exit.OK, "s1")).contains(address(1));
   }
 }

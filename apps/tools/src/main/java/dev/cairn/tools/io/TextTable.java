@@ -24,6 +24,15 @@ public final class TextTable {
     return this;
   }
 
+  /// Removes the last column if no row has anything in it.
+  public TextTable dropLastColumnIfEmpty() {
+    int last = rows.getFirst().size() - 1;
+    if (rows.stream().skip(1).allMatch(row -> row.get(last).isEmpty())) {
+      rows.replaceAll(row -> row.subList(0, last));
+    }
+    return this;
+  }
+
   /// The header line, then the rows.
   public List<String> lines() {
     var widths = new int[rows.getFirst().size()];

@@ -343,6 +343,8 @@ final class CommandTable {
                 "ctl member leader_priority pd-1 5",
                 (c, _) -> c.pdMentions("/members", "\"leader_priority\":5"))
             .given(c -> c.makePdLeader("pd-1")),
+        change(
+            "ctl member label pd-1 rack=7", (c, _) -> c.pdMentions("/members", "\"rack\":\"7\"")),
         change("ctl member delete name pd-2", (c, _) -> !c.pdMentions("/members", "pd-2")));
   }
 

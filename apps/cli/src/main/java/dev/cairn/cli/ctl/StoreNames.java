@@ -1,0 +1,110 @@
+package dev.cairn.cli.ctl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.tools.io.PdHttpClient;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+
+/// Translates between store IDs and names. A store's name is its label `name`. PD is asked once,
+/// when a name is first needed. Not thread-safe.
+final class StoreNames {
+  private static final String INCLUDING_TOMBSTONES = "/stores?state=0&state=1&state=2";
+
+  private final PdHttpClient pd;
+  private final CommandLine command;
+  private @Nullable Map<Long, Store> stores;
+
+  private record Store(long id, String name, String state) {
+    boolean isTombstone() {
+      return state.equals("Tombstone");
+    }
+  }
+
+  /// An argument that names no store is a usage error of `command`.
+  StoreNames(PdHttpClient pd, CommandLine command) {
+    this.pd = pd;
+    this.command = command;
+  }
+
+  /// The name in the `store` object of PD's API; empty if it has none.
+  static String nameIn(JsonNode store) {
+    return store
+        .path("labels")
+        .valueStream()
+        .filter(label -> label.path("key").asText().equalsIgnoreCase(StoreMeta.NAME_LABEL))
+        .map(label -> label.path("value").asText())
+        .findFirst()
+        .orElse("");
+  }
+
+  /// The ID that an argument stands for. A number is always an ID. A name stands for a Tombstone
+  /// store only if no other store has it.
+  long id(String argument) {
+    if (argument.matches("[0-9]{1,18}")) {
+      return Long.parseLong(argument);
+    }
+    var named =
+        stores().values().stream()
+            .filter(store -> !argument.isEmpty() && store.name.equals(argument))
+            .toList();
+    var present = named.stream().filter(store -> !store.isTombstone()).toList();
+    var candidates = present.isEmpty() ? named : present;
+    if (candidates.size() == 1) {
+      return candidates.getFirst().id;
+    }
+    throw new ParameterException(
+        command,
+        candidates.isEmpty()
+            ? "'%s' is not a store ID or name; 'cairn ctl store' lists the stores"
+                .formatted(argument)
+            : "several stores have the name '%s'; give one of their IDs: %s"
+                .formatted(
+                    argument,
+                    candidates.stream()
+                        .map(store -> store.id + " (" + store.state + ")")
+                        .collect(Collectors.joining(", "))));
+  }
+
+  /// Empty if the store has no name.
+  String name(long id) {
+    var store = stores().get(id);
+    return store == null ? "" : store.name;
+  }
+
+  /// Such as `4 (s1)`.
+  String title(long id) {
+    return StoreMeta.title(id, name(id));
+  }
+
+  /// Such as `store 4 (s1)`.
+  String describe(long id) {
+    return "store " + title(id);
+  }
+
+  /// Such as `1=s1,4=s2`, for those of the stores that have a name.
+  String pairs(List<Long> ids) {
+    return ids.stream()
+        .filter(id -> !name(id).isEmpty())
+        .map(id -> id + "=" + name(id))
+        .collect(Collectors.joining(","));
+  }
+
+  private Map<Long, Store> stores() {
+    if (stores == null) {
+      var found = new TreeMap<Long, Store>();
+      for (var entry : pd.get(INCLUDING_TOMBSTONES).path("stores")) {
+        var store = entry.path("store");
+        long id = store.path("id").asLong();
+        found.put(id, new Store(id, nameIn(store), store.path("state_name").asText()));
+      }
+      stores = found;
+    }
+    return stores;
+  }
+}
