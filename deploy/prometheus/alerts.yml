@@ -100,6 +100,21 @@ groups:
         annotations:
           summary: "{{ $value }} Regions are under-replicated: {{ $labels.type }}"
           action: "Check that enough stores have free space (`cairn ctl store`) and that repairs are running (`cairn ctl operator`)."
+      # These two are silent for a loss that the cluster is too small to survive, such as that of its only host.
+      - alert: FaultToleranceLost
+        expr: max without (instance) (cairn_fault_tolerance == 0 and cairn_fault_tolerance_expected == 1)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The loss of one {{ $labels.failure }} would stop {{ if eq $labels.part \"pd\" }}PD{{ else }}Regions{{ end }}"
+          action: "`cairn status` says which {{ $labels.failure }}, why, and what to do."
+      - alert: FaultToleranceUnknown
+        expr: max without (instance) (cairn_fault_tolerance == -1 and cairn_fault_tolerance_expected == 1)
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "PD cannot tell whether the loss of one {{ $labels.failure }} would stop {{ if eq $labels.part \"pd\" }}PD{{ else }}Regions{{ end }}"
+          action: "`cairn status` says what is missing, such as the label `zone` of a store."
       - alert: DiskAlmostFull
         expr: pd_scheduler_store_status{job=~"cairn.*", type="store_available"} / ignoring(type) pd_scheduler_store_status{job=~"cairn.*", type="store_capacity"} < 0.1
         for: 5m

@@ -70,3 +70,41 @@ tests:
         exp_samples:
           - {labels: '{alertname="RequestsFailing", reason="permission_denied"}', value: 1}
           - {labels: '{alertname="CertificateNeedsReplacing"}', value: 1}
+  # A host holds a majority across a PD failover, and a member has no zone. One PD member is all that the cluster has, and a store is back within 10 minutes.
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_fault_tolerance{instance="pd1", failure="host", part="regions"}', values: 0x10 stale}
+      - {series: 'cairn_fault_tolerance_expected{instance="pd1", failure="host", part="regions"}', values: 1x10 stale}
+      - {series: 'cairn_fault_tolerance{instance="pd2", failure="host", part="regions"}', values: _x11 0x30}
+      - {series: 'cairn_fault_tolerance_expected{instance="pd2", failure="host", part="regions"}', values: _x11 1x30}
+      - {series: 'cairn_fault_tolerance{instance="pd2", failure="zone", part="pd"}', values: -1x40}
+      - {series: 'cairn_fault_tolerance_expected{instance="pd2", failure="zone", part="pd"}', values: 1x40}
+      - {series: 'cairn_fault_tolerance{instance="pd2", failure="member", part="pd"}', values: 0x40}
+      - {series: 'cairn_fault_tolerance_expected{instance="pd2", failure="member", part="pd"}', values: 0x40}
+      - {series: 'cairn_fault_tolerance{instance="pd2", failure="store", part="regions"}', values: 1x8 0x10 1x20}
+      - {series: 'cairn_fault_tolerance_expected{instance="pd2", failure="store", part="regions"}', values: 1x40}
+    alert_rule_test:
+      - alertname: FaultToleranceLost
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning, failure: host, part: regions}
+            exp_annotations:
+              summary: The loss of one host would stop Regions
+              action: "`cairn status` says which host, why, and what to do."
+    promql_expr_test:
+      - expr: count by (alertname, failure) (ALERTS{alertname=~"FaultTolerance.*", alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="FaultToleranceLost", failure="host"}', value: 1}
+          - {labels: '{alertname="FaultToleranceUnknown", failure="zone"}', value: 1}
+  # A cluster on one host, without zones.
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_fault_tolerance{instance="pd", failure="host", part="regions"}', values: 0x60}
+      - {series: 'cairn_fault_tolerance_expected{instance="pd", failure="host", part="regions"}', values: 0x60}
+      - {series: 'cairn_fault_tolerance{instance="pd", failure="zone", part="regions"}', values: -1x60}
+      - {series: 'cairn_fault_tolerance_expected{instance="pd", failure="zone", part="regions"}', values: 0x60}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname=~"FaultTolerance.*"})
+        eval_time: 1h
+        exp_samples: []
