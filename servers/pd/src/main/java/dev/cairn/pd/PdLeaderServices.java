@@ -62,6 +62,7 @@ import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.pd.service.tso.ExternalTimestamp;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import dev.cairn.pd.service.tso.TsoClock;
+import dev.cairn.pd.tolerance.FaultToleranceMonitor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +101,7 @@ final class PdLeaderServices implements LeadershipListener {
   private volatile @Nullable LogBackupTasks logBackupTasks;
   private volatile @Nullable BackupSchedules backupSchedules;
   private volatile @Nullable GroupUsage groupUsage;
+  private volatile @Nullable FaultToleranceMonitor faultTolerance;
 
   /// The objects that outlive a term.
   ///
@@ -249,6 +251,11 @@ final class PdLeaderServices implements LeadershipListener {
   Map<String, Consumption> groupUsage() {
     var current = groupUsage;
     return current == null ? Map.of() : current.all();
+  }
+
+  /// Tells what the cluster survives, or null unless this member is the leader. Any thread.
+  @Nullable FaultToleranceMonitor faultTolerance() {
+    return faultTolerance;
   }
 
   private RunningServices startServices(
@@ -428,6 +435,19 @@ final class PdLeaderServices implements LeadershipListener {
         timer, FAST_TICK, () -> service.heartbeats().send(driver.continueScheduling()));
   }
 
+  private FaultToleranceMonitor openFaultTolerance(
+      PlacementDriver driver, MembershipService membershipService) {
+    var monitor =
+        new FaultToleranceMonitor(
+            dependencies.env().clock(),
+            driver,
+            dependencies.config().health(),
+            dependencies.membership(),
+            membershipService::isAlive);
+    faultTolerance = monitor;
+    return monitor;
+  }
+
   private HttpApi openHttpApi(
       MembershipService membershipService,
       FormatCoordinator formats,
@@ -435,7 +455,11 @@ final class PdLeaderServices implements LeadershipListener {
       PdService service) {
     var json =
         new ApiJson(
-            dependencies.membership(), driver, dependencies.env().clock(), PdServer.VERSION);
+            dependencies.membership(),
+            driver,
+            dependencies.env().clock(),
+            PdServer.VERSION,
+            openFaultTolerance(driver, membershipService));
     return new HttpApi(
         membershipService,
         formats,
@@ -628,6 +652,7 @@ final class PdLeaderServices implements LeadershipListener {
     logBackupTasks = null;
     backupSchedules = null;
     groupUsage = null;
+    faultTolerance = null;
     var stopping = running;
     running = null;
     if (stopping != null) {

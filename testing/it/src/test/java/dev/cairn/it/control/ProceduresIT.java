@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// deployed. Three hosts in three zones have a PD member and a store each, and host 0 has a second
 /// store. The load runs on host 3.
 @Tag("soak")
-final class OperationsIT {
+final class ProceduresIT {
   @RegisterExtension static final NetworkExtension NETWORK = new NetworkExtension();
 
   private static final Duration TIMEOUT = Duration.ofMinutes(15);
@@ -69,7 +69,8 @@ final class OperationsIT {
 
   private void deployWithTheOldRelease() throws IOException {
     site.pack("old", Builds.firstWithTopologies());
-    writeTopology("old", "");
+    site.writeForOldCommand(true);
+ writeTopology("old", "");
     var line = new ArrayList<>(Builds.firstWithTopologies());
     line.addAll(List.of("cluster", "deploy", "--yes", site.topology().toString()));
     try (var deploy = ExternalProgram.start(line.toArray(String[]::new))) {
@@ -92,6 +93,7 @@ final class OperationsIT {
 
   private void upgrade(S3Server s3, PdAdmin pd) throws IOException {
     site.pack("new", Builds.current());
+ site.writeForOldCommand(false);
     writeTopology("new", "[backup]\nstorage = '" + s3.url("scheduled") + "'\nflush-interval = '5s'");
     site.cluster("upgrade", "--yes").assertSuccess();
     assertThat(pd.get("/config/replicate").path("location-labels").asText()).isEqualTo("zone,host");
