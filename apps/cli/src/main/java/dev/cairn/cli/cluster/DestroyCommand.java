@@ -1,6 +1,5 @@
 package dev.cairn.cli.cluster;
 
-import java.nio.file.Path;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cluster.control.Controller;
 import dev.cairn.cluster.plan.Instance;
@@ -9,6 +8,7 @@ import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.ssh.SshPlatform;
 import dev.cairn.cluster.ssh.TopologyFile;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -70,7 +70,9 @@ final class DestroyCommand extends TopologyCommand {
   }
 
   private static String nameOf(TopologyFile.Settings settings) {
-    return settings.name().isEmpty() ? String.valueOf(Path.of(settings.directory()).getFileName()) : settings.name();
+    return settings.name().isEmpty()
+        ? String.valueOf(Path.of(settings.directory()).getFileName())
+        : settings.name();
   }
 
   private void confirm(String expected) throws IOException {

@@ -23,7 +23,7 @@ final class MaintenanceCommand {
   private MaintenanceCommand() {}
 
   /// A command about one host.
-  private abstract static class HostCommand extends GoalCommand {
+  abstract static class HostCommand extends GoalCommand {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Parameters(index = "1", paramLabel = "HOST", description = "The host, as the file names it.")
     private String host = "";

@@ -71,7 +71,8 @@ public final class Controller implements AutoCloseable {
   }
 
   private List<Setting> differences(ClusterState cluster) {
-    var differences = new ArrayList<>(new Locations(topology, platform, pd).differences(cluster));
+    var differences =
+        new ArrayList<>(new Locations(topology, platform::location, pd).differences(cluster));
     var schedules = new BackupScheduleClient(connection(), SystemEnv.create().clock());
     new ScheduleSetting(topology.backup(), schedules).difference().ifPresent(differences::add);
     return differences;
@@ -122,7 +123,7 @@ public final class Controller implements AutoCloseable {
   }
 
   private void act(Step.Act step, Observation seen, Goal goal) {
- var cluster = seen.cluster();
+    var cluster = seen.cluster();
     var server = step.server();
     var id = cluster.find(server).map(Registration::id).orElse("");
     switch (step.action()) {
@@ -170,12 +171,14 @@ public final class Controller implements AutoCloseable {
   }
 
   private void allowLeaders(Server server, Observation seen) {
- var store = seen.cluster().find(server).orElseThrow();
+    var store = seen.cluster().find(server).orElseThrow();
     if (store.isEvicted()) {
       pd.send(
           "DELETE", "/scheduler-config/" + ClusterReader.EVICTION + "/delete/" + store.id(), null);
     }
-    if (seen.instance(server).isPresent()) { platform.setEvicting(server, false); }
+    if (seen.instance(server).isPresent()) {
+      platform.setEvicting(server, false);
+    }
   }
 
   private void stop(Step.Act step, Goal goal, Consumer<Server> stop) {

@@ -16,11 +16,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /// Tells PD the name and location of each server, and which labels describe locations. The labels
 /// are set online, because a Pod's node is not known before it starts.
-record Locations(Topology topology, Platform platform, PdHttpClient pd) {
+///
+/// @param location see [Platform#location]
+record Locations(
+    Topology topology, Function<Server, Map<String, String>> location, PdHttpClient pd) {
   /// From the widest to the narrowest.
   private static final List<String> LEVELS = List.of("region", "dc", "zone", "rack", "host");
 
@@ -82,7 +86,7 @@ record Locations(Topology topology, Platform platform, PdHttpClient pd) {
 
   /// A label has no colons, as an IPv6 address has, and begins and ends with a letter or digit.
   private SortedMap<String, String> wantedLabels(Server server) {
-    var labels = new TreeMap<>(platform.location(server));
+    var labels = new TreeMap<>(location.apply(server));
     labels.replaceAll((_, value) ->
         value
             .replaceAll("^:", "0:")

@@ -24,7 +24,8 @@ public final class TopologyFile {
   private final Path base;
 
   /// The keys outside the tables of servers.
-  public record Settings(String name,
+  public record Settings(
+      String name,
       String release,
       String directory,
       String listen,

@@ -35,7 +35,7 @@ record TopologyParser(SourceLines lines) {
   static final String DEFAULT_LOG_FILE = "server.log";
   private static final String ZONE_LABEL = "server.labels.zone";
   private static final Settings DEFAULTS =
-      new Settings("", "",  "", "", "certs", true, true, new Ssh("", 0, "", "", ""), Map.of());
+      new Settings("", "", "", "", "certs", true, true, new Ssh("", 0, "", "", ""), Map.of());
   private static final Set<String> TABLES =
       Set.of("pd", "store", "edge", "pd-config", "store-config", "roles", "backup");
 

@@ -107,7 +107,7 @@ final class GoalsTest {
     node.isInstalled = false;
     node.state = State.STOPPED;
     node.isEvicted = true;
- cluster.underReplicated = 100;
+    cluster.underReplicated = 100;
 
     assertThat(cluster.reach(Replacement.of(cluster.observe(), List.of(store.name()))))
         .containsExactly(new Act(Action.ALLOW_LEADERS, store), new Act(Action.START, store));

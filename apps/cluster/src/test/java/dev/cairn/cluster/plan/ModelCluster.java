@@ -155,7 +155,7 @@ final class ModelCluster {
       }
       case ALLOW_LEADERS -> {
         assertThat(node.isReady() || !node.isInstalled).isTrue();
- node.isEvicted = false;
+        node.isEvicted = false;
         node.isEvicting = isInterrupted;
       }
       case REMOVE -> {

@@ -79,8 +79,10 @@ final class PdAdmin implements AutoCloseable {
 
   /// PD refuses it while the Region is changing.
   void tryToMoveLastRegionTo(List<Long> stores) {
-    var operator = "{\"name\": \"transfer-region\", \"region_id\": %s, \"to_store_ids\": %s}";
-    var _ = http.send("POST", url + "/operators", operator.formatted(regions().getLast().path("id"), stores));
+    var operator =
+        "{\"name\": \"transfer-region\", \"region_id\": %s, \"to_store_ids\": %s}"
+            .formatted(regions().getLast().path("id"), stores);
+    var _ = http.send("POST", url + "/operators", operator);
   }
 
   void pauseDraining() {

@@ -51,7 +51,9 @@ final class ProceduresIT {
     deployWithTheOldRelease();
     try (var s3 = S3Server.start(home, NETWORK.network().testJvm().ipv4());
         var pd = new PdAdmin(site.host(1), site.credentials("admin"));
-        var load = StrictLoad.startWithLongTimeouts(site.host(3), site.pdAddresses(MEMBERS), site.issueAppCertificate())) {
+        var load =
+            StrictLoad.startWithLongTimeouts(
+                site.host(3), site.pdAddresses(MEMBERS), site.issueAppCertificate())) {
       splitAndPutAMajorityOnOneHost(pd);
       upgrade(s3, pd);
       killTheHostWithTwoStores(pd, load);
@@ -70,7 +72,7 @@ final class ProceduresIT {
   private void deployWithTheOldRelease() throws IOException {
     site.pack("old", Builds.firstWithTopologies());
     site.writeForOldCommand(true);
- writeTopology("old", "");
+    writeTopology("old", "");
     var line = new ArrayList<>(Builds.firstWithTopologies());
     line.addAll(List.of("cluster", "deploy", "--yes", site.topology().toString()));
     try (var deploy = ExternalProgram.start(line.toArray(String[]::new))) {
@@ -80,21 +82,29 @@ final class ProceduresIT {
 
   /// The old release ignores the zones, so PD accepts such a placement.
   private void splitAndPutAMajorityOnOneHost(PdAdmin pd) {
-    admin("ctl", "split", "--txn", "x\\x00\\x00\\x0000000100", "x\\x00\\x00\\x0000000400", "x\\x00\\x00\\x0000001000");
+    admin(
+        "ctl",
+        "split",
+        "--txn",
+        "x\\x00\\x00\\x0000000100",
+        "x\\x00\\x00\\x0000000400",
+        "x\\x00\\x00\\x0000001000");
     awaiting("a Region with two voters on one host")
         .until(() -> {
           if (mostVotersOnOneHost(pd) > 1) {
             return true;
           }
-          pd.tryToMoveLastRegionTo(List.of(storeId(pd, "s0"), storeId(pd, "s3"), storeId(pd, "s1")));
+          pd.tryToMoveLastRegionTo(
+              List.of(storeId(pd, "s0"), storeId(pd, "s3"), storeId(pd, "s1")));
           return false;
         });
   }
 
   private void upgrade(S3Server s3, PdAdmin pd) throws IOException {
     site.pack("new", Builds.current());
- site.writeForOldCommand(false);
-    writeTopology("new", "[backup]\nstorage = '" + s3.url("scheduled") + "'\nflush-interval = '5s'");
+    site.writeForOldCommand(false);
+    writeTopology(
+        "new", "[backup]\nstorage = '" + s3.url("scheduled") + "'\nflush-interval = '5s'");
     site.cluster("upgrade", "--yes").assertSuccess();
     assertThat(pd.get("/config/replicate").path("location-labels").asText()).isEqualTo("zone,host");
     awaitThatAnyZoneCanBeLost(pd);
@@ -123,8 +133,9 @@ final class ProceduresIT {
     site.clusterOn(List.of("s2"), "replace", "--yes").assertSuccess();
 
     assertThat(storeId(pd, "s2")).isNotEqualTo(old);
-    assertThat(pd.regions()).allSatisfy(region ->
-        assertThat(voters(region)).hasSizeGreaterThanOrEqualTo(3).doesNotContain(old));
+    assertThat(pd.regions())
+        .allSatisfy(region ->
+            assertThat(voters(region)).hasSizeGreaterThanOrEqualTo(3).doesNotContain(old));
     awaitThatAnyZoneCanBeLost(pd);
   }
 
@@ -144,7 +155,8 @@ final class ProceduresIT {
     site.clusterOn(host, "maintenance", "start", "--yes").assertSuccess();
     load.awaitProgress();
     assertThat(site.cluster("apply", "--yes").output()).contains("stopped for maintenance");
-    assertThat(site.clusterOn(List.of(site.host(2).ipv4()), "maintenance", "start", "--yes").code()).isEqualTo(1);
+    assertThat(site.clusterOn(List.of(site.host(2).ipv4()), "maintenance", "start", "--yes").code())
+        .isEqualTo(1);
     site.clusterOn(host, "maintenance", "end", "--yes").assertSuccess();
   }
 
@@ -161,7 +173,10 @@ final class ProceduresIT {
                 .tls(Path.of(tls.caPath()), Path.of(tls.certPath()), Path.of(tls.keyPath()))
                 .keyspace("DEFAULT")
                 .connect();
-        var target = new RealCluster(3, List.of("--set=storage.api-version=2", "--set=storage.enable-ttl=true")).inProcess()) {
+        var target =
+            new RealCluster(
+                    3, List.of("--set=storage.api-version=2", "--set=storage.enable-ttl=true"))
+                .inProcess()) {
       var then = source.txn().snapshot();
       var expected = values(then.scan(Range.all()));
       load.awaitProgress();
@@ -169,11 +184,19 @@ final class ProceduresIT {
       target.start();
 
       Command.cairn(
-              List.of("restore", "point", "--storage=" + s3.url("scheduled"), "--to=" + then.timestamp(), "--pd=" + target.pdAddresses()))
+              List.of(
+                  "restore",
+                  "point",
+                  "--storage=" + s3.url("scheduled"),
+                  "--to=" + then.timestamp(),
+                  "--pd=" + target.pdAddresses()))
           .assertSuccess();
 
-      try (CairnClient restored = CairnClients.patient(target.pdAddresses()).keyspace("DEFAULT").connect()) {
-        assertThat(values(restored.txn().snapshot().scan(Range.all()))).isNotEmpty().isEqualTo(expected);
+      try (CairnClient restored =
+          CairnClients.patient(target.pdAddresses()).keyspace("DEFAULT").connect()) {
+        assertThat(values(restored.txn().snapshot().scan(Range.all())))
+            .isNotEmpty()
+            .isEqualTo(expected);
         // The load writes each raw key just before the transactional one.
         assertThat(values(restored.raw().scan(Range.all())))
             .containsAll(expected.subList(0, expected.size() - RAW_MARGIN))
@@ -200,15 +223,23 @@ final class ProceduresIT {
 
   private static long mostVotersOnOneHost(PdAdmin pd) {
     Map<Long, String> hosts =
-        pd.get("/stores?state=0&state=1&state=2").path("stores").valueStream()
-            .collect(toMap(store -> store.at("/store/id").asLong(), store -> store.at("/store/address").asText().replaceFirst(":.*", "")));
+        pd.get("/stores?state=0&state=1&state=2")
+            .path("stores")
+            .valueStream()
+            .collect(
+                toMap(
+                    store -> store.at("/store/id").asLong(),
+                    store -> store.at("/store/address").asText().replaceFirst(":.*", "")));
     return pd.regions().stream()
-        .flatMap(region -> voters(region).stream().collect(groupingBy(hosts::get, counting())).values().stream())
+        .flatMap(region ->
+            voters(region).stream().collect(groupingBy(hosts::get, counting())).values().stream())
         .reduce(0L, Math::max);
   }
 
   private static List<Long> voters(JsonNode region) {
-    return region.path("peers").valueStream()
+    return region
+        .path("peers")
+        .valueStream()
         .filter(peer -> !peer.path("is_learner").asBoolean())
         .map(peer -> peer.path("store_id").asLong())
         .toList();
@@ -216,8 +247,12 @@ final class ProceduresIT {
 
   private long storeId(PdAdmin pd, String name) {
     var address =
-        name.equals("s3") ? site.host(0).ipv4() + ":20161" : site.host(Integer.parseInt(name.substring(1))).ipv4() + ":20160";
-    return pd.get("/stores").path("stores").valueStream()
+        name.equals("s3")
+            ? site.host(0).ipv4() + ":20161"
+            : site.host(Integer.parseInt(name.substring(1))).ipv4() + ":20160";
+    return pd.get("/stores")
+        .path("stores")
+        .valueStream()
         .filter(store -> store.at("/store/address").asText().equals(address))
         .mapToLong(store -> store.at("/store/id").asLong())
         .max()
@@ -230,9 +265,13 @@ final class ProceduresIT {
 
   private void writeTopology(String release, String more) throws IOException {
     var text = new StringBuilder();
-    text.append("[store.s3]\nhost = '%s'\nport = 20161\nstatus-port = 20181\n".formatted(site.host(0).ipv4()));
+    text.append(
+        "[store.s3]\nhost = '%s'\nport = 20161\nstatus-port = 20181\n"
+            .formatted(site.host(0).ipv4()));
     IntStream.range(0, 4)
-        .forEach(store -> text.append("[store.s%d.config]\nserver.labels.zone = 'z%d'\n".formatted(store, store % 3)));
+        .forEach(store ->
+            text.append(
+                "[store.s%d.config]\nserver.labels.zone = 'z%d'\n".formatted(store, store % 3)));
     site.writeTopology(release, MEMBERS, 3, Builds.SHORT_TEST_STORE_CONFIG, text + more);
   }
 }

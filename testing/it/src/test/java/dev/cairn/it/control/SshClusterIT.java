@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.hosts.NetworkExtension;

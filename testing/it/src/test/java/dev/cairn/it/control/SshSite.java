@@ -1,14 +1,14 @@
 package dev.cairn.it.control;
 
-import dev.cairn.it.cluster.Prometheus;
-import dev.cairn.it.cluster.RealCluster;
-import static org.assertj.core.api.Assertions.assertThat;
 import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.cairn.cluster.cert.CertificateDirectory;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.ExternalProgram;
+import dev.cairn.it.cluster.Prometheus;
+import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.hosts.Host;
 import dev.cairn.it.hosts.Network;
 import dev.cairn.net.tls.TlsConfig;
@@ -38,7 +38,7 @@ final class SshSite implements AutoCloseable {
   private final List<ExternalProgram> daemons = new ArrayList<>();
   private final Network network;
   private final Path home;
- private String sshConfig = ", config = \"none\"";
+  private String sshConfig = ", config = \"none\"";
 
   SshSite(Network network) {
     this.network = network;
@@ -63,7 +63,8 @@ final class SshSite implements AutoCloseable {
   private ExternalProgram startDaemon(int number) {
     var host = host(number);
     var line = new ArrayList<>(List.of("unshare", "--pid", "--kill-child", "--mount-proc"));
-    line.addAll(List.of("bash", "-ec", HOST_SCRIPT, home.toString(), host.name(), host.ipv4(), SSHD));
+    line.addAll(
+        List.of("bash", "-ec", HOST_SCRIPT, home.toString(), host.name(), host.ipv4(), SSHD));
     var daemon = host.start(line.toArray(String[]::new));
     daemon.awaitOutput("Server listening");
     return daemon;

@@ -58,13 +58,12 @@ final class CommandTable {
           entry("cluster upgrade", "needs SSH hosts: SshClusterIT"),
           entry("cluster status", "needs SSH hosts: SshClusterIT"),
           entry("cluster stop", "needs SSH hosts: SshClusterIT"),
-entry("cluster restart", "needs SSH hosts: ProceduresIT"),
-entry("cluster replace", "needs SSH hosts: ProceduresIT"),
-entry("cluster maintenance start", "needs SSH hosts: ProceduresIT"),
-entry("cluster maintenance end", "needs SSH hosts: ProceduresIT"),
-entry("cluster prometheus", "needs SSH hosts: ShortSshClusterIT"),
-entry("cluster destroy", "needs SSH hosts: ShortSshClusterIT"),
-
+          entry("cluster restart", "needs SSH hosts: ProceduresIT"),
+          entry("cluster replace", "needs SSH hosts: ProceduresIT"),
+          entry("cluster maintenance start", "needs SSH hosts: ProceduresIT"),
+          entry("cluster maintenance end", "needs SSH hosts: ProceduresIT"),
+          entry("cluster prometheus", "needs SSH hosts: ShortSshClusterIT"),
+          entry("cluster destroy", "needs SSH hosts: ShortSshClusterIT"),
           entry("bench pd", "needs a PD without a cluster: DashboardBenchmarkIT"),
           entry("bench tpcc", "loads 100 MB: TpccIT"));
 
