@@ -2,6 +2,7 @@ package dev.cairn.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.linecorp.armeria.common.QueryParams;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
@@ -122,7 +123,8 @@ final class ViewCluster {
                 logTasks,
                 logs,
                 _ -> jobs,
-                FenceSet::getDefaultInstance),
+                FenceSet::getDefaultInstance,
+                () -> JsonNodeFactory.instance.objectNode().put("state", "none")),
             new Membership(meta, 1, () -> 1),
             "http",
             address ->
