@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 
 /// Finds out why some losses of one kind would stop Regions or PD. Each reason is a clause.
 ///
@@ -89,15 +90,16 @@ record Causes(
     var unlabelled = usableStores().stream().filter(store -> !hasLabel(store)).toList();
     long domains = domains(usableStores(), failure);
     boolean knowsAllDomains = failure == Failure.HOST || unlabelled.isEmpty();
+    var causes = new ArrayList<>(hostsInSeveralZones(losses));
     if (knowsAllDomains && domains < domainsNeeded(losses)) {
-      return List.of(
+      causes.add(
           new Explanation(
               "the running stores are %s only %s"
                   .formatted(preposition(), count(domains, failure.noun())),
               "Run stores %s at least %s."
                   .formatted(preposition(), count(domainsNeeded(losses), failure.noun()))));
+      return causes;
     }
-    var causes = new ArrayList<Explanation>();
     if (any(losses, Weakness.LABEL_IGNORED)) {
       causes.add(ignoredLabel());
     }
@@ -111,6 +113,26 @@ record Causes(
               "Wait for PD to move the replicas apart." + IF_PD_DOES_NOT));
     }
     return causes;
+  }
+
+  /// Scheduling takes stores in different zones to be apart, whatever their label `host` says.
+  private List<Explanation> hostsInSeveralZones(List<Loss> losses) {
+    if (failure != Failure.HOST) {
+      return List.of();
+    }
+    var byHost =
+        stores.stream()
+            .filter(this::hasLabel)
+            .collect(Collectors.groupingBy(store -> store.place().host()));
+    return losses.stream()
+        .map(Loss::name)
+        .filter(host -> domains(byHost.getOrDefault(host, List.of()), Failure.ZONE) > 1)
+        .limit(1)
+        .map(host ->
+            new Explanation(
+                "the stores with the label host=%s have different zones".formatted(host),
+                "Give the stores of a host the same zone, and each host a name that no other zone uses."))
+        .toList();
   }
 
   private Explanation ignoredLabel() {

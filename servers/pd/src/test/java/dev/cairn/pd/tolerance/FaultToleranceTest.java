@@ -118,6 +118,16 @@ final class FaultToleranceTest {
   }
 
   @Test
+  void aHostWhoseStoresClaimDifferentZonesIsStillOneHost() {
+    threeZones();
+    cluster.store(4, "10.0.0.1", "zone=z4");
+    cluster.configure("location-labels", "zone,host");
+    cluster.regions("1 4 3");
+    assertThat(cluster.tolerance().host().reason())
+        .endsWith("because the stores with the label host=h1 have different zones.");
+  }
+
+  @Test
   void twoZonesAreTooFew() {
     threeZones();
     cluster.store(3, "10.0.0.3", "zone=Z2");
