@@ -160,6 +160,26 @@ groups:
         annotations:
           summary: "The log backup's checkpoint is {{ $value | humanizeDuration }} old; later changes cannot be restored and GC is held"
           action: "`cairn log status` shows whether the task is paused and which store lags. A long transaction or a Region without a leader also holds the checkpoint."
+      - alert: BackupScheduleFailing
+        expr: max without (instance) (cairn_backup_schedule_failing) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last scheduled backup has failed, or the schedule's log backup does not advance"
+          action: "`cairn backup schedule status` shows the error. Fix its cause; the schedule tries again by itself."
+      - alert: BackupScheduleHadFailure
+        expr: max without (instance) (increase(cairn_backup_schedule_failures_total[1h])) > 0 unless max without (instance) (cairn_backup_schedule_failing) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup schedule works, but had a failure in the last hour"
+          action: "`cairn backup schedule status` shows the failure. After a damaged backup or log, check its recoverable window."
+      - alert: BackupOverdue
+        expr: max without (instance) (cairn_backup_schedule_last_backup_age_seconds and cairn_backup_schedule_overdue == 1)
+        for: 30m
+        labels: {severity: critical}
+        annotations:
+          summary: "No backup has been verified for {{ $value | humanizeDuration }}, which is longer than the schedule allows"
+          action: "`cairn backup schedule status` says why."
       - alert: ChangeFeedLagging
         expr: cairn_cdc_lag_seconds > 60
         for: 5m

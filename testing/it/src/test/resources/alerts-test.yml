@@ -108,3 +108,26 @@ tests:
       - expr: count(ALERTS{alertname=~"FaultTolerance.*"})
         eval_time: 1h
         exp_samples: []
+  # A backup schedule works for 10 minutes, fails for 50, and then works again.
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_backup_schedule_failing{instance="pd"}', values: 0x10 1x49 0x80}
+      - {series: 'cairn_backup_schedule_failures_total{instance="pd"}', values: 0x10 1x130}
+      - {series: 'cairn_backup_schedule_overdue{instance="pd"}', values: 0x15 1x44 0x80}
+      - {series: 'cairn_backup_schedule_last_backup_age_seconds{instance="pd"}', values: 86000+60x60 0+60x80}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname=~"Backup.*"})
+        eval_time: 9m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertname=~"Backup.*", alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="BackupScheduleFailing"}', value: 1}
+          - {labels: '{alertname="BackupOverdue"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertname=~"Backup.*", alertstate="firing"})
+        eval_time: 65m
+        exp_samples:
+          - {labels: '{alertname="BackupScheduleHadFailure"}', value: 1}
+      - expr: count(ALERTS{alertname=~"Backup.*"})
+        eval_time: 2h
+        exp_samples: []

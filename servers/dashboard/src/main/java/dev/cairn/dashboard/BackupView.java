@@ -10,7 +10,8 @@ import kvproto.cairnpb.LogStoreStatus;
 import kvproto.cairnpb.LogTaskStatusResponse;
 import org.jspecify.annotations.Nullable;
 
-/// The log backup task, the running full backups and the GC state. Thread-safe.
+/// The backup schedule, the log backup task, the running full backups and the GC state.
+/// Thread-safe.
 final class BackupView implements DashboardView {
   static final String PAUSED = "paused";
 
@@ -24,7 +25,11 @@ final class BackupView implements DashboardView {
   private final LeaderState leader;
   private final long termStartNanos;
 
-  record Backup(List<LogTask> logTasks, List<FullBackup> fullBackups, List<GcJson> gc) {}
+  record Backup(
+      ScheduleJson schedule,
+      List<LogTask> logTasks,
+      List<FullBackup> fullBackups,
+      List<GcJson> gc) {}
 
   /// @param storage without credentials
   /// @param window null until the first checkpoint
@@ -70,6 +75,7 @@ final class BackupView implements DashboardView {
             .map(barrier -> GcJson.Barrier.of(barrier, now))
             .map(barrier -> new FullBackup(barrier.name(), barrier.time(), barrier.expiresAt()));
     return new Backup(
+        ScheduleJson.of(leader.backupSchedule().get(), now, request),
         status.hasTask() ? List.of(logTask(status, now, request)) : List.of(),
         fullBackups.toList(),
         states.stream().map(state -> GcJson.of(state, global, lifeTime, now, termAge)).toList());

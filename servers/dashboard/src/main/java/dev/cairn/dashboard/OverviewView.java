@@ -28,7 +28,8 @@ record OverviewView(
       RegionCensus.Counts regions,
       Capacity capacity,
       List<Fence> writeFences,
-      FaultTolerance faultTolerance) {}
+      FaultTolerance faultTolerance,
+      ScheduleJson backupSchedule) {}
 
   /// @param keyspace null for the whole cluster
   record Fence(@Nullable Integer keyspace, String reason) {
@@ -53,7 +54,8 @@ record OverviewView(
             .filter(store -> !store.hasState(StoreInfo.Condition.TOMBSTONE))
             .toList();
     var regions = census.get().counts();
-    var verdict = new Verdict(nodes.pds(), stores, regions, backup.answer(request));
+    var backups = backup.answer(request);
+    var verdict = new Verdict(nodes.pds(), stores, regions, backups);
     return new Overview(
         verdict.label(),
         verdict.reasons(),
@@ -68,7 +70,8 @@ record OverviewView(
             sum(onePerDisk(stores), StoreJson::available),
             sum(stores, StoreJson::used)),
         fences.get().getFencesList().stream().map(Fence::of).toList(),
-        tolerance.get());
+        tolerance.get(),
+        backups.schedule());
   }
 
   private static List<StoreJson> onePerDisk(List<StoreJson> stores) {

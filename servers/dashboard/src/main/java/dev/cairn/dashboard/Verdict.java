@@ -2,6 +2,7 @@ package dev.cairn.dashboard;
 
 import dev.cairn.net.placement.LogTaskState;
 import dev.cairn.pd.cluster.StoreInfo;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -26,6 +27,8 @@ final class Verdict {
   /// Further reasons of one severity on one page are only counted.
   private static final int REASONS_PER_GROUP_MAX = 5;
 
+  private static final Duration PAST_FAILURE_SHOWN = Duration.ofDays(1);
+
   private final List<Reason> reasons = new ArrayList<>();
   private final RegionCensus.Counts regions;
   private boolean awaitsStores;
@@ -47,6 +50,7 @@ final class Verdict {
         .sorted(Comparator.comparing(store -> !store.health().equals(StoreJson.UNHEALTHY)))
         .forEach(this::judgeStore);
     judgeUnknownReadiness(stores);
+    judgeSchedule(backup.schedule());
     backup.logTasks().forEach(this::judgeLogTask);
     backup.gc().forEach(this::judgeGc);
   }
@@ -201,6 +205,21 @@ final class Verdict {
                   Wording.count(unknown.size(), "store"),
                   first.describe(),
                   first.readiness().error()));
+    }
+  }
+
+  private void judgeSchedule(ScheduleJson schedule) {
+    schedule.problems().forEach(problem -> add(WARNING, "backup", "Backup schedule: " + problem));
+    var failure = schedule.lastFailure();
+    if (schedule.problems().isEmpty()
+        && failure != null
+        && failure.ageMillis() < PAST_FAILURE_SHOWN.toMillis()) {
+      var ago = Wording.duration(failure.ageMillis());
+      add(
+          INFO,
+          "backup",
+          "The backup schedule works, but had a failure %s ago: %s"
+              .formatted(ago, failure.message()));
     }
   }
 

@@ -8,6 +8,7 @@ import com.linecorp.armeria.common.MediaType;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.api.tls.PdTls;
@@ -17,6 +18,7 @@ import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.health.HealthConfig;
 import dev.cairn.pd.schedule.rule.PlacementRule;
 import dev.cairn.pd.schedule.scheduler.SchedulerType;
+import dev.cairn.pd.service.backupschedule.ScheduleStatus;
 import dev.cairn.pd.tolerance.FaultTolerance.Survival;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +28,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import kvproto.cairnpb.BackupScheduleRecord;
+import kvproto.cairnpb.LogTaskStatusResponse;
 import org.junit.jupiter.api.Test;
 
 final class VerdictTest {
@@ -320,5 +324,61 @@ final class VerdictTest {
     cluster.kill(3);
     assertThat(cluster.verdict())
         .contains("Store 3 (s3) is unhealthy: it has sent no heartbeat for 11 s");
+  }
+
+  /// A daily schedule whose backup was verified an hour ago, after a failed run.
+  private BackupScheduleRecord.Builder schedule() {
+    long hourAgo = Timestamps.ofMillis(cluster.clock.wallMillis() - Duration.ofHours(1).toMillis());
+    var stored =
+        BackupScheduleRecord.newBuilder()
+            .setFailures(1)
+            .setFailureTs(hourAgo)
+            .setFailure("cannot read ‹k1›");
+    stored
+        .getScheduleBuilder()
+        .setStorageUrl("local:///backups")
+        .setIntervalMs(Duration.ofDays(1).toMillis());
+    stored.getProgressBuilder().getLastBackupBuilder().setBackupTs(hourAgo);
+    // The first run is about to start the log, so its absence is no problem.
+    return stored.setChanged(true);
+  }
+
+  private void show(BackupScheduleRecord.Builder stored) {
+    cluster.backupSchedule =
+        new ScheduleStatus(
+                stored.build(),
+                /* lacksCredentials= */ false,
+                /* isLeased= */ false,
+                LogTaskStatusResponse.getDefaultInstance(),
+                cluster.clock.wallMillis())
+            .toJson();
+  }
+
+  @Test
+  void aFailingBackupScheduleDegradesTheClusterAndAPastFailureIsMentioned() {
+    show(schedule().setFailedRuns(1));
+    assertThat(cluster.verdict())
+        .containsExactly("degraded", "Backup schedule: the last run failed: cannot read k1");
+    assertThat(cluster.views.overview().answer(ViewCluster.redacted("")).toString())
+        .doesNotContain("k1");
+
+    show(schedule());
+    assertThat(cluster.verdict())
+        .containsExactly(
+            "healthy", "The backup schedule works, but had a failure 60 min ago: cannot read k1");
+    assertThat(cluster.overview().backupSchedule().lastBackup().ageMillis()).isEqualTo(3_600_000);
+  }
+
+  @Test
+  void anOverdueBackupDegradesTheCluster() {
+    var stored = schedule();
+    stored.getScheduleBuilder().setIntervalMs(Duration.ofMinutes(10).toMillis());
+    show(stored);
+    assertThat(cluster.verdict())
+        .hasSize(2)
+        .startsWith("degraded")
+        .last()
+        .asString()
+        .contains("has been due since");
   }
 }

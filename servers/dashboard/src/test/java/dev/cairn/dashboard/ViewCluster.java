@@ -3,6 +3,7 @@ package dev.cairn.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.QueryParams;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
@@ -66,6 +67,9 @@ final class ViewCluster {
 
   final List<KeyValue> jobs = new ArrayList<>();
 
+  /// As PD's route gives it.
+  ObjectNode backupSchedule = JsonNodeFactory.instance.objectNode().put("state", "none");
+
   /// Delivers the nodes' answers.
   Executor readinessExecutor = Runnable::run;
 
@@ -124,7 +128,7 @@ final class ViewCluster {
                 logs,
                 _ -> jobs,
                 FenceSet::getDefaultInstance,
-                () -> JsonNodeFactory.instance.objectNode().put("state", "none")),
+                () -> backupSchedule),
             new Membership(meta, 1, () -> 1),
             "http",
             address ->

@@ -1,9 +1,12 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.cairn.base.config.DurationText;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.pd.tolerance.Failure;
 import dev.cairn.tools.io.TextTable;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -17,6 +20,8 @@ import picocli.CommandLine.Command;
       ""
     })
 public final class StatusCommand extends CtlSubcommand {
+  private static final String EARLIER_RELEASE = "the PD leader runs an earlier release";
+
   @Override
   public Integer call() {
     var overview = http().get("/dashboard/api/overview");
@@ -25,7 +30,8 @@ public final class StatusCommand extends CtlSubcommand {
         new TextTable("cluster", verdict)
             .row("PD members", healthy(overview.path("pds")))
             .row("stores", healthy(overview.path("stores")))
-            .row("Regions", overview.at("/regions/total").asText());
+            .row("Regions", overview.at("/regions/total").asText())
+            .row("last backup", lastBackup(overview.path("backupSchedule")));
     overview.path("writeFences").forEach(fence -> table.row("write fence", describe(fence)));
     overview
         .path("reasons")
@@ -39,10 +45,23 @@ public final class StatusCommand extends CtlSubcommand {
     return verdict.equals("healthy") ? Exit.OK : Exit.FAILED;
   }
 
+  private static String lastBackup(JsonNode schedule) {
+    if (!schedule.isObject()) {
+      return "unknown: " + EARLIER_RELEASE;
+    }
+    if (schedule.path("state").asText().equals("none")) {
+      return "none scheduled; see 'cairn backup schedule'";
+    }
+    if (!schedule.hasNonNull("lastBackup")) {
+      return "none yet";
+    }
+    var age = Duration.ofMillis(schedule.at("/lastBackup/ageMillis").asLong());
+    return DurationText.of(age.truncatedTo(ChronoUnit.SECONDS)) + " old, verified";
+  }
+
   private static List<String> faultTolerance(JsonNode tolerance) {
     if (!tolerance.isObject()) {
-      return List.of(
-          "Cannot tell which losses the cluster survives: the PD leader runs an earlier release.");
+      return List.of("Cannot tell which losses the cluster survives: " + EARLIER_RELEASE + ".");
     }
     var table = new TextTable("LOSS OF", "SURVIVED", "WHY");
     for (var failure : Failure.values()) {

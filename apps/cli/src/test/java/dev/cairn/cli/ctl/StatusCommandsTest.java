@@ -34,6 +34,7 @@ final class StatusCommandsTest {
       assertThat(run("context --pd " + cluster.pdAddresses())).startsWith("0 ");
       assertThat(run("status"))
           .containsPattern("stores +[01] of 1 healthy")
+          .contains("last backup  none scheduled")
           .containsPattern("one PD member +no +Losing PD member .* only 1 voting member");
       assertThat(run("ctl --pd 127.0.0.1:" + FreePorts.next() + " store")).contains("unreachable");
       var bundle = home.resolve("bundle.zip");
@@ -72,7 +73,7 @@ final class StatusCommandsTest {
     try {
       assertThat(run("status --pd 127.0.0.1:" + pd.getAddress().getPort()))
           .startsWith("0 ")
-          .contains("Cannot tell which losses the cluster survives");
+          .contains("last backup  unknown", "Cannot tell which losses the cluster survives");
     } finally {
       pd.stop(0);
     }

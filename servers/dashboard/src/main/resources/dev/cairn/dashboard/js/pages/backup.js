@@ -1,10 +1,11 @@
-// Backup and GC: log backup tasks, running full backups, and the GC safe point of each scope.
+// Backup and GC: the schedule, log backup tasks, running full backups, and the GC safe points.
 
 import { get } from "../api.js";
 import { h, patch } from "../dom.js";
 import { capitalize, dateTime, duration } from "../format.js";
 import { table } from "../table.js";
 import { badge, card, empty, facts, iconLine, muted, notice, storeLink, text } from "../widgets.js";
+import { scheduleCard } from "./backup-schedule.js";
 
 const TASK_TONES = {
   running: "ok",
@@ -21,11 +22,11 @@ export function backupPage() {
     summary: "What can be restored, and how far garbage collection has advanced.",
     body,
     load: () => get("backup"),
-    render({ logTasks, fullBackups, gc, meta }) {
+    render({ schedule, logTasks, fullBackups, gc, meta }) {
       const tasks = logTasks.length > 0 ? logTasks.map(taskCard) : noTaskCard();
       patch(
         body,
-        h("div", { class: "stack" }, tasks, fullBackupsCard(fullBackups)),
+        h("div", { class: "stack" }, scheduleCard(schedule), tasks, fullBackupsCard(fullBackups)),
         h(
           "div",
           { class: "stack" },

@@ -10,6 +10,7 @@ import { UNKNOWN, bytes, count, moment } from "../format.js";
 import { link } from "../route.js";
 import { VERDICTS } from "../verdict.js";
 import { card, icon, iconLine, meter, muted, text, tile } from "../widgets.js";
+import { lastBackupCard } from "./backup-schedule.js";
 import { faultToleranceCard } from "./fault-tolerance.js";
 
 /** @type {[import("../charts/line-chart.js").ChartSpec, string][]} */
@@ -42,6 +43,7 @@ export function overviewPage(signal) {
         verdictCard(overview, stale),
         h("div", { class: "tiles" }, tiles(overview)),
         faultToleranceCard(overview.faultTolerance),
+        lastBackupCard(overview.backupSchedule),
       );
     },
   };
