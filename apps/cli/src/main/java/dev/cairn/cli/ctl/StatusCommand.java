@@ -53,7 +53,7 @@ public final class StatusCommand extends CtlSubcommand {
       return "none scheduled; see 'cairn backup schedule'";
     }
     if (!schedule.hasNonNull("lastBackup")) {
-      return "none yet";
+      return "none verified";
     }
     var age = Duration.ofMillis(schedule.at("/lastBackup/ageMillis").asLong());
     return DurationText.of(age.truncatedTo(ChronoUnit.SECONDS)) + " old, verified";

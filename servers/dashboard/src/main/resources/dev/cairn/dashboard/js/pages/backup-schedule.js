@@ -11,7 +11,7 @@ const EARLIER_RELEASE = "Unknown: the PD leader runs an earlier release";
 const stateBadge = ({ state }) =>
   badge(TONES[state] ?? "neutral", state === "ok" ? "OK" : capitalize(state));
 
-const age = (backup) => (backup ? `${duration(backup.ageMillis)} old` : "None yet");
+const age = (backup) => (backup ? `${duration(backup.ageMillis)} old` : "None");
 
 /**
  * `schedule` is absent while the PD leader runs an earlier release.
