@@ -110,17 +110,18 @@ public final class BackupScheduleClient {
   public boolean remove(@Nullable Owner onlyOf, boolean keepLog) {
     var found = get("");
     var setBy = onlyOf == null ? "" : onlyOf.label();
-    if (!found.hasSchedule() || !(onlyOf == null || found.getSchedule().getSetBy().equals(setBy))) {
+    if (onlyOf != null && !found.getSchedule().getSetBy().equals(setBy)) {
       return false;
     }
     if (found.getOwnsLog() && !keepLog) {
       flushIfPossible(cluster, clock);
     }
     var request = RemoveBackupScheduleRequest.newBuilder().setSetBy(setBy).setKeepLog(keepLog);
-    return !call(
+    var left =
+        call(
             BackupSchedulesGrpc.getRemoveBackupScheduleMethod(),
-            header -> request.setHeader(header).build())
-        .hasSchedule();
+            header -> request.setHeader(header).build());
+    return found.hasSchedule() && !left.hasSchedule();
   }
 
   /// Makes a full backup due at once, and returns before it begins.

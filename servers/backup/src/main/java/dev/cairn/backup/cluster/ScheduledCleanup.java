@@ -15,6 +15,7 @@ import dev.cairn.base.tso.Timestamps;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import kvproto.cairnpb.LogTaskInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +45,7 @@ final class ScheduledCleanup {
     contents.problems().forEach(problem -> run.lease().incident("an entry is ignored: " + problem));
     contents.backups().forEach(entry -> backups.put(entry.name(), entry));
     backups.remove(run.lease().progress().getUnfinishedPath());
-    good().forEach(this::checkFiles);
+    List.copyOf(backups.values()).forEach(this::check);
     LogEntry running = null;
     for (var entry : contents.logs()) {
       if (task != null && run.writes(task, entry)) {
@@ -62,8 +63,8 @@ final class ScheduledCleanup {
     } finally {
       recordBackups();
     }
-    if (running != null) {
-      recordWindow(running);
+    if (task != null && running != null) {
+      recordWindow(task, running);
     } else if (task != null && task.getStartTs() != run.grant().getLogTask().getStartTs()) {
       throw new StorageException("a log backup was started meanwhile, and is not recorded yet");
     }
@@ -73,17 +74,25 @@ final class ScheduledCleanup {
     return backups.values().stream().filter(entry -> entry.state() == State.GOOD).toList();
   }
 
-  private void checkFiles(FullEntry entry) {
-    var found = BackupCatalog.describe(entry.name(), run::open);
-    if (found.state() != BackupCatalog.State.COMPLETE) {
-      markDamaged(entry, found.error());
+  /// Damage is deleted only when a second run has found it too. A file that was just out of reach
+  /// for a while therefore costs no backup.
+  private void check(FullEntry entry) {
+    if (entry.state() == State.GOOD) {
+      var found = BackupCatalog.describe(entry.name(), run::open);
+      if (found.state() != BackupCatalog.State.COMPLETE) {
+        markDamaged(entry, found.error());
+      }
+    } else if (entry.state() == State.DAMAGED && run.verify(entry.name()).isEmpty()) {
+      run.catalog().put(entry.with(State.GOOD));
+      backups.put(entry.name(), entry.with(State.GOOD));
     }
   }
 
+  /// Takes the backup out of this run's plan, which then neither uses nor deletes it.
   private void markDamaged(FullEntry entry, String problem) {
     run.lease().incident("the backup %s is damaged: %s".formatted(entry.name(), problem));
     run.catalog().put(entry.with(State.DAMAGED));
-    backups.put(entry.name(), entry.with(State.DAMAGED));
+    backups.remove(entry.name());
   }
 
   /// A base was verified about one retention period ago. It is read again before it replaces older
@@ -136,15 +145,20 @@ final class ScheduledCleanup {
     log.atInfo().addKeyValue("name", name).log("the backup schedule has deleted a backup or log");
   }
 
-  /// A log that has stopped before `untilTs` stays whole until it has ended or caught up.
+  /// A log that is unreadable, or has stopped before `untilTs`, stays whole. It is deleted once a
+  /// base follows its end.
   private void truncate(String name, long untilTs) {
     try (var storage = run.open(name)) {
-      var index = LogBackupIndex.readSummary(storage, LogIndexReader::fetchAll);
+      LogBackupIndex index;
+      try {
+        index = LogBackupIndex.readSummary(storage, LogIndexReader::fetchAll);
+      } catch (StorageException e) {
+        run.lease().incident("cannot truncate " + name + ": " + e.getMessage());
+        return;
+      }
       if (untilTs <= index.checkpoint()) {
         var _ = LogTruncation.truncate(storage, index, untilTs, false);
       }
-    } catch (StorageException e) {
-      throw new StorageException("cannot truncate " + name + ": " + e.getMessage(), e);
     }
   }
 
@@ -156,13 +170,23 @@ final class ScheduledCleanup {
     }
   }
 
-  private void recordWindow(LogEntry running) {
+  private void recordWindow(LogTaskInfo task, LogEntry running) {
     var granted = run.grant().getLogTask();
     var config =
         running.hasOwnFiles()
             ? run.storage().resolve(running.name())
             : new StorageConfig(granted.getStorageUrl(), granted.getKeyFile());
-    long intactTs = intactFrom(config);
+    long intactTs;
+    try {
+      intactTs = intactFrom(config);
+    } catch (StorageException e) {
+      run.lease().progress().clearRecoverableFromTs();
+      if (!running.hasOwnFiles() || (task.getPaused() && task.getError().isEmpty())) {
+        throw e;
+      }
+      new ScheduledLog(run).replaceUnreadable(task, String.valueOf(e.getMessage()));
+      return;
+    }
     var first = good().stream().filter(entry -> entry.backupTs() >= intactTs).findFirst();
     run.lease().progress().setRecoverableFromTs(first.map(FullEntry::earliestPoint).orElse(0L));
     if (first.isEmpty()) {

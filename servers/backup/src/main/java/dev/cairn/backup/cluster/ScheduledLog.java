@@ -131,8 +131,15 @@ final class ScheduledLog {
                 .formatted(Timestamps.toInstant(task.getCheckpoint()), task.getError()));
   }
 
+  /// Replaces the schedule's own log, which no restore can read. PD then grants the next run, for
+  /// the full backup.
+  void replaceUnreadable(LogTaskInfo task, String problem) {
+    replace(task);
+    run.lease().incident("the log is damaged, so a new log and a full backup follow: " + problem);
+  }
+
   /// Stopping a task is final, so the stores first show that they can write the next. A directory
-  /// that is only unmounted fails that test.
+  /// that they do not share at the moment fails that test.
   private void replace(LogTaskInfo task) {
     var _ = ClusterStorageProbe.run(run.cluster(), run.storage());
     if (!task.getPaused()) {

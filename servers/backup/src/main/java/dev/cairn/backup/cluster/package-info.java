@@ -1,4 +1,5 @@
-/// The command line side of backup and restore, which drives PD and the stores over gRPC.
+/// The side of backup and restore that drives PD and the stores over gRPC. It runs in the commands,
+/// and for a schedule in a store ([dev.cairn.backup.cluster.ScheduleRunner]).
 @NullMarked
 package dev.cairn.backup.cluster;
 

@@ -139,6 +139,8 @@ final class DirectoryStorage implements ExternalStorage {
         disk.delete(target);
         disk.syncDirectory(Objects.requireNonNull(target.getParent()));
       }
+    } catch (NoSuchFileException _) {
+      // Another process has pruned the directory, which the deletion left empty.
     } catch (IOException e) {
       throw failure("delete " + name + " from", e);
     }

@@ -33,6 +33,21 @@ final class LogTruncationTest {
   }
 
   @Test
+  void aSummaryOfTheIndexTruncatesTheSameAndShowsTheLastLoss() {
+    backup.flush(1, 100, entry(1, 90, raw("a", "1")));
+    var incomplete = backup.flush(2, 110, entry(2, 105, raw("a", "2")));
+    backup.flush(1, 120);
+    var summary = LogBackupIndex.readSummary(backup.log, List::forEach);
+
+    assertThat(summary.checkpoint()).isEqualTo(120);
+    assertThat(LogTruncation.truncate(backup.log, summary, 110, true))
+        .isEqualTo(LogTruncation.truncate(backup.log, 110, true));
+    assertThat(LogInspection.lastLoss(backup.log, summary)).isZero();
+    backup.log.delete(incomplete.files().getFirst().name());
+    assertThat(LogInspection.lastLoss(backup.log, summary)).isEqualTo(110);
+  }
+
+  @Test
   void aTimeAfterTheCheckpointIsRefused() {
     backup.flush(1, 100);
     backup.log.failAfter(0);

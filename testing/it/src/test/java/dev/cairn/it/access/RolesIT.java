@@ -350,6 +350,23 @@ final class RolesIT extends RefusalCases {
   }
 
   @Test
+  void onlyAnAdminChangesTheBackupScheduleAndTheStoreRunsItWithItsOwnCertificate() {
+    var storage = "--storage=" + cluster.file("scheduled");
+    assertThat(cluster.cairn("viewer", "backup", "schedule", "set", storage)).contains(DENIED);
+    try {
+      assertThat(cluster.cairn("admin", "backup", "schedule", "set", storage, "--wait"))
+          .startsWith("0 ");
+      assertThat(cluster.cairn("viewer", "backup", "schedule", "status"))
+          .startsWith("0 ")
+          .contains("verified");
+      assertThat(cluster.cairn("one", "backup", "schedule", "status")).contains(DENIED);
+      assertThat(cluster.cairn("viewer", "backup", "schedule", "run")).contains(DENIED);
+    } finally {
+      assertThat(cluster.cairn("admin", "backup", "schedule", "remove")).startsWith("0 ");
+    }
+  }
+
+  @Test
   void onlyAnAdminSavesMetadataOrRecoversPdAndOnlyAMemberReportsForAStore() {
     var file = cluster.file("pd.meta");
     assertThat(cluster.cairn("one", "ctl", "metadata", "save", file)).contains(DENIED, "admin");

@@ -151,7 +151,14 @@ final class CommandTable {
                         && c.log().getTask().getCheckpoint() > c.log().getTask().getStartTs()),
             change("log pause", (c, _) -> c.log().getTask().getPaused()),
             change("log resume", (c, _) -> c.logIsRunning()),
-            change("log stop", (c, _) -> !c.log().hasTask())),
+            change("log stop", (c, _) -> !c.log().hasTask()),
+            // After the log's rows, since a schedule starts a log of its own.
+            change("backup schedule set --storage $OUT/scheduled", (c, _) -> c.hasBackupSchedule()),
+            change("backup schedule run", (c, _) -> c.hasBackupSchedule()),
+            report(
+                "backup schedule status",
+                (c, out) -> out.contains("has no backup schedule") != c.hasBackupSchedule()),
+            change("backup schedule remove", (c, _) -> !c.hasBackupSchedule())),
         List.of(
             report("replicate --status", (c, _) -> c.standbyHasTheData()),
             report("replicate --verify", (c, _) -> c.hasQuorum() && c.standbyHasTheData()),

@@ -197,6 +197,10 @@ final class ObservedCluster implements AutoCloseable {
     return new LogTaskAdmin(connection.pd()).status();
   }
 
+  boolean hasBackupSchedule() {
+    return !pdHas("/backup-schedule", "/state", "none");
+  }
+
   boolean logIsRunning() {
     var status = log();
     return status.hasTask()

@@ -46,7 +46,7 @@ final class EnvironmentAccessTest {
       Exemptions.of(
           // The system's implementations of the interfaces.
           "base.env",
-          // The command line side of backup and restore, which never runs in the simulator.
+          // It drives real clusters for the commands and the schedule, never in the simulator.
           "backup.cluster",
           // These talk to real clusters and never run in the simulator.
           "cli",

@@ -159,16 +159,25 @@ public final class BackupSchedules {
     if (!old.hasSchedule() || !(setBy.isEmpty() || setBy.equals(old.getSchedule().getSetBy()))) {
       return;
     }
-    if (!keepLog && status().ownsLog()) {
-      logTasks.task().ifPresent(task -> logTasks.stop(task.getStartTs()));
+    var record = BackupScheduleRecord.newBuilder();
+    if (!keepLog) {
+      record.getProgressBuilder().setOwnLogLocation(old.getProgress().getOwnLogLocation());
     }
     // The lease stays, so that no run of a new schedule overlaps this one.
-    var record = BackupScheduleRecord.newBuilder();
     if (old.hasRun()) {
       record.setRun(old.getRun().toBuilder().setCancelled(true));
     }
     save(record.build(), "");
     log.atInfo().log("backup schedule removed");
+    stopOwnLog();
+  }
+
+  private void stopOwnLog() {
+    var task = logTasks.task().orElse(null);
+    if (task != null
+        && task.getStorageUrl().equals(stored.record().getProgress().getOwnLogLocation())) {
+      logTasks.stop(task.getStartTs());
+    }
   }
 
   /// Makes a full backup due at once.
@@ -316,10 +325,13 @@ public final class BackupSchedules {
     return text.substring(0, Math.min(text.length(), TEXT_LENGTH_MAX)).replaceAll("\\p{Cc}", "?");
   }
 
-  /// Counts the time that retention needs. Call it once a second.
+  /// Counts the time that retention needs. After a removal, it stops a log that the cancelled run
+  /// was just starting. Call it once a second.
   public synchronized void tick() {
     if (stored.record().hasSchedule()) {
       ages.tick(stored.record().getSchedule().getRetentionMs());
+    } else {
+      stopOwnLog();
     }
   }
 

@@ -1,5 +1,5 @@
-/// Connects the module `backup` to a store: full backup, log backup and restore. Start with
-/// [dev.cairn.server.feature.backup.BackupExtension].
+/// Connects the module `backup` to a store: full backup, log backup, the schedule and restore.
+/// Start with [dev.cairn.server.feature.backup.BackupExtension].
 @NullMarked
 package dev.cairn.server.feature.backup;
 

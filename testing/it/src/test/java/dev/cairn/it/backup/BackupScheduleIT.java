@@ -1,0 +1,116 @@
+package dev.cairn.it.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.cairn.it.cluster.CairnClients;
+import dev.cairn.it.cluster.Command;
+import dev.cairn.it.cluster.RealCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A schedule goes on through a PD failover and the loss of the store that runs it, and its storage
+/// alone restores another cluster to a time.
+@Tag("soak")
+final class BackupScheduleIT {
+  private static final int VALUE_BYTES = 1024;
+  private static final int VALUES = 16;
+
+  @Test
+  void inADirectory(@TempDir Path directory) throws IOException {
+    run(new DirectoryDestination(directory));
+  }
+
+  @Test
+  void inS3(@TempDir Path directory) throws IOException {
+    try (var s3 = new S3Destination(directory)) {
+      run(s3);
+    }
+  }
+
+  private static void run(Destination destination) {
+    long middle;
+    try (var source = RealCluster.withPds(3, 3).inProcess()) {
+      source.start();
+      middle = backUp(source, destination);
+    }
+    try (var target = new RealCluster(1).inProcess()) {
+      target.start();
+      withStorage(target, destination, "restore point --to=" + middle);
+      try (var client = CairnClients.patient(target.pdAddresses()).connect()) {
+        assertThat(client.txn().snapshot().get("state")).contains("middle");
+        assertThat(client.raw().get("raw" + (VALUES - 1))).isPresent();
+      }
+    }
+  }
+
+  /// Returns a time after both faults.
+  private static long backUp(RealCluster cluster, Destination destination) {
+    try (var client = CairnClients.patient(cluster.pdAddresses()).connect()) {
+      for (int i = 0; i < VALUES; i++) {
+        client.raw().put("raw" + i, "v".repeat(VALUE_BYTES));
+      }
+      // The rate makes the first backup last until the faults.
+      withStorage(cluster, destination, "backup schedule set --rate-limit=1KiB");
+      var running = awaitStatus(cluster, "/running/phase", "full backup").path("running");
+      var runner = cluster.pdView().storeAddress(running.path("store_id").asLong());
+
+      cluster.pdLeader().process().kill();
+      cluster.stores().stream()
+          .filter(store -> store.address().equals(runner))
+          .forEach(store -> store.process().kill());
+
+      var status = awaitStatus(cluster, "/backups", "1");
+      assertThat(status.toString()).doesNotContain(destination.secrets());
+      var log = awaitStatus(cluster, "/state", "ok").path("log");
+
+      // A new URL, as for new credentials, continues the log.
+      var changed = destination.fullUrl().replace("?", "?region=us-east-1&");
+      cairn(
+          cluster,
+          "backup schedule set --wait --flush-interval=20s",
+          "--storage",
+          changed,
+          "--key-file",
+          destination.keyFile());
+      assertThat(awaitStatus(cluster, "/backups", "1").path("log")).isEqualTo(log);
+      assertThat(cluster.pdLeader().metric("cairn_backup_schedules")).isEqualTo(1);
+      assertThat(cluster.pdLeader().metric("cairn_backup_schedule_overdue")).isZero();
+
+      client.txn().execute(txn -> txn.put("state", "middle"));
+      long middle = client.txn().timestamp();
+      client.txn().execute(txn -> txn.put("state", "end"));
+      cairn(cluster, "log flush --timeout=" + RealCluster.DEADLINE.toSeconds());
+      return middle;
+    }
+  }
+
+  private static JsonNode awaitStatus(RealCluster cluster, String pointer, String value) {
+    return RealCluster.awaiting(pointer + " is " + value)
+        .atMost(RealCluster.DEADLINE.multipliedBy(2))
+        .until(
+            () -> cluster.pdLeader().get("/pd/api/v1/backup-schedule"),
+            response ->
+                response.status() == 200 && response.json().at(pointer).asText().equals(value))
+        .json();
+  }
+
+  private static void withStorage(RealCluster cluster, Destination destination, String line) {
+    var output =
+        cairn(
+            cluster, line, "--storage", destination.fullUrl(), "--key-file", destination.keyFile());
+    assertThat(output).doesNotContain(destination.secrets());
+  }
+
+  private static String cairn(RealCluster cluster, String line, String... more) {
+    var arguments = new ArrayList<>(List.of(line.split(" ", -1)));
+    arguments.addAll(List.of(more));
+    arguments.addAll(List.of("--pd", cluster.pdAddresses()));
+    return Command.cairn(arguments).checkedOutput();
+  }
+}
