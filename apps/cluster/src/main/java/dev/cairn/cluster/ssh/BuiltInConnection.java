@@ -109,7 +109,7 @@ final class BuiltInConnection implements SshConnection {
             e);
       }
       if (e.getDisconnectCode() == SshConstants.SSH2_DISCONNECT_NO_MORE_AUTH_METHODS_AVAILABLE) {
-        throw new KeyRefusedException(
+        throw new LoginException(
             "%s: %s accepts no key for %s; check ssh.user, ssh.key and %s"
                 .formatted(file.locateHost(host), host, user, OpenSshConnection.PASSPHRASE));
       }

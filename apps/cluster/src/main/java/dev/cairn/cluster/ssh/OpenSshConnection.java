@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.regex.Pattern;
 
 /// A connection through OpenSSH's `ssh`, which brings agents, `~/.ssh/config` and jump hosts. One
 /// process holds the connection until its input ends, and each command shares it through a socket.
@@ -35,6 +36,11 @@ final class OpenSshConnection implements SshConnection {
 
   /// The exit status of `ssh` for its own errors.
   private static final int SSH_FAILED = 255;
+
+  /// The errors of an `ssh` that cannot work with its configuration, or with the host's algorithms.
+  private static final Pattern UNUSABLE =
+      Pattern.compile(
+          "(?i)bad configuration option|bad owner or permissions|no user exists|unable to negotiate");
 
   /// It gives the passphrase to nobody who asks for a password.
   private static final String ASKPASS =
@@ -74,7 +80,7 @@ final class OpenSshConnection implements SshConnection {
     this.host = host;
     var parent = TemporaryDirectory.defaultParent();
     this.directory =
-        TemporaryDirectory.create(
+        new TemporaryDirectory(
             parent.toString().matches("[\\w/.-]{1," + SOCKET_PARENT_LENGTH_MAX + "}")
                 ? parent
                 : Path.of("/tmp"));
@@ -84,7 +90,7 @@ final class OpenSshConnection implements SshConnection {
     if (environment.containsKey(PASSPHRASE)) {
       var askpass = Files.writeString(directory.path().resolve("askpass"), ASKPASS);
       Files.setPosixFilePermissions(askpass, PosixFilePermissions.fromString("rwx------"));
-      askpass.toFile().deleteOnExit();
+
       builder.environment().put("SSH_ASKPASS", askpass.toString());
       builder.environment().put("SSH_ASKPASS_REQUIRE", "force");
     }
@@ -168,13 +174,19 @@ final class OpenSshConnection implements SshConnection {
     var text = Tasks.await(errors, LOGIN_TIMEOUT);
     var reason = HostText.line(text);
     if (text.contains("Host key verification failed")) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID,
+      var message =
           "%s: the host key of %s, or of its jump host, is unknown or has changed; verify it, and add it by connecting with ssh (%s)"
-              .formatted(file.locateHost(host), host, hostKeyReason(text)));
+              .formatted(file.locateHost(host), host, hostKeyReason(text));
+      throw text.contains("host key is known for")
+          ? new LoginException(message)
+          : new CairnException(ErrorCode.CONFIG_INVALID, message);
+    }
+    if (UNUSABLE.matcher(text).find()) {
+      throw new LoginException(
+          "%s: ssh cannot log in to %s: %s".formatted(file.locateHost(host), host, reason));
     }
     if (text.contains("Permission denied (") || text.contains("Too many authentication")) {
-      throw new KeyRefusedException(
+      throw new LoginException(
           "%s: %s accepts no key; check ssh.user, ssh.key, your agent and %s (%s)"
               .formatted(file.locateHost(host), host, PASSPHRASE, reason));
     }

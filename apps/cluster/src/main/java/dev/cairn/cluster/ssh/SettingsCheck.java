@@ -56,7 +56,7 @@ final class SettingsCheck {
     if (groups.isEmpty()) {
       return List.of();
     }
-    try (var temporary = TemporaryDirectory.create(TemporaryDirectory.defaultParent())) {
+    try (var temporary = new TemporaryDirectory(TemporaryDirectory.defaultParent())) {
       var check = new SettingsCheck(file, temporary.path());
       check.unpack(archive);
       if (!Files.exists(check.launcher())) {

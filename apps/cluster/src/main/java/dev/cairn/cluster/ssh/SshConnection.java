@@ -41,11 +41,11 @@ interface SshConnection extends AutoCloseable {
     }
   }
 
-  /// The host has accepted none of the keys.
-  final class KeyRefusedException extends CairnException {
+  /// The client cannot log in with its keys and configuration. The other client might.
+  final class LoginException extends CairnException {
     private static final long serialVersionUID = 1;
 
-    KeyRefusedException(String message) {
+    LoginException(String message) {
       super(ErrorCode.CONFIG_INVALID, message);
     }
   }

@@ -8,7 +8,7 @@ import com.google.common.io.Resources;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.ssh.SshConnection.Channel;
-import dev.cairn.cluster.ssh.SshConnection.KeyRefusedException;
+import dev.cairn.cluster.ssh.SshConnection.LoginException;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -210,11 +210,12 @@ final class SshHosts implements AutoCloseable {
     }
     try {
       return OpenSshConnection.open(program.get(), host, file, environment);
-    } catch (KeyRefusedException refused) {
+    } catch (LoginException refused) {
       if (needsOpenSsh) {
         throw refused;
       }
-      // OpenSSH skips key files that others can read, and takes the user from its configuration.
+      // OpenSSH skips key files that others can read, and its configuration may not suit this
+      // cluster.
       try {
         return BuiltInConnection.open(host, file, environment);
       } catch (IOException | CairnException e) {

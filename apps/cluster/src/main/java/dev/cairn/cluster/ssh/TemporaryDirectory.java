@@ -6,25 +6,41 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A private local directory that is deleted on close.
-record TemporaryDirectory(Path path) implements AutoCloseable {
-  static TemporaryDirectory create(Path parent) throws IOException {
-    var path = Files.createTempDirectory(parent, "cairn-");
-    // After Ctrl-C, this removes it if it is empty.
-    path.toFile().deleteOnExit();
-    return new TemporaryDirectory(path.toAbsolutePath());
+/// A private local directory that is deleted on close, or when the command is interrupted.
+final class TemporaryDirectory implements AutoCloseable {
+  private final Path path;
+  private final Thread atExit;
+
+  TemporaryDirectory(Path parent) throws IOException {
+    var created = Files.createTempDirectory(parent, "cairn-").toAbsolutePath();
+    this.path = created;
+    this.atExit = Thread.ofPlatform().name("cluster-cleanup").unstarted(() -> delete(created));
+    Runtime.getRuntime().addShutdownHook(atExit);
   }
 
   static Path defaultParent() {
     return Path.of(System.getProperty("java.io.tmpdir", "/tmp"));
   }
 
-  @Override
-  public void close() {
+  Path path() {
+    return path;
+  }
+
+  private static void delete(Path directory) {
     try {
-      MoreFiles.deleteRecursively(path, RecursiveDeleteOption.ALLOW_INSECURE);
+      MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
     } catch (IOException _) {
       // It holds nothing that the command or the cluster needs.
+    }
+  }
+
+  @Override
+  public void close() {
+    delete(path);
+    try {
+      Runtime.getRuntime().removeShutdownHook(atExit);
+    } catch (IllegalStateException _) {
+      // The process is exiting.
     }
   }
 }

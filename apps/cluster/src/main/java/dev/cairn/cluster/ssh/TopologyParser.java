@@ -1,5 +1,6 @@
 package dev.cairn.cluster.ssh;
 
+import dev.cairn.backup.schedule.BackupSchedule;
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.error.CairnException;
@@ -180,6 +181,15 @@ record TopologyParser(SourceLines lines) {
           List.of("backup", entry.getKey()),
           "'backup." + entry.getKey() + "' expects a single value");
       keys.put(entry.getKey(), entry.getValue().toString());
+    }
+    try {
+      if (lines.has(List.of("backup"))) {
+        var _ = BackupSchedule.parse(keys);
+      }
+    } catch (CairnException e) {
+      // The message starts with the key.
+      var key = String.valueOf(e.getMessage()).replaceFirst("(?s) .*", "");
+      throw located(lines.of(List.of("backup", key)) + ": [backup]", e);
     }
     return keys;
   }

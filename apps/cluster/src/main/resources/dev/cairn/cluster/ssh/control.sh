@@ -153,7 +153,7 @@ manage_units() {
 unit_scope() {
   if [[ ! -d /run/systemd/system ]]; then
     echo absent
-  elif manage_units system show --property=Version &>/dev/null; then
+  elif { in_scope system test -w /etc/systemd/system && manage_units system show --property=Version; } &>/dev/null; then
     echo system
   elif [[ -e /var/lib/systemd/linger/$(id -un) ]] && manage_units user show --property=Version &>/dev/null; then
     echo user

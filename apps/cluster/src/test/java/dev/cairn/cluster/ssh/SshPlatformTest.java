@@ -135,6 +135,15 @@ final class SshPlatformTest {
   }
 
   @Test
+  void anOpenSshThatRejectsItsConfigurationIsNotNeeded() throws IOException {
+    ScriptHost.writeProgram(
+        home.resolve("bin/ssh"), "#!/bin/sh\necho 'Bad configuration option: x' >&2\nexit 255\n");
+    environment.put("PATH", home.resolve("bin").toString());
+
+    assertThat(inspect(topology(DIRECT))).isEmpty();
+  }
+
+  @Test
   void aMissingKeyFileAndAnUnknownHostAreNamed() throws IOException {
     assertThatThrownBy(() -> inspect(topology(DIRECT.replace("'user'", "'usr'"))))
         .hasMessage("t.toml:4: the file %s of ssh.key does not exist", home.resolve("usr"));

@@ -87,6 +87,7 @@ final class TopologyFileTest {
           ssh.port = 0                                           | from 1 to 65535
           ssh.usr = 'x'                                          | did you mean 'ssh.user'
           environment.1x = 'y'                                   | environment variable
+          backup.intervall = '1h'                                | intervall is unknown
           backup.storage = ['x']                                 | a single value
           """)
   void aMistakeIsLocatedBeforeACaIsCreated(String line, String error) {
