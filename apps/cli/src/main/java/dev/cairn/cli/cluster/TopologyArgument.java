@@ -2,6 +2,7 @@ package dev.cairn.cli.cluster;
 
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.cli.server.ConfigSourceBuilder;
+import dev.cairn.cluster.control.PrometheusFiles;
 import dev.cairn.cluster.ssh.TopologyFile;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -18,6 +19,11 @@ final class TopologyArgument {
     var file = TopologyFile.of(document(), base(), mayCreateCa);
     file.topology().prepareCredentials();
     return file;
+  }
+
+  PrometheusFiles prometheusFiles(TopologyFile file) {
+    return new PrometheusFiles(
+        file.topology(), base().resolve("prometheus"), String.valueOf(path.getFileName()));
   }
 
   /// Writes nothing.

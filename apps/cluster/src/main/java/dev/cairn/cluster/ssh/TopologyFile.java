@@ -25,6 +25,7 @@ public final class TopologyFile {
 
   /// The keys outside the tables of servers.
   public record Settings(
+      String name,
       String release,
       String directory,
       String listen,

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.hosts.NetworkExtension;
@@ -162,16 +161,7 @@ final class SshClusterIT {
   }
 
   private String admin(String... arguments) {
-    var line = new ArrayList<>(List.of(arguments));
-    var tls = site.credentials("admin");
-    line.addAll(
-        List.of(
-            "--pd=" + pd(),
-            "--timeout=60",
-            "--ca-path=" + tls.caPath(),
-            "--cert-path=" + tls.certPath(),
-            "--key-path=" + tls.keyPath()));
-    return Command.cairn(line).checkedOutput();
+    return site.admin(3, arguments).checkedOutput();
   }
 
   private String pd() {

@@ -58,6 +58,12 @@ final class CommandTable {
           entry("cluster upgrade", "needs SSH hosts: SshClusterIT"),
           entry("cluster status", "needs SSH hosts: SshClusterIT"),
           entry("cluster stop", "needs SSH hosts: SshClusterIT"),
+          entry("cluster restart", "needs SSH hosts: ProceduresIT"),
+          entry("cluster replace", "needs SSH hosts: ProceduresIT"),
+          entry("cluster maintenance start", "needs SSH hosts: ProceduresIT"),
+          entry("cluster maintenance end", "needs SSH hosts: ProceduresIT"),
+          entry("cluster prometheus", "needs SSH hosts: ShortSshClusterIT"),
+          entry("cluster destroy", "needs SSH hosts: ShortSshClusterIT"),
           entry("bench pd", "needs a PD without a cluster: DashboardBenchmarkIT"),
           entry("bench tpcc", "loads 100 MB: TpccIT"));
 
@@ -345,6 +351,8 @@ final class CommandTable {
                 "ctl member leader_priority pd-1 5",
                 (c, _) -> c.pdMentions("/members", "\"leader_priority\":5"))
             .given(c -> c.makePdLeader("pd-1")),
+        change(
+            "ctl member label pd-1 rack=7", (c, _) -> c.pdMentions("/members", "\"rack\":\"7\"")),
         change("ctl member delete name pd-2", (c, _) -> !c.pdMentions("/members", "pd-2")));
   }
 
