@@ -9,11 +9,13 @@ final class Backups {
   private final SecuredCluster cluster;
   private final String full;
   private final String log;
+ private final String scheduled;
 
   Backups(SecuredCluster cluster, Path home) {
     this.cluster = cluster;
     this.full = home.resolve("full-backup").toString();
     this.log = home.resolve("log-backup").toString();
+ this.scheduled = home.resolve("scheduled-backups").toString();
   }
 
   /// The interval is short because GC cannot pass the checkpoint.
@@ -23,6 +25,16 @@ final class Backups {
 
   void backUpFully() {
     cluster.cairn("backup", "full", "--storage", full);
+  }
+
+  /// The schedule uses the running log, and takes its first backup.
+  void setSchedule() {
+    cluster.cairnUntilDone("backup", "schedule", "set", "--storage", scheduled, "--wait");
+  }
+
+  /// Has the schedule take and verify another backup.
+  void runSchedule() {
+    cluster.cairnUntilDone("backup", "schedule", "run", "--wait");
   }
 
   /// Forces a flush, and returns the [History#now] of its start.
