@@ -1,5 +1,6 @@
 package dev.cairn.cli.cluster;
 
+import dev.cairn.cluster.ssh.SshPlatform;
 import picocli.CommandLine.Command;
 
 /// `cairn cluster`.
@@ -58,7 +59,7 @@ public final class ClusterCommand {
       description = "Like apply, but also changes the release, one server at a time.")
   static final class Upgrade extends GoalCommand {
     @Override
-    boolean mayChangeRelease() {
+    boolean mayChangeRelease(SshPlatform platform) {
       return true;
     }
   }

@@ -28,7 +28,7 @@ abstract class GoalCommand extends TopologyCommand {
     return false;
   }
 
-  boolean mayChangeRelease() {
+  boolean mayChangeRelease(SshPlatform platform) {
     return false;
   }
 
@@ -95,7 +95,7 @@ abstract class GoalCommand extends TopologyCommand {
       throw failure(
           "the hosts have no cluster in this directory; 'cairn cluster deploy' creates one");
     }
-    if (!mayChangeRelease() && platform.hasOtherRelease()) {
+    if (!mayChangeRelease(platform) && platform.hasOtherRelease()) {
       throw failure(
           "the servers have another release than the file; 'cairn cluster upgrade' changes it");
     }

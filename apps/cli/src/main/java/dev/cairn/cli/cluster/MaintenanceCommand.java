@@ -1,5 +1,6 @@
 package dev.cairn.cli.cluster;
 
+import dev.cairn.cluster.ssh.SshPlatform;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.control.Controller;
@@ -54,6 +55,13 @@ final class MaintenanceCommand {
   /// `cairn cluster maintenance end`.
   @Command(name = "end", description = "Like apply, but also starts the host's servers again.")
   static final class End extends HostCommand {
+/// An upgrade that has begun cannot go on without this command.
+  @Override
+  boolean mayChangeRelease(SshPlatform platform) {
+    return platform.hasFileRelease();
+  }
+
+  
     @Override
     Goal goal(Observation seen, Controller controller) {
       return new MaintenanceEnd(servers(seen));

@@ -1,5 +1,6 @@
 package dev.cairn.cli.cluster;
 
+import dev.cairn.cluster.ssh.SshPlatform;
 import dev.cairn.cluster.control.Controller;
 import dev.cairn.cluster.plan.Goal;
 import dev.cairn.cluster.plan.Observation;
@@ -22,6 +23,12 @@ final class ReplaceCommand extends GoalCommand {
       paramLabel = "NAME",
       description = "Servers, or hosts for all their servers that have lost their data.")
   private final List<String> names = new ArrayList<>();
+
+  /// An upgrade that has begun cannot go on without this command.
+  @Override
+  boolean mayChangeRelease(SshPlatform platform) {
+    return platform.hasFileRelease();
+  }
 
   @Override
   Goal goal(Observation seen, Controller controller) {

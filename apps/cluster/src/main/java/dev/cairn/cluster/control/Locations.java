@@ -56,7 +56,10 @@ record Locations(
       } else {
         var current = storeLabels(registered.id());
         var wanted = wantedLabels(server);
-        wanted.put("name", server.name());
+        // A label cannot end with a hyphen.
+        if (!server.name().endsWith("-")) {
+          wanted.put("name", server.name());
+        }
         wanted.keySet().removeIf(key -> configured(server, "server.labels." + key).isPresent());
         labels(server, "/store/" + registered.id() + "/label", current, wanted)
             .ifPresent(differences::add);
@@ -72,8 +75,15 @@ record Locations(
   private Optional<Setting> memberLabels(Server member, JsonNode labels) {
     var current = new TreeMap<String, String>();
     labels.properties().forEach(label -> current.put(label.getKey(), label.getValue().asText()));
-    return labels(
-        member, "/members/name/" + member.name() + "/labels", current, wantedLabels(member));
+    var wanted = wantedLabels(member);
+    // Otherwise PD would take the member and the stores beside it for two hosts.
+    topology.servers().stream()
+        .filter(store -> store.address().host().equals(member.address().host()))
+        .flatMap(store -> configured(store, "server.labels.host").stream())
+        .flatMap(value -> words(value).stream())
+        .findFirst()
+        .ifPresent(host -> wanted.put("host", host));
+    return labels(member, "/members/name/" + member.name() + "/labels", current, wanted);
   }
 
   private Map<String, String> storeLabels(String id) {
@@ -110,23 +120,23 @@ record Locations(
     return Optional.of(setting("label " + server.name() + " with " + text, route, body));
   }
 
-  /// A list with other labels than [#LEVELS] is the administrator's own, and stays. A list in the
-  /// topology is also set online, because an online value overrides PD's configuration file.
+  /// A list in the topology is also set online, because an online value overrides PD's configuration
+  /// file. Without one, a list with other labels than [#LEVELS] is the administrator's own, and stays.
   private Optional<Setting> locationLabels(List<String> current, Set<String> storeKeys) {
-    if (storeKeys.isEmpty()
-        || !LEVELS.stream().filter(current::contains).toList().equals(current)) {
+    if (storeKeys.isEmpty()) {
       return Optional.empty();
     }
+    var derived =
+        LEVELS.stream().filter(current::contains).toList().equals(current)
+            ? LEVELS.stream().filter(key -> current.contains(key) || storeKeys.contains(key)).toList()
+            : current;
     var wanted =
         topology.servers().stream()
             .filter(Server::isPd)
             .flatMap(member -> configured(member, "replication." + LOCATION_LABELS).stream())
             .findFirst()
             .map(Locations::words)
-            .orElseGet(() ->
-                LEVELS.stream()
-                    .filter(key -> current.contains(key) || storeKeys.contains(key))
-                    .toList());
+            .orElse(derived);
     if (wanted.equals(current)) {
       return Optional.empty();
     }

@@ -24,17 +24,27 @@ public record Replacement(List<Server> servers) implements Goal {
     }
     for (var name : names) {
       var named = seen.named(List.of(name));
-      if (named.stream().noneMatch(server -> isNeeded(seen, server))) {
+      if (named.stream().noneMatch(server -> isNeeded(seen, server) || mayBeUnfinished(seen, server))) {
         var server = named.getFirst();
         var problem = seen.problem(server);
         throw new CairnException(
             ErrorCode.REQUEST_FAILED,
-            "only a server whose data is gone is replaced, and %s is %s; 'cairn cluster apply' finishes an interrupted replacement"
-                .formatted(server.name(), problem.isEmpty() ? "ready" : problem));
+            seen.isIn(State.MAINTENANCE, server)
+                ? server.name() + " is stopped for maintenance; run 'cairn cluster maintenance end' first"
+                : "only a server whose data is gone is replaced, and %s is %s"
+                    .formatted(server.name(), problem.isEmpty() ? "ready" : problem));
       }
     }
     return new Replacement(
         seen.named(names).stream().filter(server -> isNeeded(seen, server)).toList());
+  }
+
+  /// An interrupted replacement leaves a server that has yet to join, start or get its replicas.
+  private static boolean mayBeUnfinished(Observation seen, Server server) {
+    return seen.missing().contains(server)
+        || seen.isIn(State.STOPPED, server)
+        || (seen.isIn(State.RUNNING, server)
+            && (!seen.problem(server).isEmpty() || seen.cluster().underReplicated() > 0));
   }
 
   /// Whether the server's data is gone, although the cluster counts on it.
@@ -59,10 +69,25 @@ public record Replacement(List<Server> servers) implements Goal {
             return Planner.act(Action.ALLOW_LEADERS, server);
           }
           if (seen.isIn(State.LOST, server)) {
-            return Planner.act(Action.RETIRE, server);
+            return awaitOthers(seen, server).or(() -> Planner.act(Action.RETIRE, server));
           }
           return Planner.act(server.isPd() ? Action.REMOVE : Action.START, server);
         });
+  }
+
+  /// A process can go on with the files that it has open, and a quorum may then depend on it.
+  private static Optional<Step> awaitOthers(Observation seen, Server server) {
+    if (seen.cluster().find(server).filter(Registration::answers).isEmpty()) {
+      return Optional.empty();
+    }
+    return Planner.first(
+        seen.wanted(),
+        other ->
+            other.kind() == server.kind()
+                    && !isNeeded(seen, other)
+                    && seen.cluster().find(other).filter(known -> !known.answers()).isPresent()
+                ? Planner.waitFor(server.name() + " still runs, and " + other.name() + " does not answer")
+                : Optional.empty());
   }
 
   @Override
@@ -85,6 +110,7 @@ public record Replacement(List<Server> servers) implements Goal {
                 + ", and start it empty at "
                 + server.address()));
     changes.addAll(seen.changesExcept(servers));
+    changes.add("wait until every Region has its replicas");
     return changes;
   }
 

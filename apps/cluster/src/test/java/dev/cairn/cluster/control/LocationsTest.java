@@ -70,10 +70,11 @@ final class LocationsTest {
   void labelsAndListsOfTheTopologyOverrideDerivedOnes() {
     settings.put(store, Map.of("server.labels.host", "\"own\""));
     settings.put(member, Map.of("replication.location-labels", "[\"rack\", \"host\"]"));
-    pd.responses.put("/config/replicate", "{'location-labels': 'zone,host'}");
+    pd.responses.put("/config/replicate", "{'location-labels': 'hall,host'}");
+    pd.responses.put("/members", "{'members': [{'name': 'pd', 'labels': {}}]}");
 
     assertThat(changes())
-        .containsExactly(
+        .containsExactly("/members/name/pd/labels {'host':'own'}",
             "/store/1/label {'name':'s1'}", "/config/replicate {'location-labels':'rack,host'}");
   }
 

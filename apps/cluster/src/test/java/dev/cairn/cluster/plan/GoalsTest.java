@@ -115,6 +115,32 @@ final class GoalsTest {
   }
 
   @Test
+  void anInterruptedReplacementIsFinishedByTheSameCommand() {
+    cluster.underReplicated = 100;
+
+    assertThat(cluster.reach(Replacement.of(cluster.observe(), List.of(store.name())))).isEmpty();
+    assertThat(cluster.underReplicated).isZero();
+  }
+
+  @Test
+  void aProcessWithoutItsDataIsNotStoppedWhileAnotherStoreIsDown() {
+    cluster.nodes.get(cluster.wanted.getLast()).isCutOff = true;
+    var seen =
+        cluster.observe().withInstances(instance -> instance.server().equals(store) ? instance.withState(State.LOST) : instance);
+
+    assertThat(Replacement.of(seen, List.of("a")).next(seen))
+        .isEqualTo(new Step.Wait("n1 still runs, and n5 does not answer"));
+  }
+
+  @Test
+  void maintenanceAlsoStopsAServerWithoutItsData() {
+    cluster.nodes.get(store).state = State.LOST;
+    cluster.nodes.get(store).leaders = 0;
+
+    assertThat(cluster.reach(new MaintenanceStart(host, _ -> 0))).contains(new Act(Action.STOP_FOR_MAINTENANCE, store));
+  }
+
+  @Test
   void aServerWithDataIsNotReplaced() {
     assertThatThrownBy(() -> Replacement.of(cluster.observe(), List.of("a")))
         .hasMessageContaining("n0 is ready");
