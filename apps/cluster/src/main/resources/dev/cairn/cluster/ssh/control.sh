@@ -310,7 +310,8 @@ do_inspect() {
     elif [[ ! -e enabled ]]; then
       state=STOPPING
     elif [[ -e exited ]]; then
-      state=FAILING detail=$(tail -n 1 output.log 2>/dev/null || true)
+      # The frames of a stack trace are indented.
+      state=FAILING detail=$(grep -as '^\S' output.log | tail -n 1 || true)
     else
       state=RUNNING
     fi

@@ -109,6 +109,17 @@ final class ControlScriptTest {
   }
 
   @Test
+  void aFailingServerReportsItsErrorWithoutTheStackTrace() throws IOException {
+    ScriptHost.writeProgram(
+        root.resolve("releases/r/cairn"),
+        "#!/bin/sh\nprintf 'Caused by: no disk\\n\\t... 31 more\\n'\nexit 1\n");
+
+    host.succeed("start", "s0");
+
+    host.awaitState("s0", "FAILING Caused by: no disk");
+  }
+
+  @Test
   void aSecondStartLeavesTheRunningServerAlone() throws IOException {
     host.start("s0");
     var pid = Files.readString(store.resolve("pid"));

@@ -4,22 +4,20 @@ import static dev.cairn.compat.data.LocalServers.cairn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `cairn cluster` with a release for one platform. The host is this machine, and its PD responds
-/// with 404.
+/// `cairn cluster` with a release for one platform. The host is this machine, and no server runs.
 @Tag("full")
 final class HostPlatformTest {
   private static final boolean IS_ARM = System.getProperty("os.arch").equals("aarch64");
@@ -28,32 +26,34 @@ final class HostPlatformTest {
 
   @TempDir private Path root;
   @AutoClose private LocalHost host;
-  private HttpServer pd;
+
+  /// Reserves the port of PD, and does not listen.
+  @AutoClose private final Socket pd = new Socket();
+
   private Path topology;
 
   @BeforeEach
   void start() throws IOException, GeneralSecurityException {
     host = new LocalHost(root);
-    pd = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-    pd.start();
+    pd.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
     var text =
         """
         release = "renamed.tar.gz"
         directory = "%s"
         tls = false
-        ssh = { port = %d, key = "ssh-key", known-hosts = "known-hosts" }
-        pd.pd1 = { host = "127.0.0.1", port = %d }
-        store.s1 = { host = "127.0.0.1" }
-        store.s2 = { host = "127.0.0.1", port = 20161, status-port = 20181 }
-        store.s3 = { host = "127.0.0.1", port = 20162, status-port = 20182 }
+        ssh = { port = %d, key = "ssh-key", known-hosts = "known-hosts", config = "none" }
+        environment.JAVA_HOME = "%s"
+        pd.pd1 = { host = "127.0.0.1", port = %d, peer-port = 2 }
+        store.s1 = { host = "127.0.0.1", port = 3, status-port = 4 }
+        store.s2 = { host = "127.0.0.1", port = 5, status-port = 6 }
+        store.s3 = { host = "127.0.0.1", port = 8, status-port = 10 }
         """
-            .formatted(root.resolve("host"), host.port(), pd.getAddress().getPort());
+            .formatted(
+                root.resolve("host"),
+                host.port(),
+                System.getProperty("java.home"),
+                pd.getLocalPort());
     topology = Files.writeString(root.resolve("topology.toml"), text);
-  }
-
-  @AfterEach
-  void stop() {
-    pd.stop(0);
   }
 
   private void pack(String directory) throws IOException, InterruptedException {
@@ -71,8 +71,11 @@ final class HostPlatformTest {
         .isThrownBy(() -> cairn("cluster deploy --yes " + topology))
         .withMessageContaining("is for %s, but the host 127.0.0.1 is %s;", OTHER, OWN);
 
-    assertThat(root.resolve("host")).isDirectoryNotContaining(file -> !file.endsWith("lock"));
-    assertThat(cairn("cluster stop --dry-run " + topology)).contains("Plan:");
+    assertThat(root.resolve("host")).doesNotExist();
+    assertThatIllegalStateException()
+        .as("stop does not look at the release's platform")
+        .isThrownBy(() -> cairn("cluster stop --dry-run " + topology))
+        .withMessageContaining("the hosts have no server");
   }
 
   @Test

@@ -51,7 +51,7 @@ final class HostCommandsIT {
   @Tag("soak")
   void theReleaseOfTheFileJudgesTheSettings() throws IOException {
     site.pack("old", Builds.released());
-    var newSetting = "disk.slow-threshold = '30s'";
+    var newSetting = "disk.slow-threshold = '200ms'";
     var invalid = "[store.s2.config.raftstore]\ncapacity = '9GiB'\nraft-election-timeout-ticks = 1";
 
     site.writeTopology("current", 1, 3, newSetting, "[pd-config]\nlog.level = 'warn'");
