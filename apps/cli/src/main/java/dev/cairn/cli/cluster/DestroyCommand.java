@@ -10,6 +10,8 @@ import dev.cairn.cluster.ssh.TopologyFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,12 +28,19 @@ final class DestroyCommand extends TopologyCommand {
       description = "The cluster's name, instead of typing it.")
   private @Nullable String name;
 
+  @Option(
+      names = "--skip-unreachable",
+      description = "Leave the hosts that cannot be reached as they are.")
+  private boolean skipsUnreachable;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     var file = readFile(false);
     try (var platform = new SshPlatform(file, !dryRun);
         var controller = new Controller(file.topology(), platform)) {
-      var seen = controller.observe();
+      var all = controller.observe();
+      var skipped = skippedHosts(all);
+      var seen = all.withoutHosts(skipped);
       var shutdown = new Shutdown(platform, controller, seen);
       shutdown.requireControl();
       var servers = seen.instances().stream().map(Instance::server).toList();
@@ -40,6 +49,7 @@ final class DestroyCommand extends TopologyCommand {
       servers.forEach(server ->
           plan.add("delete " + server.name() + " at " + server.address() + " and its data"));
       plan.add("delete the cluster's files in " + file.settings().directory() + " on each host");
+      skipped.forEach(host -> plan.add("leave " + host + " as it is"));
       showPlan(plan);
       if (dryRun) {
         return Exit.OK;
@@ -47,21 +57,39 @@ final class DestroyCommand extends TopologyCommand {
       confirm(nameOf(file.settings()));
       shutdown.stop(waitTime);
       var kept = servers.stream().flatMap(server -> platform.destroy(server).stream()).toList();
-      platform.destroyHosts();
+      if (!platform.destroyHostsExcept(skipped) && servers.isEmpty()) {
+        throw failure(
+            "the hosts have no cluster in " + file.settings().directory() + "; check 'directory'");
+      }
       if (!kept.isEmpty()) {
         throw failure("the servers are deleted, but not all data: " + String.join("; ", kept));
       }
-      report("the cluster is destroyed");
+      report(
+          "the cluster is destroyed"
+              + (skipped.isEmpty() ? "" : ", except on " + String.join(", ", skipped)));
       return Exit.OK;
     }
+  }
+
+  private Set<String> skippedHosts(Observation seen) {
+    var hosts = new TreeSet<String>();
+    for (var instance : seen.instances()) {
+      if (instance.state() != Instance.State.UNREACHABLE) {
+        continue;
+      }
+      if (!skipsUnreachable) {
+        throw failure(
+            "%s is %s; nothing was deleted, and --skip-unreachable leaves its host out"
+                .formatted(instance.server().name(), seen.problem(instance.server())));
+      }
+      hosts.add(instance.server().address().host());
+    }
+    return hosts;
   }
 
   /// A server that the file does not list may belong to another cluster, whose directory the file
   /// names by mistake.
   private static void requireOwn(Server server, Observation seen, TopologyFile file) {
-    if (seen.isIn(Instance.State.UNREACHABLE, server)) {
-      throw failure(server.name() + " is " + seen.problem(server) + "; nothing was deleted");
-    }
     if (!seen.wanted().contains(server)) {
       throw failure(
           "%s on %s has the server %s, which is not the file's; nothing was deleted. Check 'directory' and 'certificates', or first finish 'cairn cluster apply'"

@@ -1,6 +1,5 @@
 package dev.cairn.cli.cluster;
 
-import dev.cairn.cluster.ssh.SshPlatform;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.control.Controller;
@@ -9,6 +8,7 @@ import dev.cairn.cluster.plan.MaintenanceEnd;
 import dev.cairn.cluster.plan.MaintenanceStart;
 import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.plan.Server;
+import dev.cairn.cluster.ssh.SshPlatform;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -55,13 +55,12 @@ final class MaintenanceCommand {
   /// `cairn cluster maintenance end`.
   @Command(name = "end", description = "Like apply, but also starts the host's servers again.")
   static final class End extends HostCommand {
-/// An upgrade that has begun cannot go on without this command.
-  @Override
-  boolean mayChangeRelease(SshPlatform platform) {
-    return platform.hasFileRelease();
-  }
+    /// An upgrade that has begun cannot go on without this command.
+    @Override
+    boolean mayChangeRelease(SshPlatform platform) {
+      return platform.hasFileRelease();
+    }
 
-  
     @Override
     Goal goal(Observation seen, Controller controller) {
       return new MaintenanceEnd(servers(seen));

@@ -1,10 +1,10 @@
 package dev.cairn.cli.cluster;
 
-import dev.cairn.cluster.ssh.SshPlatform;
 import dev.cairn.cluster.control.Controller;
 import dev.cairn.cluster.plan.Goal;
 import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.plan.Replacement;
+import dev.cairn.cluster.ssh.SshPlatform;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

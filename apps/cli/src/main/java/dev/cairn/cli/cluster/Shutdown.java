@@ -57,7 +57,10 @@ record Shutdown(SshPlatform platform, Controller controller, Observation seen) {
         .forEach(platform::stop);
     var deadline = Deadline.in(timeout, SystemEnv.create().clock());
     while (true) {
-      var instances = platform.inspect(seen.cluster());
+      var instances =
+          platform.inspect(seen.cluster()).stream()
+              .filter(instance -> seen.instance(instance.server()).isPresent())
+              .toList();
       var left = instances.stream().filter(instance -> !DOWN.contains(instance.state())).toList();
       if (left.isEmpty()) {
         var answering = listening(instances.stream().map(Instance::server).toList());

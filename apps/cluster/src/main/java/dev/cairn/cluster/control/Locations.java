@@ -120,15 +120,18 @@ record Locations(
     return Optional.of(setting("label " + server.name() + " with " + text, route, body));
   }
 
-  /// A list in the topology is also set online, because an online value overrides PD's configuration
-  /// file. Without one, a list with other labels than [#LEVELS] is the administrator's own, and stays.
+  /// A list in the topology is also set online, because an online value overrides PD's
+  /// configuration file. Without one, a list with other labels than [#LEVELS] is the
+  /// administrator's own, and stays.
   private Optional<Setting> locationLabels(List<String> current, Set<String> storeKeys) {
     if (storeKeys.isEmpty()) {
       return Optional.empty();
     }
     var derived =
         LEVELS.stream().filter(current::contains).toList().equals(current)
-            ? LEVELS.stream().filter(key -> current.contains(key) || storeKeys.contains(key)).toList()
+            ? LEVELS.stream()
+                .filter(key -> current.contains(key) || storeKeys.contains(key))
+                .toList()
             : current;
     var wanted =
         topology.servers().stream()

@@ -110,7 +110,8 @@ public record Topology(
         && !certificates.isCurrent(fileName(server), List.of(server.address().host()));
   }
 
-  /// The administrator's TLS settings. There are none before that certificate exists, as in a first dry run.
+  /// The administrator's TLS settings. There are none before that certificate exists, as in a first
+  /// dry run.
   public TlsConfig adminTls() {
     return certificates == null || !certificates.has(ADMIN)
         ? TlsConfig.NONE

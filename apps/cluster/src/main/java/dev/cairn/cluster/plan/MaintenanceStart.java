@@ -35,7 +35,8 @@ public record MaintenanceStart(List<Server> servers, ToIntFunction<Set<String>> 
   private List<Server> toStop(Observation seen) {
     return seen.instances().reversed().stream()
         .filter(instance ->
-            Set.of(State.RUNNING, State.FAILING, State.STOPPED, State.LOST).contains(instance.state()))
+            Set.of(State.RUNNING, State.FAILING, State.STOPPED, State.LOST)
+                .contains(instance.state()))
         .map(Instance::server)
         .filter(servers::contains)
         .toList();

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /// The wanted servers, the installed ones, and PD's view.
@@ -29,6 +30,15 @@ public record Observation(
 
   public boolean isIn(Instance.State state, Server server) {
     return instance(server).filter(instance -> instance.state() == state).isPresent();
+  }
+
+  /// The same without the servers of these hosts.
+  public Observation withoutHosts(Set<String> hosts) {
+    return new Observation(
+        wanted.stream().filter(server -> !hosts.contains(server.address().host())).toList(),
+        instances.stream().filter(each -> !hosts.contains(each.server().address().host())).toList(),
+        cluster,
+        settings);
   }
 
   Observation withInstances(UnaryOperator<Instance> change) {

@@ -24,13 +24,15 @@ public record Replacement(List<Server> servers) implements Goal {
     }
     for (var name : names) {
       var named = seen.named(List.of(name));
-      if (named.stream().noneMatch(server -> isNeeded(seen, server) || mayBeUnfinished(seen, server))) {
+      if (named.stream()
+          .noneMatch(server -> isNeeded(seen, server) || mayBeUnfinished(seen, server))) {
         var server = named.getFirst();
         var problem = seen.problem(server);
         throw new CairnException(
             ErrorCode.REQUEST_FAILED,
             seen.isIn(State.MAINTENANCE, server)
-                ? server.name() + " is stopped for maintenance; run 'cairn cluster maintenance end' first"
+                ? server.name()
+                    + " is stopped for maintenance; run 'cairn cluster maintenance end' first"
                 : "only a server whose data is gone is replaced, and %s is %s"
                     .formatted(server.name(), problem.isEmpty() ? "ready" : problem));
       }
@@ -86,7 +88,8 @@ public record Replacement(List<Server> servers) implements Goal {
             other.kind() == server.kind()
                     && !isNeeded(seen, other)
                     && seen.cluster().find(other).filter(known -> !known.answers()).isPresent()
-                ? Planner.waitFor(server.name() + " still runs, and " + other.name() + " does not answer")
+                ? Planner.waitFor(
+                    server.name() + " still runs, and " + other.name() + " does not answer")
                 : Optional.empty());
   }
 

@@ -61,6 +61,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
   private final Cache<String, String> outages =
       CacheBuilder.newBuilder().expireAfterWrite(RECONNECT_INTERVAL).build();
   private boolean hasOtherRelease;
+  private boolean hasFileRelease;
 
   /// @param mayChange false to only inspect, which also works during another command
   public SshPlatform(TopologyFile file, boolean mayChange) throws IOException {
@@ -92,6 +93,11 @@ public final class SshPlatform implements Platform, AutoCloseable {
   /// Whether an inspection has found a wanted server with another release than the file's.
   public boolean hasOtherRelease() {
     return hasOtherRelease;
+  }
+
+  /// Whether an inspection has found a wanted server with the file's release.
+  public boolean hasFileRelease() {
+    return hasFileRelease;
   }
 
   /// Throws [CairnException] if an inspection has found a wanted server's host that cannot run the
@@ -196,6 +202,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
     var server = Server.decode(fields[1]);
     boolean isWanted = topology.settings().containsKey(server);
     hasOtherRelease |= isWanted && !fields[3].equals(release);
+    hasFileRelease |= isWanted && fields[3].equals(release);
     return new Instance(
         server,
         Instance.State.valueOf(fields[2]),
@@ -308,12 +315,17 @@ public final class SshPlatform implements Platform, AutoCloseable {
   }
 
   /// Deletes the releases, the removed servers and the units on the file's hosts and on those of
-  /// destroyed servers. Throws [CairnException] if a host still has a server.
-  public void destroyHosts() {
+  /// destroyed servers. Returns whether any host had such files. Throws [CairnException] if a host
+  /// still has a server.
+  public boolean destroyHostsExcept(Set<String> skipped) {
     var all = new TreeSet<>(hostsOfDestroyed);
     all.addAll(file.hosts());
+    all.removeAll(skipped);
     hostsWithScript.clear();
-    all.forEach(host -> hosts.read(host, "destroy-host"));
+    return all.stream()
+        .flatMap(host -> hosts.read(host, "destroy-host").stream())
+        .toList()
+        .contains("deleted");
   }
 
   TopologyFile file() {

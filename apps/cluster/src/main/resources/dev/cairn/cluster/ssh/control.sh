@@ -302,11 +302,12 @@ do_inspect() {
   for identity in "$root"/servers/*/identity; do
     cd "${identity%/*}"
     revision=$(<revision) detail=
-    if has_lost_data && { [[ -e enabled ]] || ! is_running; }; then
+    if [[ -e maintenance ]] && ! is_locked lock; then
+      state=MAINTENANCE
+    elif has_lost_data && { [[ -e enabled ]] || ! { is_running || [[ -e maintenance ]]; }; }; then
       state=LOST detail="the data directory $(data_directory) is empty or not mounted"
     elif ! is_locked lock; then
       state=STOPPED
-      [[ ! -e maintenance ]] || state=MAINTENANCE
     elif [[ ! -e enabled ]]; then
       state=STOPPING
     elif [[ -e exited ]]; then
@@ -391,7 +392,20 @@ find_data() {
   find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name LOCK.cairn ! -name CAIRN.new "${@:2}"
 }
 
-# With `replaced`, a server that has lost its data also takes along what is left in its data directory.
+# The same for the entries that a server creates besides its markers. The directory may also hold another's files.
+find_own_data() {
+  find_data "$1" -regex '.*/\(db\|meta\|raft\|snap\|import\|ingest\|\.disk-probe\|\(SETTINGS\|WRITE_FENCES\)\(\.new\)?\)' "${@:2}"
+}
+
+# The same for the server's Raft log, if `raft-engine.dir` puts that outside its own directory.
+find_own_raft_log() {
+  local directory
+  directory=$(sed -n 's/^raft-engine\.dir = "\(\/.*\)"$/\1/p' "$(<revision)/config.toml" 2>/dev/null) || return 0
+  directory=$(printf %b "${directory//\\\"/\"}")
+  [[ ! -d $directory ]] || find_data "$directory" -type f -name '*.raftlog*' "$@"
+}
+
+# With `replaced`, a server that has lost its data also takes along what is left of it in other directories.
 do_retire() {
   local data
   [[ -d $root/servers/$1 ]] || return 0
@@ -399,9 +413,14 @@ do_retire() {
   exec 9>lock
   flock --wait 150 9
   remove_units_except none "$1"
-  if [[ ${2:-} == replaced ]] && has_lost_data && data=$(data_directory) && [[ $data == /* && -d $data ]]; then
-    mkdir -p data
-    find_data "$data" -exec mv -t data {} +
+  if [[ ${2:-} == replaced ]] && has_lost_data; then
+    data=$(data_directory)
+    mkdir -p data raft-log
+    if [[ $data == /* && -d $data ]]; then
+      find_own_data "$data" -exec mv -t data {} +
+      rm -f "$data/CAIRN.owner"
+    fi
+    find_own_raft_log -exec mv -t raft-log {} +
   fi
   mkdir -p "$root/removed"
   mv -T "$root/servers/$1" "$(mktemp -d "$root/removed/$1.$(date +%s).XXX")"
@@ -441,10 +460,13 @@ do_destroy() {
     if [[ -n $reason ]]; then
       printf 'kept\t%s\n' "$reason"
     else
-      find_data "$data" ! -name CAIRN ! -name CAIRN.owner -exec rm -rf --one-file-system {} +
+      find_own_data "$data" -exec rm -rf --one-file-system {} +
       rm -f "$data"/{LOCK.cairn,CAIRN.new,CAIRN,CAIRN.owner}
     fi
+  elif [[ $data == /* ]] && has_lost_data; then
+    printf 'kept\t%s\n' "it is empty or not mounted"
   fi
+  [[ -n ${reason:-} || ! -e has-data ]] || find_own_raft_log -delete
   rm identity
   rm -rf "$root/servers/$1"
 }
@@ -462,6 +484,7 @@ do_destroy_host() {
   # Only a cluster's directory has this script.
   if grep -qs "for .cairn cluster." "$root/control"; then
     rm -rf "$root"/{servers,removed,releases,control.new,control}
+    echo deleted
   fi
   rm -f "$root/lock"
   rmdir "$root" 2>/dev/null || true

@@ -74,8 +74,10 @@ final class LocationsTest {
     pd.responses.put("/members", "{'members': [{'name': 'pd', 'labels': {}}]}");
 
     assertThat(changes())
-        .containsExactly("/members/name/pd/labels {'host':'own'}",
-            "/store/1/label {'name':'s1'}", "/config/replicate {'location-labels':'rack,host'}");
+        .containsExactly(
+            "/members/name/pd/labels {'host':'own'}",
+            "/store/1/label {'name':'s1'}",
+            "/config/replicate {'location-labels':'rack,host'}");
   }
 
   @Test

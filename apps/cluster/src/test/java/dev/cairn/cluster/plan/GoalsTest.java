@@ -126,7 +126,10 @@ final class GoalsTest {
   void aProcessWithoutItsDataIsNotStoppedWhileAnotherStoreIsDown() {
     cluster.nodes.get(cluster.wanted.getLast()).isCutOff = true;
     var seen =
-        cluster.observe().withInstances(instance -> instance.server().equals(store) ? instance.withState(State.LOST) : instance);
+        cluster
+            .observe()
+            .withInstances(instance ->
+                instance.server().equals(store) ? instance.withState(State.LOST) : instance);
 
     assertThat(Replacement.of(seen, List.of("a")).next(seen))
         .isEqualTo(new Step.Wait("n1 still runs, and n5 does not answer"));
@@ -137,7 +140,8 @@ final class GoalsTest {
     cluster.nodes.get(store).state = State.LOST;
     cluster.nodes.get(store).leaders = 0;
 
-    assertThat(cluster.reach(new MaintenanceStart(host, _ -> 0))).contains(new Act(Action.STOP_FOR_MAINTENANCE, store));
+    assertThat(cluster.reach(new MaintenanceStart(host, _ -> 0)))
+        .contains(new Act(Action.STOP_FOR_MAINTENANCE, store));
   }
 
   @Test

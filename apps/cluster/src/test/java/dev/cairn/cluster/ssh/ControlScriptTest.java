@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.tomlj.Toml;
 
 /// The commands of `control.sh` that can stop a server or lose its data.
 final class ControlScriptTest {
@@ -203,15 +204,60 @@ final class ControlScriptTest {
     host.install("STORE", "s0", disk.toString());
     host.start("s0");
     Files.delete(disk.resolve("CAIRN"));
-    Files.createFile(disk.resolve("left"));
+    Files.createFile(disk.resolve("SETTINGS"));
+    var log = putRaftLogOnAnotherDisk();
     assertThat(host.state("s0")).startsWith("LOST");
 
     host.succeed("retire", "s0", "replaced");
 
     assertThat(disk).isEmptyDirectory();
     try (var removed = Files.list(root.resolve("removed"))) {
-      assertThat(removed).singleElement().matches(kept -> Files.exists(kept.resolve("data/left")));
+      assertThat(removed)
+          .singleElement()
+          .matches(kept -> Files.exists(kept.resolve("data/SETTINGS")))
+          .matches(kept -> Files.exists(kept.resolve("raft-log").resolve(log.getFileName())));
     }
+    assertThat(log).doesNotExist();
+  }
+
+  private Path putRaftLogOnAnotherDisk() throws IOException {
+    var disk = Files.createDirectory(root.resolve("log \"disk\""));
+    var config =
+        store.resolve(Files.readString(store.resolve("revision")).strip()).resolve("config.toml");
+    Files.writeString(config, "raft-engine.dir = \"" + Toml.tomlEscape(disk.toString()) + "\"\n");
+    return Files.createFile(disk.resolve("0000000001.raftlog"));
+  }
+
+  @Test
+  void destroyDeletesTheRaftLogAndLeavesOtherFilesInTheDataDirectory() throws IOException {
+    var disk = root.resolve("disk");
+    var identity =
+        Files.readString(host.install("STORE", "s0", disk.toString()).resolve("identity"));
+    host.start("s0");
+    Files.createDirectory(disk.resolve("db"));
+    Files.createDirectory(disk.resolve("backups"));
+    var log = putRaftLogOnAnotherDisk();
+    host.succeed("stop", "s0");
+
+    assertThat(host.succeed("destroy", "s0", identity)).isEmpty();
+
+    assertThat(disk.toFile().list()).containsExactly("backups");
+    assertThat(log).doesNotExist();
+  }
+
+  @Test
+  void aServerWhoseDiskIsNotMountedGoesIntoMaintenanceAndIsNotReportedAsDeleted()
+      throws IOException {
+    var disk = root.resolve("disk");
+    var identity =
+        Files.readString(host.install("STORE", "s0", disk.toString()).resolve("identity"));
+    host.start("s0");
+    Files.move(disk, root.resolve("unmounted"));
+
+    host.succeed("stop-for-maintenance", "s0");
+    host.awaitState("s0", "MAINTENANCE");
+
+    assertThat(host.succeed("destroy", "s0", identity)).contains("kept", "not mounted");
   }
 
   @Test

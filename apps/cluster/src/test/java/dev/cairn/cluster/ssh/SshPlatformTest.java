@@ -20,6 +20,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -75,7 +76,7 @@ final class SshPlatformTest {
           .containsExactly(new Instance(store, Instance.State.RUNNING, false, false, false, ""));
       platform.stop(store);
       assertThat(platform.destroy(store)).isEmpty();
-      platform.destroyHosts();
+      assertThat(platform.destroyHostsExcept(Set.of())).isTrue();
     }
     assertThat(root).doesNotExist();
     assertThat(sshd.log().lines()).filteredOn(line -> line.startsWith("Accepted")).hasSize(1);

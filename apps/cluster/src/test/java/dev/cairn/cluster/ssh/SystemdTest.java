@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,7 +80,7 @@ final class SystemdTest {
       ScriptHost.awaiting()
           .until(() -> host.run(systemctl + " list-units --no-legend 'cairn-*'").isEmpty());
       Stream.of("s1", "s2").forEach(name -> assertThat(platform.destroy(server(name))).isEmpty());
-      platform.destroyHosts();
+      assertThat(platform.destroyHostsExcept(Set.of())).isTrue();
     }
     assertThat(host.run("find /etc/systemd /home /srv -name 'cairn-*' -o -path '/srv/*'"))
         .isEmpty();

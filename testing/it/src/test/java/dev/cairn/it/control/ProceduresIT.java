@@ -67,6 +67,15 @@ final class ProceduresIT {
       pd.assertNoLeadersAreEvicted();
       load.verify();
     }
+    destroyWithADeadHost();
+  }
+
+  private void destroyWithADeadHost() {
+    site.kill(0);
+    assertThat(site.cluster("destroy", "--name=root").output()).contains("nothing was deleted");
+    assertThat(site.cluster("destroy", "--name=root", "--skip-unreachable").checkedOutput())
+        .contains("except on " + site.host(0).ipv4());
+    assertThat(site.directory(1)).isEmptyDirectory();
   }
 
   private void deployWithTheOldRelease() throws IOException {

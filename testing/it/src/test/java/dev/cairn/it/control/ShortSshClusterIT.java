@@ -64,6 +64,7 @@ final class ShortSshClusterIT {
     assertThat(site.directory(1).resolve("servers/s1/data/CAIRN")).exists();
     site.cluster("destroy", "--name=root", WAIT).assertSuccess();
     IntStream.range(0, 3).forEach(host -> assertThat(site.directory(host)).isEmptyDirectory());
+    assertThat(site.cluster("destroy", "--name=root").output()).contains("have no cluster");
   }
 
   private void removeOnlyAfterTheDrain(PdAdmin pd) throws IOException {
