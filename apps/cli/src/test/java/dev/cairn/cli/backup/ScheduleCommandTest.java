@@ -277,6 +277,10 @@ final class ScheduleCommandTest {
     Files.createFile(catalog);
     assertThat(schedule(Exit.FAILED, "run", "--wait")).contains("the last run failed");
     assertThat(schedule(Exit.FAILED, "status", "--json")).contains("\"failing\"");
+    Files.move(storage, dir.resolve("gone"));
+    Files.createFile(storage);
+    schedule(Exit.FAILED, "run", "--wait");
+    assertThat(status().hasNonNull("recoverable")).isFalse();
 
     storage = dir.resolve("other");
     set();

@@ -57,6 +57,9 @@ final class ScheduledCleanup {
         logs.put(entry.name(), entry);
       }
     }
+    if (running == null) {
+      run.lease().progress().clearRecoverableFromTs();
+    }
     var plan = verifiedPlan(running, horizonTs);
     try {
       apply(plan);

@@ -32,7 +32,10 @@ final class ScheduledFullBackup {
     if (logStartTs != progress.getLogStartTs()) {
       progress.setLogStartTs(logStartTs).clearRecoverableFromTs();
     }
-    boolean lacksBase = task != null && progress.getRecoverableFromTs() == 0;
+    boolean lacksBase =
+        task != null
+            && task.getKeyFile().equals(run.storage().keyFile())
+            && progress.getRecoverableFromTs() == 0;
     if (!run.grant().getBackupDue() && !lacksBase && progress.getUnfinishedPath().isEmpty()) {
       return;
     }
