@@ -51,13 +51,13 @@ final class HostCommandsIT {
   @Tag("soak")
   void theReleaseOfTheFileJudgesTheSettings() throws IOException {
     site.pack("old", Builds.released());
-    var newSetting = "disk.slow-threshold = '200ms'";
+    var newSetting = "change-feed.interval = '1s'";
     var invalid = "[store.s2.config.raftstore]\ncapacity = '9GiB'\nraft-election-timeout-ticks = 1";
 
     site.writeTopology("current", 1, 3, newSetting, "[pd-config]\nlog.level = 'warn'");
     site.cluster("check").assertSuccess();
     site.writeTopology("old", 1, 3, newSetting, "");
-    assertThat(site.cluster("check").output()).contains(error("slow-threshold") + "unknown key");
+    assertThat(site.cluster("check").output()).contains(error("change-feed") + "unknown key");
     site.writeTopology("current", 1, 3, "", invalid);
     assertThat(site.cluster("check").output()).contains(error("timeout-ticks"), "1 error,");
   }
