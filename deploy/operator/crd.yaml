@@ -14,6 +14,7 @@ spec:
       additionalPrinterColumns:
         - {name: Available, type: string, jsonPath: '.status.conditions[?(@.type=="Available")].status'}
         - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status'}
+        - {name: Degraded, type: string, jsonPath: '.status.conditions[?(@.type=="Degraded")].status'}
         - {name: Step, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].message'}
       schema:
         openAPIV3Schema:
@@ -40,6 +41,16 @@ spec:
                 roles: {type: string, default: ""}
                 serviceAccountName: {type: string, default: default}
                 paused: {type: boolean, default: false}
+                replace: {type: array, items: {type: string}}
+                backup:
+                  type: object
+                  required: [storage]
+                  properties:
+                    storage: {type: string, pattern: '^s3://'}
+                    interval: {type: string}
+                    retention: {type: string}
+                    rate-limit: {x-kubernetes-int-or-string: true}
+                    flush-interval: {type: string}
                 env:
                   type: array
                   default: []
@@ -62,9 +73,19 @@ spec:
                     storageClassName: {type: string}
                     config: {type: string, default: ""}
                     nodeSelector: {type: object, additionalProperties: {type: string}, default: {}}
+                    annotations: {type: object, additionalProperties: {type: string}}
+                    tolerations:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          key: {type: string}
+                          operator: {type: string, enum: [Equal, Exists]}
+                          value: {type: string}
+                          effect: {type: string, enum: [NoSchedule, PreferNoSchedule, NoExecute]}
+                          tolerationSeconds: {type: integer, format: int64}
                     resources:
                       type: object
-                      default: {limits: {memory: 1Gi}}
                       properties:
                         requests: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
                         limits: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
@@ -77,9 +98,19 @@ spec:
                     storageClassName: {type: string}
                     config: {type: string, default: ""}
                     nodeSelector: {type: object, additionalProperties: {type: string}, default: {}}
+                    annotations: {type: object, additionalProperties: {type: string}}
+                    tolerations:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          key: {type: string}
+                          operator: {type: string, enum: [Equal, Exists]}
+                          value: {type: string}
+                          effect: {type: string, enum: [NoSchedule, PreferNoSchedule, NoExecute]}
+                          tolerationSeconds: {type: integer, format: int64}
                     resources:
                       type: object
-                      default: {limits: {memory: 8Gi}}
                       properties:
                         requests: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
                         limits: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
@@ -92,9 +123,19 @@ spec:
                     storageClassName: {type: string}
                     config: {type: string, default: ""}
                     nodeSelector: {type: object, additionalProperties: {type: string}, default: {}}
+                    annotations: {type: object, additionalProperties: {type: string}}
+                    tolerations:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          key: {type: string}
+                          operator: {type: string, enum: [Equal, Exists]}
+                          value: {type: string}
+                          effect: {type: string, enum: [NoSchedule, PreferNoSchedule, NoExecute]}
+                          tolerationSeconds: {type: integer, format: int64}
                     resources:
                       type: object
-                      default: {limits: {memory: 8Gi}}
                       properties:
                         requests: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
                         limits: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}

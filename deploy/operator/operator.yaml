@@ -22,6 +22,13 @@ metadata: {name: cairn-operator}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: cairn-operator}
 subjects: [{kind: ServiceAccount, name: cairn-operator}]
 ---
+# For the zone and the state of a Pod's node. Its binding names your namespace, so the manual has a command for it.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: cairn-operator}
+rules:
+  - {apiGroups: [""], resources: [nodes], verbs: [get]}
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: cairn-operator}

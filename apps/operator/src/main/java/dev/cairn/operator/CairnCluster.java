@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Namespaced;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Version;
@@ -18,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 @Version("v1alpha1")
 public final class CairnCluster extends CustomResource<CairnCluster.Spec, CairnCluster.Status>
     implements Namespaced {
-  /// The wanted cluster.
+  /// The wanted cluster. The nullable fields are also missing under the definition of release 0.3.
+  ///
+  /// @param replace the volume claims whose data is given up
   public record Spec(
       String image,
       boolean tls,
@@ -27,9 +30,15 @@ public final class CairnCluster extends CustomResource<CairnCluster.Spec, CairnC
       String serviceAccountName,
       List<EnvVar> env,
       boolean paused,
+      @Nullable Map<String, String> backup,
+      @Nullable List<String> replace,
       Servers pd,
       Servers store,
       Servers edge) {
+    boolean replaces(String claim) {
+      return replace != null && replace.contains(claim);
+    }
+
     Servers servers(Server.Kind kind) {
       return switch (kind) {
         case PD -> pd;
@@ -45,9 +54,11 @@ public final class CairnCluster extends CustomResource<CairnCluster.Spec, CairnC
       String storage,
       @Nullable String storageClassName,
       String config,
-      ResourceRequirements resources,
-      Map<String, String> nodeSelector) {}
+      @Nullable ResourceRequirements resources,
+      Map<String, String> nodeSelector,
+      @Nullable List<Toleration> tolerations,
+      @Nullable Map<String, String> annotations) {}
 
-  /// The conditions Available, Ready and Blocked.
+  /// The conditions Available, Ready, Blocked, Degraded and NodesReadable.
   public record Status(List<Condition> conditions) {}
 }

@@ -6,7 +6,6 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.cert.CertificateDirectory;
 import dev.cairn.cluster.control.Topology;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Base64;
@@ -19,10 +18,10 @@ import java.util.stream.Stream;
 /// data does.
 ///
 /// @param directory a temporary copy
-record CertificateSecrets(
-    KubernetesClient client, Manifests manifests, CertificateDirectory directory) {
+record CertificateSecrets(ServerObjects objects, CertificateDirectory directory) {
   /// Creates the CA only for a cluster without volumes.
   CertificateDirectory load() throws IOException {
+    var client = objects.client();
     var secret = client.secrets().withName(secretName()).get();
     if (secret != null) {
       for (var file : secret.getData().entrySet()) {
@@ -31,7 +30,7 @@ record CertificateSecrets(
       }
     } else if (client
         .persistentVolumeClaims()
-        .withLabel(Manifests.CLUSTER, manifests.name())
+        .withLabel(Manifests.CLUSTER, objects.manifests().name())
         .list()
         .getItems()
         .isEmpty()) {
@@ -45,8 +44,8 @@ record CertificateSecrets(
   }
 
   /// Issues and renews certificates, and gives the administrator and each role a Secret.
-  void renew(PodPlatform platform) {
-    var topology = platform.topology();
+  void renew(Topology topology) {
+    var manifests = objects.manifests();
     topology.prepareCredentials();
     var clients = new TreeSet<>(topology.roles().keySet());
     clients.add(Topology.ADMIN);
@@ -62,10 +61,10 @@ record CertificateSecrets(
         directory.names().stream()
             .flatMap(name -> Stream.of(name + ".pem", name + ".key"))
             .collect(toMap(file -> file, directory::read));
-    platform.apply(Manifests.secret(manifests.unowned().withName(secretName()), files));
+    objects.apply(Manifests.secret(manifests.unowned().withName(secretName()), files));
     for (var name : clients) {
       var file = "client-" + name;
-      platform.apply(
+      objects.apply(
           Manifests.secret(
               manifests.owned(manifests.name() + "-" + file),
               Map.of(
@@ -79,6 +78,6 @@ record CertificateSecrets(
   }
 
   private String secretName() {
-    return manifests.name() + "-ca";
+    return objects.manifests().name() + "-ca";
   }
 }

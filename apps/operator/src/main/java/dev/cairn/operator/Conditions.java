@@ -1,5 +1,7 @@
 package dev.cairn.operator;
 
+import static java.util.stream.Collectors.joining;
+
 import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.plan.Server;
 import io.fabric8.kubernetes.api.model.Condition;
@@ -39,6 +41,14 @@ final class Conditions {
     } else {
       set("Available", false, "PdUnreachable", seen.cluster().outage());
     }
+  }
+
+  void setDegraded(List<Fault> faults) {
+    set(
+        "Degraded",
+        !faults.isEmpty(),
+        faults.isEmpty() ? "NoFaults" : faults.getFirst().reason(),
+        faults.stream().map(Fault::message).collect(joining(". ")));
   }
 
   void set(String type, boolean holds, String reason, String message) {

@@ -2,7 +2,10 @@ package dev.cairn.operator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.cairn.backup.schedule.BackupSchedule;
 import dev.cairn.base.config.ConfigSource;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.cert.CertificateDirectory;
 import dev.cairn.cluster.control.TomlText;
 import dev.cairn.cluster.control.Topology;
@@ -12,6 +15,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
@@ -29,19 +33,32 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
+import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.tomlj.TomlTable;
 
 /// Builds the Kubernetes objects of one cluster.
 record Manifests(CairnCluster cluster) {
   static final String CLUSTER = "cairn.dev/cluster";
+  static final String REMOVED = "cairn.dev/removed";
+  static final String IDENTITY = "cairn.dev/server";
+  static final String BOOTSTRAP = "cairn.dev/bootstrap";
+  static final String EVICTING = "cairn.dev/evicting";
+  static final String FILES = "cairn.dev/files";
+  static final String REVISION = "cairn.dev/revision";
+  static final String CONTAINER = "cairn";
+  static final String CONFIG_FILE = "config.toml";
+  static final String RECORD_FILE = "record.json";
   private static final String KIND = "cairn.dev/kind";
   private static final String HOME = "/cairn";
   private static final long USER = 1000;
@@ -56,30 +73,62 @@ record Manifests(CairnCluster cluster) {
     for (var kind : Server.Kind.values()) {
       var settings =
           TomlText.flatten(toml("spec." + label(kind) + ".config", spec.servers(kind).config()));
-      for (int i = 0; i < spec.servers(kind).replicas(); i++) {
-        var name = name() + "-" + label(kind) + "-" + i;
-        boolean isPd = kind == Server.Kind.PD;
-        var host =
-            String.join(
-                ".",
-                name,
-                name(),
-                cluster.getMetadata().getNamespace(),
-                "svc",
-                spec.clusterDomain());
+      for (var name : names(kind)) {
         // A subdirectory, because a volume may have lost+found.
         servers.put(
             new Server(
                 kind,
                 name,
-                new HostPort(host, isPd ? 2379 : 20_160),
-                isPd ? 2380 : 20_180,
+                address(kind, name),
+                kind == Server.Kind.PD ? 2380 : 20_180,
                 "volume/data",
                 certificates == null ? "" : certificates.fingerprint()),
             settings);
       }
     }
-    return new Topology(servers, toml("spec.roles", spec.roles()), Map.of(), certificates);
+    return new Topology(servers, toml("spec.roles", spec.roles()), backup(), certificates);
+  }
+
+  /// Checked here, so that a mistake is reported also while PD is down.
+  private Map<String, String> backup() {
+    var keys = cluster.getSpec().backup();
+    if (keys == null) {
+      return Map.of();
+    }
+    try {
+      var _ = BackupSchedule.parse(keys);
+    } catch (CairnException e) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, "spec.backup: " + e.getMessage(), e);
+    }
+    return keys;
+  }
+
+  boolean isWanted(String server) {
+    return Arrays.stream(Server.Kind.values()).anyMatch(kind -> names(kind).contains(server));
+  }
+
+  List<String> pdAddresses() {
+    return names(Server.Kind.PD).stream()
+        .map(name -> address(Server.Kind.PD, name).toString())
+        .toList();
+  }
+
+  private List<String> names(Server.Kind kind) {
+    return IntStream.range(0, cluster.getSpec().servers(kind).replicas())
+        .mapToObj(i -> name() + "-" + label(kind) + "-" + i)
+        .toList();
+  }
+
+  private HostPort address(Server.Kind kind, String server) {
+    var host =
+        String.join(
+            ".",
+            server,
+            name(),
+            cluster.getMetadata().getNamespace(),
+            "svc",
+            cluster.getSpec().clusterDomain());
+    return new HostPort(host, kind == Server.Kind.PD ? 2379 : 20_160);
   }
 
   Service service() {
@@ -127,24 +176,26 @@ record Manifests(CairnCluster cluster) {
     return secret.build();
   }
 
-  ConfigMap config(Server server, String text) {
+  ConfigMap config(Server server, String config, String record) {
     return new ConfigMapBuilder()
         .withMetadata(owned(server.name()).build())
-        .addToData("config.toml", text)
+        .addToData(CONFIG_FILE, config)
+        .addToData(RECORD_FILE, record)
         .build();
   }
 
-  Pod pod(Server server, String claim, String pdFlag) {
-    var spec = cluster.getSpec();
+  Pod pod(Server server, Template template, String claim, String pdFlag) {
     var pod =
         new PodSpecBuilder()
             .withHostname(server.name())
             .withSubdomain(name())
-            .withServiceAccountName(spec.serviceAccountName())
+            .withServiceAccountName(template.serviceAccountName())
             .withAutomountServiceAccountToken(false)
             .withTerminationGracePeriodSeconds(120L)
-            .withNodeSelector(spec.servers(server.kind()).nodeSelector())
-            .withContainers(container(server, pdFlag));
+            .withNodeSelector(template.nodeSelector())
+            .withTolerations(template.tolerations())
+            .withTopologySpreadConstraints(zoneSpread(server.kind()))
+            .withContainers(container(server, template, pdFlag));
     pod.withNewSecurityContext()
         .withRunAsNonRoot(true)
         .withRunAsUser(USER)
@@ -176,22 +227,44 @@ record Manifests(CairnCluster cluster) {
         .withName(server.name())
         .endConfigMap()
         .endVolume();
+    pod.addNewVolume()
+        .withName("state")
+        .withNewEmptyDir()
+        .withMedium("Memory")
+        .endEmptyDir()
+        .endVolume();
     return new PodBuilder()
-        .withMetadata(owned(server.name()).addToLabels(KIND, label(server.kind())).build())
+        .withMetadata(
+            owned(server.name())
+                .addToLabels(KIND, label(server.kind()))
+                .addToAnnotations(template.annotations())
+                .build())
         .withSpec(pod.build())
         .build();
   }
 
-  private Container container(Server server, String pdFlag) {
-    var spec = cluster.getSpec();
+  /// A preference, because a requirement would exclude nodes without a zone, and could keep a Pod
+  /// out of the zone that has its volume.
+  private TopologySpreadConstraint zoneSpread(Server.Kind kind) {
+    return new TopologySpreadConstraintBuilder()
+        .withTopologyKey(Nodes.ZONE)
+        .withMaxSkew(1)
+        .withWhenUnsatisfiable("ScheduleAnyway")
+        .withLabelSelector(selector(kind))
+        .build();
+  }
+
+  private Container container(Server server, Template template, String pdFlag) {
     var container =
         new ContainerBuilder()
-            .withName("cairn")
-            .withImage(spec.image())
+            .withName(CONTAINER)
+            .withImage(template.image())
             .withWorkingDir(HOME)
-            .withArgs(server.isPd() ? "pd" : "store", "--config=config/config.toml", pdFlag)
-            .withEnv(spec.env())
-            .withResources(spec.servers(server.kind()).resources())
+            .withCommand(VolumeGuard.COMMAND)
+            .withArgs(server.isPd() ? "pd" : "store", "--config=config/" + CONFIG_FILE, pdFlag)
+            .withEnv(template.env())
+            .addToEnv(VolumeGuard.variable())
+            .withResources(template.resources())
             .withTerminationMessagePolicy("FallbackToLogsOnError")
             .withReadinessProbe(probe(server, "/ready?level=full", 3))
             .withStartupProbe(probe(server, "/livez", 300))
@@ -203,7 +276,7 @@ record Manifests(CairnCluster cluster) {
         .withDrop("ALL")
         .endCapabilities()
         .endSecurityContext();
-    for (var volume : List.of("volume", "tls", "config")) {
+    for (var volume : List.of("volume", "tls", "config", "state")) {
       container
           .addNewVolumeMount()
           .withName(volume)
@@ -251,7 +324,12 @@ record Manifests(CairnCluster cluster) {
         .build();
   }
 
-  private static String label(Server.Kind kind) {
+  /// Empty if the object lacks it.
+  static String annotation(HasMetadata object, String name) {
+    return object.getMetadata().getAnnotations().getOrDefault(name, "");
+  }
+
+  static String label(Server.Kind kind) {
     return kind.name().toLowerCase(Locale.ROOT);
   }
 

@@ -1,7 +1,5 @@
 package dev.cairn.operator;
 
-import static java.util.stream.Collectors.toMap;
-
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.control.Platform;
@@ -9,87 +7,51 @@ import dev.cairn.cluster.control.Topology;
 import dev.cairn.cluster.plan.ClusterState;
 import dev.cairn.cluster.plan.Instance;
 import dev.cairn.cluster.plan.Server;
-import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Runs each server as a Pod. Its volume claim is the record that it is installed. It reads from
-/// the API server, since a cache could show a stopped Pod as running.
-record PodPlatform(KubernetesClient client, Manifests manifests, Topology topology)
-    implements Platform {
-  private static final String IDENTITY = "cairn.dev/server";
-  private static final String BOOTSTRAP = "cairn.dev/bootstrap";
-  private static final String EVICTING = "cairn.dev/evicting";
-  private static final String FILES = "cairn.dev/files";
-  private static final String REVISION = "cairn.dev/revision";
-  private static final String REMOVED = "cairn.dev/removed";
+/// Runs each server as a Pod. Its methods act on what the last [#inspect] has found. A server takes
+/// the wanted [Template] only in [#stop], or when it has none that has worked.
+final class PodPlatform implements Platform {
+  private final ServerObjects objects;
+  private final KubernetesClient client;
+  private final Manifests manifests;
+  private final Topology topology;
+  private final Nodes nodes;
+  private final Map<String, String> refusals;
+  private @Nullable Inspection inspection;
+
+  /// @param refusals see [ServerObjects#replaceMissingPods]
+  PodPlatform(ServerObjects objects, Topology topology, Nodes nodes, Map<String, String> refusals) {
+    this.objects = objects;
+    this.client = objects.client();
+    this.manifests = objects.manifests();
+    this.topology = topology;
+    this.nodes = nodes;
+    this.refusals = refusals;
+  }
 
   @Override
   public List<Instance> inspect(ClusterState cluster) {
-    var pods =
-        client.pods().withLabel(Manifests.CLUSTER, manifests.name()).list().getItems().stream()
-            .collect(toMap(pod -> pod.getMetadata().getName(), pod -> pod));
-    return claims().map(claim -> instance(claim, pods.get(server(claim).name()))).toList();
+    inspection = new Inspection(objects, topology, nodes, refusals, cluster);
+    return inspection.instances();
   }
 
-  private Instance instance(PersistentVolumeClaim claim, @Nullable Pod pod) {
-    var server = server(claim);
-    boolean isWanted = topology.settings().containsKey(server);
-    boolean exists = pod != null;
-    return new Instance(
-        server,
-        pod == null ? Instance.State.STOPPED : state(pod),
-        pod != null && isWanted && !annotation(pod, REVISION).equals(revision(server)),
-        exists && isWanted && !annotation(claim, FILES).equals(files(server)),
-        annotation(claim, EVICTING).equals("true"),
-        pod == null ? "" : failure(pod));
+  Inspection inspection() {
+    return Objects.requireNonNull(inspection, "the servers have not been inspected");
   }
 
-  private static Instance.State state(Pod pod) {
-    if (pod.isMarkedForDeletion()) {
-      return Instance.State.STOPPING;
-    }
-    if (Set.of("Failed", "Succeeded").contains(pod.getStatus().getPhase())) {
-      return Instance.State.STOPPED;
-    }
-    return failure(pod).isEmpty() ? Instance.State.RUNNING : Instance.State.FAILING;
-  }
-
-  private static String failure(Pod pod) {
-    for (var container : pod.getStatus().getContainerStatuses()) {
-      var waiting = container.getState().getWaiting();
-      if (container.getName().equals("cairn")
-          && waiting != null
-          && !Set.of("ContainerCreating", "PodInitializing")
-              .contains(String.valueOf(waiting.getReason()))) {
-        return waiting.getReason() + "; see the Pod's events and log";
-      }
-    }
-    return pod.getStatus().getConditions().stream()
-        .filter(condition -> "Unschedulable".equals(condition.getReason()))
-        .map(condition -> "Unschedulable: " + condition.getMessage())
-        .findAny()
-        .orElse("");
-  }
-
-  /// Keeps the Service, and the budgets that stop a node drain from taking a second server down.
+  /// Keeps the records, the Service, and the budgets that stop a node drain from taking a second
+  /// server down.
   void maintain(List<Instance> instances) {
-    apply(manifests.service());
+    inspection().newRecords().forEach(objects::save);
+    objects.apply(manifests.service());
     for (var kind : List.of(Server.Kind.PD, Server.Kind.STORE)) {
-      apply(
-          manifests.budget(
-              kind,
-              (int)
-                  instances.stream().filter(instance -> instance.server().kind() == kind).count()));
+      long count = instances.stream().filter(each -> each.server().kind() == kind).count();
+      objects.apply(manifests.budget(kind, (int) count));
     }
   }
 
@@ -100,132 +62,88 @@ record PodPlatform(KubernetesClient client, Manifests manifests, Topology topolo
 
   @Override
   public void start(Server server, String bootstrap) {
-    var claim =
-        claim(server)
-            .orElseGet(() ->
-                client
-                    .resource(
-                        manifests.claim(
-                            server, Map.of(IDENTITY, server.encode(), BOOTSTRAP, bootstrap)))
-                    .create());
+    var installed = inventory().installation(server).orElse(null);
+    var claim = installed == null ? createClaim(server, bootstrap) : installed.claimName();
     if (topology.settings().containsKey(server)) {
-      distribute(server);
-      apply(manifests.config(server, config(server)));
+      distribute(server, claim);
     }
-    var pod =
-        manifests.pod(
-            server,
-            claim.getMetadata().getName(),
-            server.isPd()
-                ? annotation(claim, BOOTSTRAP)
-                : "--pd=" + String.join(",", topology.pdAddresses()));
-    pod.getMetadata().setAnnotations(Map.of(REVISION, revision(server)));
-    if (existing(pod) == null) {
-      client.resource(pod).create();
-    } else {
-      client.resource(pod).delete();
-    }
+    objects.startPod(
+        inspection().recordForStart(server, claim),
+        installed == null ? bootstrap : installed.claimAnnotation(Manifests.BOOTSTRAP),
+        installed != null && installed.hasData());
+  }
+
+  private String createClaim(Server server, String bootstrap) {
+    var annotations =
+        Map.of(
+            Manifests.IDENTITY,
+            server.encode(),
+            Manifests.BOOTSTRAP,
+            bootstrap,
+            VolumeGuard.HAS_DATA,
+            "false");
+    return client.resource(manifests.claim(server, annotations)).create().getMetadata().getName();
   }
 
   /// An eviction respects the budget, so a concurrent node drain cannot make this the second server
-  /// down.
+  /// down. If the operator ends before it has saved the record, the server restarts unchanged.
   @Override
   public void stop(Server server) {
-    var resource = client.pods().withName(server.name());
-    var pod = resource.get();
-    if (pod == null || state(pod) != Instance.State.RUNNING) {
-      resource.delete();
-    } else if (!resource.evict()) {
+    var pod = client.pods().withName(server.name());
+    if (!inspection().isRunning(server)) {
+      pod.delete();
+    } else if (!pod.evict()) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED, "the disruption budget does not allow it yet");
     }
+    var template = inspection().wanted(server);
+    objects.save(new ServerRecord(server.encode(), claim(server), template, false, false));
   }
 
   @Override
   public Map<String, String> location(Server server) {
-    return Map.of();
+    return inventory().pod(server).map(nodes::location).orElse(Map.of());
   }
 
   @Override
   public void distribute(Server server) {
-    apply(Manifests.secret(manifests.owned(server.name()), topology.credentials(server)));
-    editClaim(server, metadata -> metadata.getAnnotations().put(FILES, files(server)));
+    distribute(server, claim(server));
+  }
+
+  private void distribute(Server server, String claim) {
+    objects.apply(Manifests.secret(manifests.owned(server.name()), topology.credentials(server)));
+    objects.annotateClaim(claim, Manifests.FILES, inspection().files(server));
   }
 
   @Override
   public void setEvicting(Server server, boolean isEvicting) {
-    editClaim(server, metadata -> metadata.getAnnotations().put(EVICTING, "" + isEvicting));
+    inventory()
+        .installation(server)
+        .ifPresent(
+            each -> objects.annotateClaim(each.claimName(), Manifests.EVICTING, "" + isEvicting));
   }
 
+  /// Does not wait for the Pod to stop, which one on a dead node never does. The record of a wanted
+  /// server stays for its replacement.
   @Override
   public void retire(Server server) {
-    if (client.pods().withName(server.name()).delete().isEmpty()) {
-      client.secrets().withName(server.name()).delete();
+    var installed = inventory().installation(server);
+    installed.map(Installation::record).map(ServerRecord::asRetired).ifPresent(objects::save);
+    client.pods().withName(server.name()).delete();
+    client.secrets().withName(server.name()).delete();
+    installed.ifPresent(each ->
+        objects.editClaim(
+            each.claimName(), metadata -> metadata.getLabels().put(Manifests.REMOVED, "true")));
+    if (!topology.settings().containsKey(server)) {
       client.configMaps().withName(server.name()).delete();
-      editClaim(server, metadata -> metadata.getLabels().put(REMOVED, "true"));
     }
   }
 
-  void apply(HasMetadata object) {
-    var _ = existing(object);
-    client.resource(object).fieldManager("cairn").forceConflicts().serverSideApply();
+  private Inventory inventory() {
+    return inspection().inventory();
   }
 
-  /// Refuses an object of the same name that belongs to something else.
-  private @Nullable HasMetadata existing(HasMetadata object) {
-    var found = client.resource(object).get();
-    if (found != null
-        && !manifests.name().equals(found.getMetadata().getLabels().get(Manifests.CLUSTER))) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID,
-          "the "
-              + object.getKind()
-              + " "
-              + object.getMetadata().getName()
-              + " exists and is not this cluster's");
-    }
-    return found;
-  }
-
-  private void editClaim(Server server, Consumer<ObjectMeta> change) {
-    var claim = claim(server).orElseThrow();
-    change.accept(claim.getMetadata());
-    client.resource(claim).update();
-  }
-
-  private Stream<PersistentVolumeClaim> claims() {
-    return client
-        .persistentVolumeClaims()
-        .withLabel(Manifests.CLUSTER, manifests.name())
-        .withoutLabel(REMOVED)
-        .list()
-        .getItems()
-        .stream();
-  }
-
-  private Optional<PersistentVolumeClaim> claim(Server server) {
-    return claims().filter(claim -> server(claim).equals(server)).findAny();
-  }
-
-  private String config(Server server) {
-    return topology.config(server, "0.0.0.0");
-  }
-
-  private String revision(Server server) {
-    return Topology.digest(
-        config(server)
-            + client.getKubernetesSerialization().asJson(manifests.pod(server, "", "").getSpec()));
-  }
-
-  private String files(Server server) {
-    return Topology.digest(topology.credentials(server).toString());
-  }
-
-  private static Server server(PersistentVolumeClaim claim) {
-    return Server.decode(annotation(claim, IDENTITY));
-  }
-
-  private static String annotation(HasMetadata object, String name) {
-    return object.getMetadata().getAnnotations().getOrDefault(name, "");
+  private String claim(Server server) {
+    return inventory().installation(server).orElseThrow().claimName();
   }
 }

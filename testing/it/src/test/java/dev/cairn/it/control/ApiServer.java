@@ -19,7 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/// etcd, kube-apiserver and two of Kubernetes' controllers, on loopback.
+/// etcd, kube-apiserver and some of Kubernetes' controllers, on loopback. The operator's
+/// ClusterRole is not bound, so it has the permissions of release 0.3.
 final class ApiServer implements KubernetesApi {
   private final List<ExternalProgram> programs = new ArrayList<>();
   private final int port = FreePorts.next();
@@ -49,6 +50,7 @@ final class ApiServer implements KubernetesApi {
         kube-apiserver --etcd-servers=%s --bind-address=127.0.0.1 --advertise-address=127.0.0.1 --secure-port=%d
         --endpoint-reconciler-type=none --tls-cert-file=HOME/api.pem --tls-private-key-file=HOME/api.key
         --token-auth-file=HOME/tokens --authorization-mode=RBAC --service-account-issuer=test
+        --disable-admission-plugins=TaintNodesByCondition
         --service-account-key-file=HOME/api.pem --service-account-signing-key-file=HOME/api.key
         """
             .formatted(etcd, port));
@@ -58,15 +60,24 @@ final class ApiServer implements KubernetesApi {
             programs.forEach(
                 program -> assertThat(program.isAlive()).as(program.logTail(5)).isTrue()))
         .untilAsserted(() -> kubectl("get", "--raw=/readyz"));
+    // Eviction by taints needs an index that the controller of DaemonSets creates.
     run(
-        "kube-controller-manager --secure-port=0 --leader-elect=false --controllers=disruption,serviceaccount --kubeconfig="
-            + config);
+        """
+        kube-controller-manager --secure-port=0 --leader-elect=false --kubeconfig=%s
+        --controllers=disruption,serviceaccount,pvc-protection,persistentvolume-binder,podgc,taint-eviction-controller,daemonset
+        """
+            .formatted(config));
     kubectl("create", "namespace", NAMESPACE);
     kubectl("label", "namespace", NAMESPACE, "pod-security.kubernetes.io/enforce=restricted");
     kubectl("apply", "--warnings-as-errors", "-f", MANIFESTS.toString());
     kubectl(
         "apply", "--warnings-as-errors", "--dry-run=server", "-k", "../../deploy/kubernetes-roles");
     kubectl("wait", "--for=condition=Established", "crd", "--all");
+  }
+
+  void startScheduler() {
+    assumeTrue(ExternalProgram.isInstalled("kube-scheduler"), "kube-scheduler is not installed");
+    run("kube-scheduler --secure-port=0 --leader-elect=false --kubeconfig=HOME/admin");
   }
 
   @Override
@@ -81,7 +92,7 @@ final class ApiServer implements KubernetesApi {
         .build();
   }
 
-  private String kubectl(String... arguments) {
+  String kubectl(String... arguments) {
     var line =
         new ArrayList<>(
             List.of(

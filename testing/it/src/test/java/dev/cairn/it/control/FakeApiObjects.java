@@ -203,7 +203,7 @@ final class FakeApiObjects {
     }
   }
 
-  private static void mergeInto(ObjectNode target, JsonNode patch) {
+  static void mergeInto(ObjectNode target, JsonNode patch) {
     patch.forEachEntry((key, value) -> {
       if (value.isNull()) {
         target.remove(key);

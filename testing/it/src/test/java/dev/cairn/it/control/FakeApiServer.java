@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -26,13 +27,15 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.regex.Pattern;
 
 /// Serves [FakeApiObjects] over the part of Kubernetes' HTTP API that the operator and the
-/// [StandInKubelet] use. The operator may do only what its Role in the manifests allows.
+/// [StandInKubelet] use. The operator may do only what its roles in the manifests allow.
 final class FakeApiServer implements KubernetesApi {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String ADMIN = "admin";
   private static final Pattern ROUTE =
       Pattern.compile(
-          "/(?:api|apis/([^/]+))/[^/]+/namespaces/" + NAMESPACE + "/([^/]+)/?([^/]*)(/[^/]+|)");
+          "/(?:api|apis/([^/]+))/[^/]+(?:/namespaces/"
+              + NAMESPACE
+              + ")?/([^/]+)/?([^/]*)(/[^/]+|)");
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Path home;
@@ -48,7 +51,10 @@ final class FakeApiServer implements KubernetesApi {
     this.home = home;
     var definition = manifest("crd.yaml", "CustomResourceDefinition");
     objects = new FakeApiObjects(definition.at("/spec/versions/0/schema/openAPIV3Schema"));
-    operatorRules = manifest("operator.yaml", "Role").path("rules");
+    operatorRules =
+        manifest("operator.yaml", "Role")
+            .<ArrayNode>withArray("rules")
+            .addAll(manifest("operator.yaml", "ClusterRole").<ArrayNode>withArray("rules"));
     server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
   }
 

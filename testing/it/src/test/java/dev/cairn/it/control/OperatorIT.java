@@ -1,55 +1,207 @@
 package dev.cairn.it.control;
 
+import static dev.cairn.it.control.OperatedCluster.hostName;
+import static dev.cairn.it.control.OperatedResource.claim;
+import static dev.cairn.it.control.OperatedResource.image;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.backup.storage.S3Server;
 import dev.cairn.it.hosts.NetworkExtension;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The operator against a real API server, under load, with an upgrade from release 0.2.
+/// The operator against a real API server, under load. It takes over a cluster that the operator of
+/// release 0.3 has deployed with the image of release 0.2, upgrades it, and follows the manual's
+/// procedures.
 @Tag("soak")
 final class OperatorIT {
   @RegisterExtension static final NetworkExtension NETWORK = new NetworkExtension();
+  private static final int GUARD_EXIT_CODE = 86;
 
   @Test
-  void deploysGrowsShrinksAndUpgradesWithoutAClientError() throws Exception {
+  void takesOverUpgradesScalesAndRepairsWithoutAClientError() throws Exception {
     var network = NETWORK.network();
-    var images = Map.of("old", Builds.released(), "new", Builds.current());
+    var images =
+        Map.of(
+            "0.2", Builds.released(),
+            "0.3", Builds.firstWithTopologies(),
+            "new", Builds.current());
     try (var api = new ApiServer(network.home().resolve("api"));
         var cluster = new OperatedCluster(api, network, images)) {
-      cluster.deploy("old", 3, Builds.STORE_CONFIG);
-      try (var load =
-          StrictLoad.start(
-              network.addHost("client"), OperatedCluster.PD_ADDRESS, cluster.credentials("app"))) {
-        growAndShrink(cluster);
-        upgradeAfterMistakes(cluster);
+      cluster.startOperator(images.get("0.3"));
+      cluster.deploy("0.2", 3, Builds.STORE_CONFIG);
+      try (var pd = cluster.pdAdmin();
+          var load =
+              StrictLoad.start(
+                  network.addHost("client"),
+                  OperatedCluster.PD_ADDRESS,
+                  cluster.credentials("app"))) {
+        takeOverWithAWrongImage(cluster);
+        replaceAnEmptiedFoundingMember(cluster, pd);
+        upgradeAfterAMistake(cluster);
+        takeZonesOnceNodesAreReadable(cluster, api, pd);
+        replaceAnEmptiedStore(cluster, pd);
+        replaceADeletedClaim(cluster, pd);
+        moveAStoreOffADeadNode(cluster, api, pd);
+        growAndShrinkWithADeadNode(cluster);
+        scheduleBackups(cluster, pd);
+        pd.assertNoLeadersAreEvicted();
         load.verify();
       }
     }
   }
 
-  private static void growAndShrink(OperatedCluster cluster) {
-    cluster.patch("{\"store\": {\"replicas\": 5}}");
-    cluster.awaitReady();
-    assertThat(cluster.images()).hasSize(8);
-    cluster.patch("{\"store\": {\"replicas\": 3}}");
-    cluster.awaitReady();
-    assertThat(cluster.removedVolumes()).hasSize(2);
-  }
-
-  private static void upgradeAfterMistakes(OperatedCluster cluster) {
-    cluster.patch("{\"pd\": {\"config\": \"name = 'x'\"}}");
-    cluster.await("Blocked", "True", "cannot be set");
-    cluster.patch("{\"pd\": {\"config\": \"\"}, \"image\": \"missing\"}");
+  private static void takeOverWithAWrongImage(OperatedCluster cluster) {
+    cluster.killOperator();
+    cluster.patch("{'image': 'missing'}");
+    cluster.startOperator(Builds.current());
     cluster.await("Ready", "False", "ErrImagePull");
     cluster.await("Available", "True", "");
-    assertThat(cluster.images()).containsOnlyOnce("missing");
-    cluster.patch("{\"image\": \"new\"}");
-    cluster.await("Ready", "False", "db-store-1");
-    cluster.killAndRestartOperator();
+    cluster.takePodEvents();
+    assertThat(image(cluster.deleteAndAwaitSuccessor("db-store-1"))).isEqualTo("0.2");
+    cluster.await(
+        "the store", () -> assertThat(cluster.takePodEvents()).contains("ready db-store-1"));
+    assertThat(cluster.images()).hasSize(6).containsOnlyOnce("missing");
+
+    cluster.patch("{'image': '0.3'}");
+    cluster.await("the correction", () -> assertThat(cluster.images()).doesNotContain("missing"));
+    cluster.await("a member", () -> assertThat(cluster.images()).contains("0.3"));
     cluster.awaitReady();
+    assertThat(cluster.takeRollingRestart()).hasSize(6);
+    assertThat(cluster.images()).hasSize(6).containsOnly("0.3");
+  }
+
+  private static void replaceAnEmptiedFoundingMember(OperatedCluster cluster, PdAdmin pd) {
+    var old = pd.memberId("db-pd-2");
+    var claim = claim(cluster.pod("db-pd-2"));
+    cluster.killOperator();
+    cluster.kubelet.emptyVolume(cluster.pod("db-pd-2"));
+    awaitRefusal(cluster, "db-pd-2");
+    cluster.startOperator(Builds.current());
+    cluster.await("Blocked", "True", "add " + claim + " to spec.replace");
+    assertThat(cluster.kubelet.volume(claim)).isEmptyDirectory();
+
+    replace(cluster, claim);
+    assertThat(pd.memberId("db-pd-2")).isNotEqualTo(old);
+  }
+
+  private static void upgradeAfterAMistake(OperatedCluster cluster) {
+    cluster.takePodEvents();
+    cluster.patch("{'pd': {'config': 'name = `x`'}, 'image': 'new'}");
+    cluster.awaitWithoutPodEvents("Blocked", "True", "cannot be set");
+    cluster.patch("{'pd': {'config': ''}}");
+    cluster.await("Ready", "False", "db-store-1");
+    cluster.killOperator();
+    cluster.startOperator(Builds.current());
+    cluster.awaitReady();
+    cluster.takeRollingRestart();
     assertThat(cluster.images()).hasSize(6).containsOnly("new");
+  }
+
+  private static void takeZonesOnceNodesAreReadable(
+      OperatedCluster cluster, ApiServer api, PdAdmin pd) throws IOException {
+    assertThat(pd.labels(hostName("db-store-1"))).containsKey("host").doesNotContainKey("zone");
+    follow(api, cluster.await("NodesReadable", "False", ""));
+    cluster.await("NodesReadable", "True", "");
+    cluster.awaitReady();
+    assertThat(pd.labels(hostName("db-store-1")))
+        .containsEntry("host", cluster.pod("db-store-1").getSpec().getNodeName())
+        .containsEntry("zone", "zone-1");
+    assertThat(pd.member("db-pd-2").at("/labels/zone").asText()).isEqualTo("zone-2");
+    assertThat(pd.locationLabels()).isEqualTo("zone,host");
+  }
+
+  /// The Pod is replaced too, so only the operator's annotation tells that the volume had data.
+  private static void replaceAnEmptiedStore(OperatedCluster cluster, PdAdmin pd) {
+    long old = storeId(pd, "db-store-0");
+    var claim = claim(cluster.pod("db-store-0"));
+    cluster.kubelet.emptyVolume(cluster.pod("db-store-0"));
+    cluster.deleteAndAwaitSuccessor("db-store-0");
+    awaitRefusal(cluster, "db-store-0");
+    cluster.await("Degraded", "True", "db-store-0 has lost its data");
+    assertThat(cluster.kubelet.volume(claim)).isEmptyDirectory();
+
+    replace(cluster, claim);
+    assertThat(storeId(pd, "db-store-0")).isNotEqualTo(old);
+  }
+
+  private static void replaceADeletedClaim(OperatedCluster cluster, PdAdmin pd) {
+    long old = storeId(pd, "db-store-1");
+    var claim = claim(cluster.pod("db-store-1"));
+    cluster.takePodEvents();
+    cluster.client.persistentVolumeClaims().withName(claim).delete();
+    cluster.awaitWithoutPodEvents("Ready", "False", claim + " of db-store-1 has been deleted");
+    cluster.await("Degraded", "True", "add " + claim + " to spec.replace");
+
+    replace(cluster, claim);
+    assertThat(storeId(pd, "db-store-1")).isNotEqualTo(old);
+  }
+
+  private static void moveAStoreOffADeadNode(OperatedCluster cluster, ApiServer api, PdAdmin pd)
+      throws IOException {
+    long id = storeId(pd, "db-store-2");
+    var node = cluster.kubelet.powerOffNode(cluster.pod("db-store-2"));
+    cluster.await("Blocked", "True", "the node " + node + " is not ready");
+    follow(api, cluster.await("Degraded", "True", node));
+    cluster.awaitReady();
+    cluster.await("Degraded", "False", "");
+    assertThat(storeId(pd, "db-store-2")).isEqualTo(id);
+    assertThat(pd.labels(hostName("db-store-2")).get("host")).isNotNull().isNotEqualTo(node);
+  }
+
+  private static void growAndShrinkWithADeadNode(OperatedCluster cluster) {
+    int removed = cluster.removedVolumes().size();
+    cluster.patch("{'store': {'replicas': 5}}");
+    cluster.awaitReady();
+    assertThat(cluster.images()).hasSize(8);
+    var node = cluster.kubelet.powerOffNode(cluster.pod("db-store-4"));
+    cluster.patch("{'store': {'replicas': 3}}");
+    cluster.awaitReady();
+    assertThat(cluster.removedVolumes()).hasSize(removed + 2);
+    assertThat(cluster.pod("db-store-4").isMarkedForDeletion()).isTrue();
+    cluster.await("Degraded", "True", node);
+  }
+
+  private static void scheduleBackups(OperatedCluster cluster, PdAdmin pd) throws IOException {
+    var network = NETWORK.network();
+    try (var s3 = S3Server.start(network.home(), network.testJvm().ipv4())) {
+      cluster.patch("{'backup': {'storage': '" + s3.url("db") + "', 'rate-limit': 0}}");
+      cluster.awaitReady();
+      cluster.await(
+          "a verified backup",
+          () -> assertThat(pd.get("/backup-schedule").hasNonNull("last_backup")).isTrue());
+      cluster.patch("{'backup': null}");
+      cluster.awaitReady();
+      assertThat(pd.get("/backup-schedule").path("state").asText()).isEqualTo("none");
+    }
+  }
+
+  private static void awaitRefusal(OperatedCluster cluster, String pod) {
+    cluster.await(
+        "the refusal to start " + pod,
+        () ->
+            assertThat(cluster.kubelet.lastExitCode(cluster.pod(pod))).isEqualTo(GUARD_EXIT_CODE));
+  }
+
+  private static void replace(OperatedCluster cluster, String claim) {
+    cluster.patch("{'replace': ['" + claim + "']}");
+    cluster.awaitReady();
+    cluster.await("Degraded", "False", "");
+  }
+
+  /// Runs the command that a condition's message quotes, which the manual must have too.
+  private static void follow(ApiServer api, String message) throws IOException {
+    var command = message.split("'kubectl |'", -1)[1];
+    assertThat(Files.readString(OperatedResource.MANUAL))
+        .contains(command.replaceAll("node node-\\S+", "node NODE"));
+    api.kubectl(command.split(" ", -1));
+  }
+
+  private static long storeId(PdAdmin pd, String pod) {
+    return pd.store(hostName(pod)).at("/store/id").asLong();
   }
 }

@@ -1,6 +1,7 @@
 package dev.cairn.it.control;
 
 import static java.util.Comparator.comparingLong;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +16,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.List;
+import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
@@ -110,6 +112,31 @@ final class PdAdmin implements AutoCloseable {
 
   List<JsonNode> regions() {
     return get("/regions").path("regions").valueStream().toList();
+  }
+
+  /// The labels of [#store].
+  Map<String, String> labels(String host) {
+    return store(host)
+        .at("/store/labels")
+        .valueStream()
+        .collect(toMap(label -> label.path("key").asText(), label -> label.path("value").asText()));
+  }
+
+  String locationLabels() {
+    return get("/config/replicate").path("location-labels").asText();
+  }
+
+  String memberId(String name) {
+    return member(name).path("member_id").asText();
+  }
+
+  JsonNode member(String name) {
+    return get("/members")
+        .path("members")
+        .valueStream()
+        .filter(member -> member.path("name").asText().equals(name))
+        .findAny()
+        .orElseThrow();
   }
 
   void assertNoLeadersAreEvicted() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.hosts.NetworkExtension;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -19,6 +18,7 @@ final class ShortOperatorIT {
     var images = Map.of("old", Builds.current(), "new", Builds.current());
     try (var api = new FakeApiServer(network.home());
         var cluster = new OperatedCluster(api, network, images)) {
+      cluster.startOperator(Builds.current());
       cluster.deploy("old", 1, Builds.SHORT_TEST_STORE_CONFIG);
       assertThat(cluster.takePodEvents()).noneMatch(event -> event.startsWith("stop"));
       try (var pd = cluster.pdAdmin();
@@ -38,15 +38,18 @@ final class ShortOperatorIT {
   }
 
   private static void grow(OperatedCluster cluster, PdAdmin pd) {
-    cluster.patch("{\"store\": {\"replicas\": 4}}");
+    cluster.patch("{'store': {'replicas': 4}}");
     cluster.awaitReady();
     assertThat(cluster.takePodEvents()).containsExactly("start db-store-3", "ready db-store-3");
+    assertThat(pd.labels(ADDED_STORE))
+        .containsEntry("zone", "zone-3")
+        .containsEntry("host", cluster.pod("db-store-3").getSpec().getNodeName());
     pd.moveReplicaTo(ADDED_STORE);
   }
 
   private static void shrinkOnlyAfterTheDrain(OperatedCluster cluster, PdAdmin pd) {
     pd.pauseDraining();
-    cluster.patch("{\"store\": {\"replicas\": 3}}");
+    cluster.patch("{'store': {'replicas': 3}}");
     cluster.awaitWithoutPodEvents("Ready", "False", PdAdmin.DRAINING_PAUSED);
     assertThat(cluster.removedVolumes()).isEmpty();
 
@@ -59,27 +62,16 @@ final class ShortOperatorIT {
   }
 
   private static void refuseAnInvalidSpec(OperatedCluster cluster) {
-    cluster.patch("{\"pd\": {\"config\": \"name = 'x'\"}, \"image\": \"new\"}");
+    cluster.patch("{'pd': {'config': 'name = `x`'}, 'image': 'new'}");
     cluster.awaitWithoutPodEvents("Blocked", "True", "cannot be set");
   }
 
   private static void replacePodsOneAtATime(OperatedCluster cluster) {
-    cluster.patch("{\"pd\": {\"config\": \"\"}}");
+    cluster.patch("{'pd': {'config': ''}}");
     cluster.awaitReady();
     assertThat(cluster.images()).hasSize(4).containsOnly("new");
-    var events = cluster.takePodEvents();
-    var order =
-        events.stream()
-            .filter(event -> event.startsWith("stop "))
-            .map(event -> event.substring("stop ".length()))
-            .toList();
-    assertThat(order)
+    assertThat(cluster.takeRollingRestart())
         .startsWith("db-pd-0")
         .containsExactlyInAnyOrder("db-pd-0", "db-store-0", "db-store-1", "db-store-2");
-    assertThat(events)
-        .containsExactlyElementsOf(
-            order.stream()
-                .flatMap(pod -> Stream.of("stop " + pod, "start " + pod, "ready " + pod))
-                .toList());
   }
 }

@@ -2,11 +2,13 @@ package dev.cairn.it.control;
 
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.Http;
-import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.Member;
 import dev.cairn.it.hosts.Host;
 import dev.cairn.it.hosts.Network;
 import io.fabric8.kubernetes.api.model.BindingBuilder;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HTTPGetAction;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -14,8 +16,10 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,14 +32,15 @@ import java.util.Set;
 import javax.net.ssl.SSLContext;
 
 /// Runs each Pod's command on a host of a [Network]. Volumes are directories, and an image is a
-/// command line.
+/// command line. Each Pod gets a node of its own, in the zone of its number.
 final class StandInKubelet implements AutoCloseable {
   private final KubernetesClient client;
   private final Network network;
   private final Map<String, List<String>> images;
   private final Map<String, Host> hosts = new HashMap<>();
-  private final Map<String, ExternalProgram> running = new HashMap<>();
-  private final Map<String, String> statuses = new HashMap<>();
+  private final Map<String, StandInContainer> containers = new HashMap<>();
+  private final Map<String, PodStatusPatch> statuses = new HashMap<>();
+  private final Set<String> deadNodes = new HashSet<>();
   private final Set<String> everReady = new HashSet<>();
   private final List<String> events = new ArrayList<>();
   private final Http probes;
@@ -52,8 +57,11 @@ final class StandInKubelet implements AutoCloseable {
   }
 
   /// Brings the processes and the Pods' statuses up to date.
-  void sync() throws IOException {
-    var pods = client.pods().list().getItems();
+  void sync() {
+    var pods =
+        client.pods().list().getItems().stream()
+            .filter(pod -> !deadNodes.contains(pod.getSpec().getNodeName()))
+            .toList();
     // Deletions come last, so that the events show what was ready before them.
     for (var pod : pods) {
       if (!pod.isMarkedForDeletion()) {
@@ -81,78 +89,116 @@ final class StandInKubelet implements AutoCloseable {
     return network.home().resolve(claim);
   }
 
+  /// Stops the Pod's container, which will be restarted, and deletes all files of its volume.
+  void emptyVolume(Pod pod) {
+    containers.get(id(pod)).stop();
+    Member.deleteTree(volume(OperatedResource.claim(pod)).resolve("data"));
+  }
+
+  /// Ends the Pod's process and its kubelet, and sets the conditions as the node controller does.
+  /// Returns the node's name.
+  String powerOffNode(Pod pod) {
+    var node = pod.getSpec().getNodeName();
+    deadNodes.add(node);
+    containers.get(id(pod)).stop();
+    PodStatusPatch.UNREADY.send(client, pod);
+    client
+        .nodes()
+        .withName(node)
+        .subresource("status")
+        .patch(
+            PatchContext.of(PatchType.JSON_MERGE),
+            "{\"status\": {\"conditions\": [{\"type\": \"Ready\", \"status\": \"Unknown\"}]}}");
+    return node;
+  }
+
+  /// See [StandInContainer#lastExitCode].
+  int lastExitCode(Pod pod) {
+    var container = containers.get(id(pod));
+    return container == null ? 0 : container.lastExitCode();
+  }
+
   String logTails() {
     var text = new StringBuilder();
-    running.forEach((id, process) -> text.append("\n=== " + id + "\n" + process.logTail(30)));
+    containers.forEach((id, container) -> text.append("\n=== " + id + "\n" + container.logTail()));
     return text.toString();
   }
 
   private void terminate(Pod pod) {
     events.add("stop " + pod.getMetadata().getName());
-    var process = running.get(id(pod));
-    if (process != null && process.isAlive()) {
-      process.stop(RealCluster.DEADLINE);
+    var container = containers.remove(id(pod));
+    if (container != null) {
+      container.stop();
+      container.close();
     }
     client.resource(pod).withGracePeriod(0).delete();
   }
 
-  private void run(Pod pod) throws IOException {
+  private void run(Pod pod) {
+    if (pod.getSpec().getNodeName() == null) {
+      bind(pod);
+    }
+    var status =
+        images.containsKey(OperatedResource.image(pod))
+            ? runContainer(pod)
+            : PodStatusPatch.NO_IMAGE;
+    if (status.isReady() && everReady.add(id(pod))) {
+      events.add("ready " + pod.getMetadata().getName());
+    }
+    if (!status.equals(statuses.put(id(pod), status))) {
+      status.send(client, pod);
+    }
+  }
+
+  private PodStatusPatch runContainer(Pod pod) {
     var name = pod.getMetadata().getName();
     var spec = pod.getSpec();
     var container = spec.getContainers().getFirst();
-    if (spec.getNodeName() == null) {
-      bind(name);
-    }
     var hostName =
         String.join(".", spec.getHostname(), spec.getSubdomain(), KubernetesApi.NAMESPACE, "svc");
     var host = hosts.computeIfAbsent(name, _ -> network.addHost(hostName));
-    var process = running.get(id(pod));
-    if (process == null && images.containsKey(container.getImage())) {
-      process = start(pod, host);
-      running.put(id(pod), process);
+    if (containers.putIfAbsent(id(pod), new StandInContainer()) == null) {
       events.add("start " + name);
     }
-    if (process != null && process.hasExited()) {
-      process.start();
-    }
-    boolean isReady = process != null && probe(host, container.getReadinessProbe().getHttpGet());
-    if (isReady && everReady.add(id(pod))) {
-      events.add("ready " + name);
-    }
-    var state =
-        process != null && process.isAlive()
-            ? "\"running\": {}"
-            : "\"waiting\": {\"reason\": \""
-                + (process == null ? "ErrImagePull" : "CrashLoopBackOff")
-                + "\"}";
-    var status =
-        """
-        {"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "%s"}],
-                    "containerStatuses": [{"name": "%s", "state": {%s}}]}}
-        """
-            .formatted(isReady ? "True" : "False", container.getName(), state);
-    if (!status.equals(statuses.put(id(pod), status))) {
-      client
-          .resource(pod)
-          .subresource("status")
-          .patch(PatchContext.of(PatchType.JSON_MERGE), status);
-    }
+    return containers
+        .get(id(pod))
+        .sync(
+            () -> start(pod, host),
+            () -> probe(host, container.getStartupProbe().getHttpGet()),
+            () -> probe(host, container.getReadinessProbe().getHttpGet()));
   }
 
   private static String id(Pod pod) {
     return pod.getMetadata().getName() + " " + pod.getMetadata().getUid();
   }
 
-  private void bind(String pod) {
+  private void bind(Pod pod) {
+    var name = pod.getMetadata().getName();
+    var node = "node-" + name;
+    while (deadNodes.contains(node)) {
+      node += "x";
+    }
+    if (client.nodes().withName(node).get() == null) {
+      var zone = "zone" + name.substring(name.lastIndexOf('-'));
+      client
+          .resource(
+              new NodeBuilder()
+                  .withNewMetadata()
+                  .withName(node)
+                  .addToLabels("topology.kubernetes.io/zone", zone)
+                  .endMetadata()
+                  .build())
+          .create();
+    }
     client.raw(
         "/api/v1/namespaces/" + KubernetesApi.NAMESPACE + "/bindings",
         "POST",
         new BindingBuilder()
             .withNewMetadata()
-            .withName(pod)
+            .withName(name)
             .endMetadata()
             .withNewTarget()
-            .withName("node")
+            .withName(node)
             .endTarget()
             .build());
   }
@@ -164,10 +210,38 @@ final class StandInKubelet implements AutoCloseable {
     return probes.send("GET", url, "").status() == 200;
   }
 
-  private ExternalProgram start(Pod pod, Host host) throws IOException {
+  /// The image's entry point is `cairn` on the PATH.
+  private ExternalProgram start(Pod pod, Host host) {
     var container = pod.getSpec().getContainers().getFirst();
     var root = network.home().resolve(pod.getMetadata().getUid());
-    var directory = Files.createDirectories(Path.of(root + container.getWorkingDir()));
+    try {
+      if (!Files.exists(root)) {
+        createRoot(pod, root);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    var line = new ArrayList<>(List.of("env", "--chdir=" + root + container.getWorkingDir()));
+    line.add("PATH=" + root + "/bin:" + System.getenv("PATH"));
+    container
+        .getEnv()
+        .forEach(variable -> line.add(variable.getName() + "=" + value(variable, pod)));
+    line.addAll(container.getCommand().isEmpty() ? List.of("cairn") : container.getCommand());
+    line.addAll(container.getArgs());
+    return host.start(line.toArray(String[]::new));
+  }
+
+  private static String value(EnvVar variable, Pod pod) {
+    if (variable.getValueFrom() == null) {
+      return variable.getValue();
+    }
+    var annotation = variable.getValueFrom().getFieldRef().getFieldPath().split("'", -1)[1];
+    return pod.getMetadata().getAnnotations().getOrDefault(annotation, "");
+  }
+
+  private void createRoot(Pod pod, Path root) throws IOException {
+    var container = pod.getSpec().getContainers().getFirst();
+    Files.createDirectories(Path.of(root + container.getWorkingDir()));
     for (var mount : container.getVolumeMounts()) {
       mount(
           pod.getSpec().getVolumes().stream()
@@ -176,10 +250,12 @@ final class StandInKubelet implements AutoCloseable {
               .orElseThrow(),
           Path.of(root + mount.getMountPath()));
     }
-    var line = new ArrayList<>(List.of("env", "--chdir=" + directory));
-    line.addAll(images.get(container.getImage()));
-    line.addAll(container.getArgs());
-    return host.start(line.toArray(String[]::new));
+    var command = String.join("' '", images.get(container.getImage()));
+    var entryPoint =
+        Files.writeString(
+            Files.createDirectory(root.resolve("bin")).resolve("cairn"),
+            "#!/bin/sh\nexec '" + command + "' \"$@\"\n");
+    Files.setPosixFilePermissions(entryPoint, PosixFilePermissions.fromString("rwx------"));
   }
 
   private void mount(Volume volume, Path at) throws IOException {
@@ -195,6 +271,8 @@ final class StandInKubelet implements AutoCloseable {
               .entrySet()) {
         Files.writeString(Files.createDirectories(at).resolve(file.getKey()), file.getValue());
       }
+    } else if (volume.getEmptyDir() != null) {
+      Files.createDirectories(at);
     } else {
       Files.createSymbolicLink(
           at, Files.createDirectories(volume(volume.getPersistentVolumeClaim().getClaimName())));
@@ -211,7 +289,7 @@ final class StandInKubelet implements AutoCloseable {
 
   @Override
   public void close() {
-    running.values().forEach(ExternalProgram::close);
+    containers.values().forEach(StandInContainer::close);
     probes.close();
   }
 }
