@@ -19,7 +19,7 @@ record Shutdown(SshPlatform platform, Controller controller, Observation seen) {
   private static final Set<Instance.State> DOWN =
       Set.of(Instance.State.STOPPED, Instance.State.MAINTENANCE, Instance.State.LOST);
 
-  /// Throws [CairnException] if a server runs that this command cannot stop.
+  /// Throws if a server runs that this command cannot stop.
   void requireControl() {
     var foreign = listening(seen.missing());
     if (!foreign.isEmpty()) {
