@@ -2,13 +2,16 @@ package dev.cairn.cli.backup;
 
 import dev.cairn.backup.cluster.BackupScheduleClient;
 import dev.cairn.backup.schedule.BackupSchedule;
+import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.ClusterConnection;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +55,7 @@ final class ScheduleCommand extends CommandGroup {
   @Command(
       name = "set",
       description = {
-        "Creates or replaces the schedule. An option that is left out gets its default.",
+        "Creates or replaces the schedule. An option that is left out gets its default, but only --retention can shorten the retention.",
         "It fails, and changes nothing, unless the stores can write to the location. The first full backup begins at once."
       })
   static final class SetSchedule extends CliCommand {
@@ -92,9 +95,13 @@ final class ScheduleCommand extends CommandGroup {
     @Override
     public Integer call() throws InterruptedException {
       var schedule = schedule();
+      var report = new ScheduleReport(cluster, console(), output);
       try (var connection = cluster.connect(1)) {
         var client = client(connection);
         var before = client.compare(schedule);
+        if (retention == null && before.state() == BackupScheduleClient.State.DIFFERENT) {
+          refuseShorterRetention(report.retention(), schedule.retention());
+        }
         client
             .set(schedule, BackupSchedule.Owner.COMMAND)
             .forEach(warning -> note("warning: " + warning));
@@ -103,7 +110,16 @@ final class ScheduleCommand extends CommandGroup {
               "warning: this replaces the schedule of a topology file or Kubernetes resource, which may set its own again");
         }
       }
-      return new ScheduleReport(cluster, console(), output).showAfterRequest(waits);
+      return report.showAfterRequest(waits);
+    }
+
+    private static void refuseShorterRetention(Duration current, Duration byDefault) {
+      if (byDefault.compareTo(current) < 0) {
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED,
+            "the schedule keeps backups for %1$s, and the default of %2$s would delete the older ones; add --retention %1$s to keep them, or --retention %2$s"
+                .formatted(DurationText.of(current), DurationText.of(byDefault)));
+      }
     }
 
     private BackupSchedule schedule() {

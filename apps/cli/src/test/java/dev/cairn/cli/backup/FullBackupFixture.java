@@ -27,6 +27,7 @@ import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
 import dev.cairn.server.StoreServer;
 import dev.cairn.server.config.StoreServerConfig;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.InvocationTargetException;
@@ -37,6 +38,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.CommitRequest;
@@ -59,10 +62,15 @@ final class FullBackupFixture implements AutoCloseable {
   private final ClusterConnection connection;
 
   FullBackupFixture(Path dir, RawFormat format) {
+    this(dir, format, UnaryOperator.identity());
+  }
+
+  /// @param storeEnv gives the environment of the first store
+  FullBackupFixture(Path dir, RawFormat format, UnaryOperator<Env> storeEnv) {
     this.dir = dir;
     this.format = format;
     this.pd = PdServer.start(env, PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
-    addStore(env);
+    addStore(storeEnv.apply(env));
     this.connection = ClusterConnection.connect(List.of(pd.clientAddress()), TIMEOUT, 1);
   }
 
@@ -89,6 +97,27 @@ final class FullBackupFixture implements AutoCloseable {
                     if (arguments[i] instanceof Path path && path.startsWith(shared)) {
                       arguments[i] = own.resolve(shared.relativize(path));
                     }
+                  }
+                  try {
+                    return method.invoke(env.disk(), arguments);
+                  } catch (InvocationTargetException e) {
+                    throw e.getCause();
+                  }
+                });
+    return new Env(env.clock(), env.random(), disk, env.loops());
+  }
+
+  /// A copy of `env` in which the files that are `unreadable` cannot be opened for reading.
+  static Env failingReads(Env env, Predicate<Path> unreadable) {
+    var disk =
+        (Disk)
+            Proxy.newProxyInstance(
+                Disk.class.getClassLoader(),
+                new Class<?>[] {Disk.class},
+                (_, method, arguments) -> {
+                  if (method.getName().equals("openForRead")
+                      && unreadable.test((Path) arguments[0])) {
+                    throw new IOException("Input/output error");
                   }
                   try {
                     return method.invoke(env.disk(), arguments);

@@ -7,6 +7,7 @@ import dev.cairn.backup.cluster.BackupScheduleClient;
 import dev.cairn.backup.cluster.BackupScheduleClient.State;
 import dev.cairn.backup.cluster.LogTaskAdmin;
 import dev.cairn.backup.format.FlushManifest;
+import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.backup.schedule.BackupSchedule;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -47,11 +49,16 @@ final class ScheduleCommandTest {
   @TempDir private Path dir;
   private Path storage;
   private FullBackupFixture cluster;
+  private volatile Predicate<Path> unreadable = _ -> false;
 
   @BeforeEach
   void start() {
     storage = dir.resolve("backups");
-    cluster = new FullBackupFixture(dir.resolve("source"), RawFormat.V1);
+    cluster =
+        new FullBackupFixture(
+            dir.resolve("source"),
+            RawFormat.V1,
+            env -> FullBackupFixture.failingReads(env, file -> unreadable.test(file)));
     cluster.put("first", "1");
   }
 
@@ -171,6 +178,63 @@ final class ScheduleCommandTest {
 
     assertThat(storage).isEmptyDirectory();
     assertThat(status().path("state").asText()).isEqualTo("none");
+  }
+
+  @Test
+  void onlyAnExplicitRetentionShortensTheCurrentOne() {
+    var location = "--storage=" + storage;
+    schedule(Exit.OK, "set", location, "--retention=90d");
+
+    assertThat(schedule(Exit.FAILED, "set", location)).contains("--retention 90d");
+    assertThat(status().at("/schedule/retention").asText()).isEqualTo("90d");
+
+    schedule(Exit.OK, "set", location, "--retention=2d");
+    schedule(Exit.OK, "set", location);
+    assertThat(status().at("/schedule/retention").asText()).isEqualTo("7d");
+  }
+
+  @Tag("soak")
+  @Test
+  void aNewBackupThatTwoRunsCannotReadIsReplaced() {
+    var broken = new AtomicReference<Path>();
+    unreadable =
+        file -> {
+          if (file.toString().matches(".*/full-[^/]+/data/.*")) {
+            broken.compareAndSet(null, file);
+          }
+          return file.equals(broken.get());
+        };
+    assertThat(schedule(Exit.FAILED, "set", "--wait", "--storage=" + storage))
+        .contains("Input/output error");
+    assertThat(broken.get()).exists();
+    schedule(Exit.FAILED, "run", "--wait");
+
+    assertThat(schedule(Exit.OK, "run", "--wait")).containsPattern("full backups: +1");
+    assertThat(broken.get()).doesNotExist();
+  }
+
+  @Tag("soak")
+  @Test
+  void backupsThatCannotBeReadOrDeletedStayAndTheCleanupGoesOn() throws IOException {
+    set();
+    var first = lastBackup();
+    schedule(Exit.OK, "run", "--wait");
+    var second = lastBackup();
+    schedule(Exit.OK, "run", "--wait");
+    var third = lastBackup();
+    unreadable = first.resolve(FullManifest.NAME)::equals;
+    assertThat(schedule(Exit.OK, "run", "--wait")).contains("cannot read " + first.getFileName());
+    // A listing fails on a cycle of links.
+    var cycle = Files.createSymbolicLink(second.resolve("cycle"), second);
+
+    schedule(Exit.OK, "set", "--storage=" + storage, "--interval=1s", "--retention=1s");
+    await(() -> !Files.exists(third));
+    assertThat(first.resolve(FullManifest.NAME)).exists();
+    assertThat(second.resolve(FullManifest.NAME)).exists();
+
+    unreadable = _ -> false;
+    Files.delete(cycle);
+    await(() -> !Files.exists(first) && !Files.exists(second));
   }
 
   @Tag("soak")

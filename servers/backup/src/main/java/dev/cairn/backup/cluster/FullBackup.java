@@ -6,6 +6,7 @@ import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Keyspace;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.full.ProgressFile;
+import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.backup.storage.Storages;
@@ -120,33 +121,44 @@ public final class FullBackup {
       ProgressListener progress,
       Map<Long, Long> regionMebibytes) {
     try (var storage = Storages.open(options.storage(), env)) {
-      var location = new BackupLocation(storage);
-      var earlier = location.inspect();
-      long clusterId = PdClient.await(cluster.pd().clusterId());
-      if (earlier != null && earlier.clusterId() != clusterId) {
-        throw new StorageException(
-            "%s holds an unfinished backup of cluster %s, not of this cluster, %s; use another location"
-                .formatted(
-                    storage.location(),
-                    Long.toUnsignedString(earlier.clusterId()),
-                    Long.toUnsignedString(clusterId)));
-      }
-      // A timestamp is unique, so it also identifies this run.
-      long run = PdClient.await(cluster.pd().timestamp());
-      var kept = earlier == null ? List.<Segment>of() : location.intactSegments(earlier.segments());
-      var start =
-          earlier == null || kept.isEmpty()
-              ? new ProgressFile(clusterId, run, run, RawFormat.V1, kept)
-              : new ProgressFile(clusterId, run, earlier.backupTs(), earlier.rawFormat(), kept);
-      var gcHold = new GcHold(cluster.pd(), pdRetries(cluster), env.clock(), run, start.backupTs());
-      gcHold.acquire(storage.location());
-      if (earlier != null) {
-        gcHold.releaseOf(earlier.run());
-      }
-      var state = new BackupState(start, progress, env.clock());
-      var backup = new FullBackup(cluster, env, options, location, gcHold, state);
-      return new Result(backup.complete(regionMebibytes), !kept.isEmpty());
+      return run(cluster, env, options, storage, progress, regionMebibytes);
     }
+  }
+
+  /// The same, with the storage of `options` already open. The caller closes it.
+  static Result run(
+      ClusterConnection cluster,
+      Env env,
+      Options options,
+      ExternalStorage storage,
+      ProgressListener progress,
+      Map<Long, Long> regionMebibytes) {
+    var location = new BackupLocation(storage);
+    var earlier = location.inspect();
+    long clusterId = PdClient.await(cluster.pd().clusterId());
+    if (earlier != null && earlier.clusterId() != clusterId) {
+      throw new StorageException(
+          "%s holds an unfinished backup of cluster %s, not of this cluster, %s; use another location"
+              .formatted(
+                  storage.location(),
+                  Long.toUnsignedString(earlier.clusterId()),
+                  Long.toUnsignedString(clusterId)));
+    }
+    // A timestamp is unique, so it also identifies this run.
+    long run = PdClient.await(cluster.pd().timestamp());
+    var kept = earlier == null ? List.<Segment>of() : location.intactSegments(earlier.segments());
+    var start =
+        earlier == null || kept.isEmpty()
+            ? new ProgressFile(clusterId, run, run, RawFormat.V1, kept)
+            : new ProgressFile(clusterId, run, earlier.backupTs(), earlier.rawFormat(), kept);
+    var gcHold = new GcHold(cluster.pd(), pdRetries(cluster), env.clock(), run, start.backupTs());
+    gcHold.acquire(storage.location());
+    if (earlier != null) {
+      gcHold.releaseOf(earlier.run());
+    }
+    var state = new BackupState(start, progress, env.clock());
+    var backup = new FullBackup(cluster, env, options, location, gcHold, state);
+    return new Result(backup.complete(regionMebibytes), !kept.isEmpty());
   }
 
   private FullManifest complete(Map<Long, Long> regionMebibytes) {

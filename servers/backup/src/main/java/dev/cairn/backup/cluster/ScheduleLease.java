@@ -2,6 +2,7 @@ package dev.cairn.backup.cluster;
 
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StrictStorage;
+import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -26,12 +27,20 @@ final class ScheduleLease {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
   private static final int INCIDENTS_MAX = 20;
 
+  /// A run that calls neither its storage nor PD for this long is taken to hang.
+  private static final Duration IDLE_MAX = Duration.ofMinutes(15);
+
   private final long runId;
   private final Clock clock;
   private final Function<BackupScheduleHeartbeatRequest.Builder, BackupScheduleHeartbeatResponse>
       pd;
   private final BackupRunReport.Builder report = BackupRunReport.newBuilder();
   private volatile Deadline validUntil;
+  private volatile Deadline idleUntil;
+
+  /// The last report that the run has sent, for the thread that renews the lease.
+  private volatile BackupRunReport sent;
+
   private volatile boolean ended;
 
   /// The run has lost its lease, or its store is stopping. It must end without another change.
@@ -52,7 +61,8 @@ final class ScheduleLease {
     this.clock = clock;
     this.pd = pd;
     this.validUntil = Deadline.in(Duration.ZERO, clock);
-    report.setProgress(grant.getProgress());
+    this.idleUntil = Deadline.in(IDLE_MAX, clock);
+    this.sent = report.setProgress(grant.getProgress()).setPhase("start").build();
   }
 
   /// What the next report tells PD.
@@ -80,7 +90,9 @@ final class ScheduleLease {
   }
 
   private BackupScheduleHeartbeatResponse deliver(BackupRunReport content) {
+    sent = content;
     while (!ended) {
+      recordActivity();
       try {
         var response = send(BackupScheduleHeartbeatRequest.newBuilder().setReport(content));
         if (response.getLeaseMs() > 0) {
@@ -97,9 +109,29 @@ final class ScheduleLease {
     throw new LostException(null);
   }
 
-  /// Returns whether the run still has the lease. Throws [CairnException] if PD does not say.
+  private void recordActivity() {
+    idleUntil = Deadline.in(IDLE_MAX, clock);
+  }
+
+  /// Returns whether the run still has the lease. A run that hangs is reported as failed instead,
+  /// so that another store gets the next. Throws [CairnException] if PD does not answer.
   boolean renew() {
+    if (!ended && idleUntil.expired()) {
+      failAsHung();
+    }
     return !ended && send(BackupScheduleHeartbeatRequest.newBuilder()).getLeaseMs() > 0;
+  }
+
+  private void failAsHung() {
+    var failed = sent.toBuilder().setFinished(true);
+    failed.setError(
+        "%s: no progress for %s; check that the stores can reach the storage"
+            .formatted(failed.getPhase(), DurationText.of(IDLE_MAX)));
+    var _ = pd.apply(BackupScheduleHeartbeatRequest.newBuilder().setRunId(runId).setReport(failed));
+    end();
+    log.atWarn()
+        .addKeyValue("reason", failed.getError())
+        .log("a run of the backup schedule hangs; this store takes no other until it has ended");
   }
 
   /// The lease counts from before the request, and for half its length, so that a change that
@@ -126,39 +158,52 @@ final class ScheduleLease {
     }
   }
 
-  /// A view of `storage` that changes it only under the lease, and is a [StrictStorage].
-  ExternalStorage guard(ExternalStorage storage) {
-    return new StrictStorage(new GuardedStorage(storage, this));
+  /// A view of `storage` whose calls show that the run does not hang.
+  ExternalStorage watch(ExternalStorage storage) {
+    return new ObservedStorage(storage, this::recordActivity, () -> {});
   }
 
-  private record GuardedStorage(ExternalStorage storage, ScheduleLease lease)
+  /// Like [#watch], but it changes `storage` only under the lease, and is a [StrictStorage].
+  ExternalStorage guard(ExternalStorage storage) {
+    return new StrictStorage(new ObservedStorage(storage, this::recordActivity, this::check));
+  }
+
+  private record ObservedStorage(
+      ExternalStorage storage, Runnable beforeCall, Runnable beforeChange)
       implements ExternalStorage {
     @Override
     public void write(String name, byte[] data) {
-      lease.check();
+      beginChange();
       storage.write(name, data);
     }
 
     @Override
     public byte @Nullable [] read(String name) {
+      beforeCall.run();
       return storage.read(name);
     }
 
     @Override
     public List<String> list(String directory) {
+      beforeCall.run();
       return storage.list(directory);
     }
 
     @Override
     public void delete(String name) {
-      lease.check();
+      beginChange();
       storage.delete(name);
     }
 
     @Override
     public void prune(String directory) {
-      lease.check();
+      beginChange();
       storage.prune(directory);
+    }
+
+    private void beginChange() {
+      beforeCall.run();
+      beforeChange.run();
     }
 
     @Override

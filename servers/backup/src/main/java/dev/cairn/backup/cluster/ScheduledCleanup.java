@@ -10,6 +10,7 @@ import dev.cairn.backup.schedule.ScheduleCatalog.FullEntry;
 import dev.cairn.backup.schedule.ScheduleCatalog.LogEntry;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
+import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.base.tso.Timestamps;
 import java.util.LinkedHashMap;
@@ -45,10 +46,16 @@ final class ScheduledCleanup {
     contents.problems().forEach(problem -> run.lease().incident("an entry is ignored: " + problem));
     contents.backups().forEach(entry -> backups.put(entry.name(), entry));
     backups.remove(run.lease().progress().getUnfinishedPath());
-    List.copyOf(backups.values()).forEach(this::check);
+    for (var entry : List.copyOf(backups.values())) {
+      try {
+        check(entry);
+      } catch (CairnException e) {
+        skipUnreadable(entry, e);
+      }
+    }
     LogEntry running = null;
     for (var entry : contents.logs()) {
-      if (task != null && run.writes(task, entry)) {
+      if (task != null && isWrittenBy(task, entry)) {
         running = entry;
         logs.put(entry.name(), entry);
       } else if (run.catalog().isEmpty(entry)) {
@@ -71,6 +78,10 @@ final class ScheduledCleanup {
     } else if (task != null && task.getStartTs() != run.grant().getLogTask().getStartTs()) {
       throw new StorageException("a log backup was started meanwhile, and is not recorded yet");
     }
+  }
+
+  private boolean isWrittenBy(LogTaskInfo task, LogEntry entry) {
+    return run.writes(task, entry) && !(entry.hasOwnFiles() && run.hasOtherEndpoint(task));
   }
 
   private List<FullEntry> good() {
@@ -98,6 +109,16 @@ final class ScheduledCleanup {
     backups.remove(entry.name());
   }
 
+  /// A failure of the storage is not damage, so the entry stays as it is. This run's plan neither
+  /// uses nor deletes the backup.
+  private void skipUnreadable(FullEntry entry, CairnException failure) {
+    run.lease()
+        .incident(
+            "cannot read %s, so it is neither used nor deleted: %s"
+                .formatted(entry.name(), failure.getMessage()));
+    backups.remove(entry.name());
+  }
+
   /// A base was verified about one retention period ago. It is read again before it replaces older
   /// backups.
   private Retention.Plan verifiedPlan(@Nullable LogEntry running, long horizonTs) {
@@ -113,11 +134,16 @@ final class ScheduledCleanup {
       if (base == null || plan.backups().stream().noneMatch(one -> one.state() == State.GOOD)) {
         return plan;
       }
-      var problem = run.verify(base.name());
-      if (problem.isEmpty()) {
-        return plan;
+      var entry = Invariant.present(backups.get(base.name()), "base");
+      try {
+        var problem = run.verify(entry.name());
+        if (problem.isEmpty()) {
+          return plan;
+        }
+        markDamaged(entry, problem.get());
+      } catch (CairnException e) {
+        skipUnreadable(entry, e);
       }
-      markDamaged(Invariant.present(backups.get(base.name()), "base"), problem.get());
     }
   }
 
@@ -129,8 +155,7 @@ final class ScheduledCleanup {
   /// Backups go first, so that the catalog never offers one whose log is gone.
   private void apply(Retention.Plan plan) {
     for (var backup : plan.backups()) {
-      run.catalog().delete(Invariant.present(backups.remove(backup.name()), "backup"));
-      logDeletion(backup.name());
+      delete(Invariant.present(backups.remove(backup.name()), "backup"));
     }
     for (var ended : plan.logs()) {
       run.catalog().delete(Invariant.present(logs.remove(ended.name()), "log"));
@@ -141,6 +166,20 @@ final class ScheduledCleanup {
       if (base != null && Invariant.present(logs.get(old.name()), "log").hasOwnFiles()) {
         truncate(old.name(), base.backupTs());
       }
+    }
+  }
+
+  /// Only a good backup needs its log, so the failure to delete another does not end the cleanup. A
+  /// deletion first marks its backup as unfinished.
+  private void delete(FullEntry entry) {
+    try {
+      run.catalog().delete(entry);
+      logDeletion(entry.name());
+    } catch (CairnException e) {
+      if (entry.state() == State.GOOD) {
+        throw e;
+      }
+      run.lease().incident("cannot delete " + entry.name() + ": " + e.getMessage());
     }
   }
 

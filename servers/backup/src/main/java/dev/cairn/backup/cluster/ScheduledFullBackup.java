@@ -6,14 +6,16 @@ import dev.cairn.backup.full.BackupVerifier;
 import dev.cairn.backup.schedule.Retention;
 import dev.cairn.backup.schedule.ScheduleCatalog.FullEntry;
 import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.error.CairnException;
 import java.time.Duration;
+import java.util.Map;
 import kvproto.cairnpb.ScheduledBackup;
 
 /// The step of a scheduled run that takes and verifies a full backup.
 ///
-/// It resumes the backup of a run that was interrupted or has failed. One that fails again, or
-/// fails its verification, is left to the cleanup.
+/// It resumes the backup of a run that was interrupted or has failed. One that fails again, also
+/// because it cannot be read, or in which the verification finds damage, is left to the cleanup.
 final class ScheduledFullBackup {
   private static final int CONCURRENCY = 2;
   private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
@@ -39,7 +41,7 @@ final class ScheduledFullBackup {
     if (!run.grant().getBackupDue() && !lacksBase && progress.getUnfinishedPath().isEmpty()) {
       return;
     }
-    var verified = verify(take(logStartTs));
+    var verified = takeAndVerify(logStartTs);
     progress.setLastBackup(describe(verified));
     if (lacksBase) {
       progress.setRecoverableFromTs(verified.earliestPoint());
@@ -57,8 +59,8 @@ final class ScheduledFullBackup {
         .build();
   }
 
-  /// Returns the name of a complete backup from after `logStartTs`.
-  private String take(long logStartTs) {
+  /// Returns a backup from after `logStartTs`.
+  private FullEntry takeAndVerify(long logStartTs) {
     var progress = run.lease().progress();
     var unfinished =
         run.catalog().read().backups().stream()
@@ -68,6 +70,18 @@ final class ScheduledFullBackup {
     var name =
         unfinished.orElseGet(() -> run.catalog().addBackup(run.now(), run.env().random())).name();
     progress.setUnfinishedPath(name);
+    try {
+      take(name);
+      return verify(name);
+    } catch (CairnException e) {
+      if (unfinished.isPresent()) {
+        progress.clearUnfinishedPath();
+      }
+      throw e;
+    }
+  }
+
+  private void take(String name) {
     var _ = run.lease().report("full backup");
     try (var backup = run.open(name)) {
       if (backup.read(FullManifest.NAME) == null) {
@@ -77,15 +91,13 @@ final class ScheduledFullBackup {
                 run.grant().getSchedule().getRateLimit(),
                 CONCURRENCY,
                 RETRY_TIMEOUT);
-        var _ = FullBackup.run(run.cluster(), run.env(), options, ProgressListener.NONE);
+        try (var watched = run.lease().watch(Storages.open(options.storage(), run.env()))) {
+          var _ =
+              FullBackup.run(
+                  run.cluster(), run.env(), options, watched, ProgressListener.NONE, Map.of());
+        }
       }
-    } catch (CairnException e) {
-      if (unfinished.isPresent()) {
-        progress.clearUnfinishedPath();
-      }
-      throw e;
     }
-    return name;
   }
 
   private FullEntry verify(String name) {

@@ -18,7 +18,7 @@ import kvproto.cairnpb.LogTaskInfo;
 /// |---|---|
 /// | none | start one |
 /// | not started by the schedule | record where it writes, and never change it |
-/// | in the schedule's former storage | flush and stop it, and start one |
+/// | in the schedule's former storage, or at its former S3 endpoint | flush and stop it, and start one |
 /// | failed, and its log has ended | stop it and start one |
 /// | failed otherwise | resume it |
 /// | with other credentials or another flush interval | pause, change and resume it |
@@ -50,7 +50,11 @@ final class ScheduledLog {
     boolean hasSameKey = task.getKeyFile().equals(run.storage().keyFile());
     if (entry.filter(LogEntry::hasOwnFiles).isPresent() && hasSameKey) {
       progress.setOwnLogLocation(location);
-      maintain(task, entry.get());
+      if (run.hasOtherEndpoint(task)) {
+        replace(task);
+      } else {
+        maintain(task, entry.get());
+      }
     } else if (location.equals(progress.getOwnLogLocation())) {
       replace(task);
     } else if (!hasSameKey) {

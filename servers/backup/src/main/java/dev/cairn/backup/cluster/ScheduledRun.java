@@ -80,6 +80,14 @@ record ScheduledRun(
         : location.equals(entry.location()) && task.getStartTs() == entry.startTs();
   }
 
+  /// Whether `task` was started before this run, with another S3 endpoint than the schedule's. The
+  /// schedule's storage may then have a copy of its log that lacks the last flushes.
+  boolean hasOtherEndpoint(LogTaskInfo task) {
+    var granted = grant.getLogTask();
+    return task.getStartTs() == granted.getStartTs()
+        && !new StorageConfig(granted.getStorageUrl(), "").endpoint().equals(storage.endpoint());
+  }
+
   /// Reads every file of a full backup, and returns the first problem of its data. Throws
   /// [CairnException] if the storage fails.
   Optional<String> verify(String name) {

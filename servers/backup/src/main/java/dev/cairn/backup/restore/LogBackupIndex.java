@@ -352,6 +352,35 @@ public final class LogBackupIndex {
     return Optional.empty();
   }
 
+  /// The highest checkpoint from which an [unsupported scan][#firstUnsupportedScan] started, or 0.
+  /// It also works on a summary, because it reads from `log` the manifests that could support a
+  /// scan.
+  long lastUnsupportedScanStart(ExternalStorage log) {
+    var checkpoints = initialCheckpoints();
+    long unsupportedTs = 0;
+    int unread = 0;
+    for (int i = 0; i < flushes.size(); i++) {
+      long from = flushes.get(i).scannedFromTs();
+      if (Timestamps.isAfter(from, unsupportedTs) && Timestamps.isAfter(from, checkpoints.min())) {
+        flushes.subList(unread, i).stream()
+            .filter(earlier -> !Timestamps.isBefore(earlier.maxTs(), from))
+            .flatMap(earlier -> storedCheckpoints(log, earlier).stream())
+            .forEach(reached -> checkpoints.raise(reached.range(), reached.ts()));
+        unread = i;
+        if (Timestamps.isAfter(from, checkpoints.min())) {
+          unsupportedTs = from;
+        }
+      }
+    }
+    return unsupportedTs;
+  }
+
+  private static List<FlushManifest.Checkpoint> storedCheckpoints(
+      ExternalStorage log, FlushManifest flush) {
+    var stored = JsonFile.read(log, flush.objectName(), FlushManifest.class);
+    return stored == null ? List.of() : stored.checkpoints();
+  }
+
   /// The checkpoint from which a scan may have had to find commits up to `ts` in a range that was
   /// already destroyed, if there is such a scan.
   OptionalLong scanAfterDestruction(DestroyedRange destroyed, long ts) {

@@ -42,7 +42,7 @@ public record LogInspection(
             .filter(flush -> !flush.files().stream().map(FileRef::name).allMatch(listed::contains))
             .map(flush -> Timestamps.max(flush.maxTs(), flush.flushTs()));
     return Stream.concat(incomplete, index.gaps().stream().map(LogBackupIndex.Gap::maxTs))
-        .reduce(0L, Timestamps::max);
+        .reduce(index.lastUnsupportedScanStart(log), Timestamps::max);
   }
 
   /// Whether nothing is known to be lost.

@@ -38,6 +38,13 @@ public record StorageConfig(String url, String keyFile) {
         location + (location.startsWith(S3Url.SCHEME) ? query() : ""), keyFile);
   }
 
+  /// The S3 server that the URL names; empty for a directory and for AWS. Throws [StorageException]
+  /// if the URL is invalid.
+  public String endpoint() {
+    var endpoint = url.startsWith(S3Url.SCHEME) ? S3Url.parse(url).endpoint() : null;
+    return endpoint == null ? "" : endpoint.toString();
+  }
+
   /// With its `?`, or empty.
   private String query() {
     return url.startsWith(S3Url.SCHEME) && url.contains("?") ? url.substring(url.indexOf('?')) : "";

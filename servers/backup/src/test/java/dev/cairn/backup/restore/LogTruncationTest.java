@@ -48,6 +48,29 @@ final class LogTruncationTest {
   }
 
   @Test
+  void aSummaryShowsALossThatOnlyALaterScanReveals() {
+    var images = List.of(new FlushManifest.Image(KeyRange.ALL, Position.ZERO, 40));
+    backup.flush(1, 100);
+    backup.scanFrom(100);
+    backup.publish(2, 105, List.of(), images, List.of());
+    var last = backup.flush(1, 110);
+    backup.restart(1);
+    backup.scanFrom(110);
+    backup.publish(1, 120, List.of(), images, List.of());
+    backup.flush(1, 130);
+    assertThat(lastLoss()).isZero();
+
+    backup.log.delete(last.objectName());
+
+    assertThat(lastLoss()).isEqualTo(110);
+  }
+
+  private long lastLoss() {
+    return LogInspection.lastLoss(
+        backup.log, LogBackupIndex.readSummary(backup.log, List::forEach));
+  }
+
+  @Test
   void aTimeAfterTheCheckpointIsRefused() {
     backup.flush(1, 100);
     backup.log.failAfter(0);

@@ -33,6 +33,24 @@ final class BackupScheduleIT {
     }
   }
 
+  /// The second name of the server stands for a mirror, which has the same bucket and catalog.
+  @Test
+  void anotherEndpointGetsANewLogAndBackup(@TempDir Path directory) throws IOException {
+    try (var s3 = new S3Destination(directory);
+        var cluster = new RealCluster(1).inProcess()) {
+      cluster.start();
+      var set = "backup schedule set --wait";
+      cairn(cluster, set, "--storage", s3.fullUrl());
+      var log = awaitStatus(cluster, "/backups", "1").at("/log/storage");
+
+      cairn(cluster, set, "--storage", s3.fullUrl().replace("127.0.0.1", "localhost"));
+
+      var status = awaitStatus(cluster, "/state", "ok");
+      assertThat(status.at("/log/storage")).isNotEqualTo(log);
+      assertThat(status.path("backups").asInt()).isEqualTo(2);
+    }
+  }
+
   private static void run(Destination destination) {
     long middle;
     try (var source = RealCluster.withPds(3, 3).inProcess()) {
