@@ -35,6 +35,10 @@ public final class CairnCluster extends CustomResource<CairnCluster.Spec, CairnC
       Servers pd,
       Servers store,
       Servers edge) {
+    boolean hasReplacements() {
+      return replace != null && !replace.isEmpty();
+    }
+
     boolean replaces(String claim) {
       return replace != null && replace.contains(claim);
     }

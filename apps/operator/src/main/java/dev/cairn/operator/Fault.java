@@ -43,11 +43,13 @@ record Fault(String reason, String message, boolean needsPerson) {
     boolean isRequested = spec.replaces(claim);
     var reason = installed.isClaimDeleted() ? "ClaimDeleted" : "DataLost";
     if (installed.isLost() || installed.isClaimDeleted()) {
-      if (server.isPd() && spec.pd().replicas() == 1) {
-        var remedy =
-            "it is the only PD member, so "
-                + (installed.isLost() ? "recover PD's data" : "first raise spec.pd.replicas to 3");
-        return fault(reason, subject + state(installed) + "; " + remedy, true);
+      if (server.isPd() && spec.pd().replicas() == 1 && !installed.isLost()) {
+        return fault(
+            reason,
+            subject
+                + state(installed)
+                + "; it is the only PD member, so first raise spec.pd.replicas to 3",
+            true);
       }
       var remedy = isRequested ? "the server is being replaced" : howToReplace(claim);
       return fault(reason, subject + state(installed) + "; " + remedy, !isRequested);

@@ -6,7 +6,10 @@ import dev.cairn.cluster.plan.Instance;
 import dev.cairn.cluster.plan.Instance.State;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.operator.Rollout.Health;
+import dev.cairn.operator.ServerRecord.Data;
+import dev.cairn.operator.ServerRecord.Trial;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +78,7 @@ final class Inspection {
     return spec.replaces(inventory.replacementKey(server));
   }
 
-  Template wanted(Server server) {
+  private Template wanted(Server server) {
     return Template.wanted(spec, server.kind(), topology.config(server, "0.0.0.0"));
   }
 
@@ -96,8 +99,34 @@ final class Inspection {
         server.encode(),
         claim,
         own.map(ServerRecord::template).orElseGet(() -> wanted(server)),
-        own.map(ServerRecord::proven).orElseGet(() -> rollout.isProven(server.kind())),
-        false);
+        own.map(ServerRecord::trial)
+            .orElseGet(() -> rollout.isProven(server.kind()) ? Trial.PROVEN : Trial.CHANGE),
+        Data.NONE);
+  }
+
+  /// The record with which an installed server takes the wanted template.
+  ServerRecord recordForTurn(Server server) {
+    var installed = inventory.installation(server).orElseThrow();
+    var old = installed.record();
+    Trial trial;
+    if (isReady(installed)) {
+      trial = Trial.CHANGE;
+    } else {
+      trial = old == null || old.proven() ? Trial.REMEDY : old.trial();
+    }
+    return new ServerRecord(
+        server.encode(),
+        installed.claimName(),
+        wanted(server),
+        trial,
+        installed.hasData() ? Data.PRESENT : Data.NONE);
+  }
+
+  boolean isFounder(Server member) {
+    return inventory
+        .storedRecord(member)
+        .filter(record -> record.data() == Data.RETIRED_WITH_ALL)
+        .isPresent();
   }
 
   /// The records to save: those that PD has seen to work before the kubelet has, and those of
@@ -134,7 +163,7 @@ final class Inspection {
             server,
             record.template().common(),
             isWantedTemplate(server, record.template()),
-            record.proven() || objects.isProvenBy(installed, isReady(installed)),
+            objects.isProvenBy(installed, isReady(installed)) ? Trial.PROVEN : record.trial(),
             health(installed)));
   }
 
@@ -144,12 +173,15 @@ final class Inspection {
         if (isReady(installed)) {
           yield Health.READY;
         }
-        yield installed.hasPodThat(pod -> Pods.hasStarted(pod) && !Pods.hasRestarted(pod))
+        yield installed.hasPodThat(pod -> Pods.staysUp(pod, Instant.now()))
             ? Health.LIVE
             : Health.UNSETTLED;
       }
       case STOPPING, STOPPED -> Health.UNSETTLED;
-      case FAILING -> Health.FAILING;
+      case FAILING ->
+          installed.hasPodThat(pod -> Pods.schedulingFailure(pod).isPresent())
+              ? Health.ABSENT
+              : Health.FAILING;
       case LOST, UNREACHABLE, MAINTENANCE -> Health.ABSENT;
     };
   }
@@ -180,6 +212,12 @@ final class Inspection {
     boolean isOutdated = isOutdated(installed);
     if (isOutdated && status.state() == State.RUNNING && isStoppedAtOnce(installed)) {
       status = new Status(State.FAILING, "it needs the change");
+    } else if (!isOutdated && status.state() == State.FAILING && differs(installed)) {
+      var turn =
+          rollout
+              .blocker(server)
+              .map(other -> "; it takes the change once " + other.name() + " is ready");
+      status = new Status(State.FAILING, status.detail() + turn.orElse(""));
     }
     return new Instance(
         server, status.state(), isOutdated, hasStaleFiles(installed), isEvicting, status.detail());
@@ -216,11 +254,13 @@ final class Inspection {
     if (installed.isClaimDeleted()) {
       return isToBeReplaced(server) && !(server.isPd() && spec.pd().replicas() == 1);
     }
+    return differs(installed) && (isForced(installed) || rollout.blocker(server).isEmpty());
+  }
+
+  private boolean differs(Installation installed) {
     var record = installed.record();
-    boolean differs =
-        installed.hasPodThat(isWantedPod(server).negate())
-            || (record != null && !isWantedTemplate(server, record.template()));
-    return differs && (isForced(installed) || rollout.blocker(server).isEmpty());
+    return installed.hasPodThat(isWantedPod(installed.server()).negate())
+        || (record != null && !isWantedTemplate(installed.server(), record.template()));
   }
 
   /// A correction does not wait for the other servers, which may be waiting for this one.

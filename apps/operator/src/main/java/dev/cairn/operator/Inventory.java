@@ -3,6 +3,8 @@ package dev.cairn.operator;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.plan.Server;
+import dev.cairn.operator.ServerRecord.Data;
+import dev.cairn.operator.ServerRecord.Trial;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -100,7 +102,8 @@ final class Inventory {
     var record = stored == null ? adopt(server, name) : stored;
     if (record != null && !record.claim().equals(name)) {
       // A replacement was interrupted after it had created the claim.
-      record = new ServerRecord(server.encode(), name, record.template(), record.proven(), false);
+      record =
+          new ServerRecord(server.encode(), name, record.template(), record.trial(), Data.NONE);
     }
     var pod = pods.get(server.name());
     return new Installation(server, name, claim, pod, record, hasData(claim, pod));
@@ -115,7 +118,8 @@ final class Inventory {
         && installations.stream().noneMatch(each -> each.server().name().equals(name))) {
       var server = Server.decode(record.identity());
       installations.add(
-          new Installation(server, record.claim(), null, pods.get(name), record, true));
+          new Installation(
+              server, record.claim(), null, pods.get(name), record, record.data() == Data.PRESENT));
     }
   }
 
@@ -135,7 +139,9 @@ final class Inventory {
                 .flatMap(other -> pod(other).stream())
                 .filter(Pods::isReady)
                 .findFirst())
-        .map(pod -> new ServerRecord(server.encode(), claim, Template.of(pod, text), true, false))
+        .map(pod ->
+            new ServerRecord(
+                server.encode(), claim, Template.of(pod, text), Trial.PROVEN, Data.NONE))
         .orElse(null);
   }
 

@@ -227,12 +227,7 @@ record Manifests(CairnCluster cluster) {
         .withName(server.name())
         .endConfigMap()
         .endVolume();
-    pod.addNewVolume()
-        .withName("state")
-        .withNewEmptyDir()
-        .withMedium("Memory")
-        .endEmptyDir()
-        .endVolume();
+
     return new PodBuilder()
         .withMetadata(
             owned(server.name())
@@ -276,7 +271,7 @@ record Manifests(CairnCluster cluster) {
         .withDrop("ALL")
         .endCapabilities()
         .endSecurityContext();
-    for (var volume : List.of("volume", "tls", "config", "state")) {
+    for (var volume : List.of("volume", "tls", "config")) {
       container
           .addNewVolumeMount()
           .withName(volume)

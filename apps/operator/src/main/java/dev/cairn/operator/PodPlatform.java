@@ -7,6 +7,7 @@ import dev.cairn.cluster.control.Topology;
 import dev.cairn.cluster.plan.ClusterState;
 import dev.cairn.cluster.plan.Instance;
 import dev.cairn.cluster.plan.Server;
+import dev.cairn.operator.ServerRecord.Data;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,10 @@ final class PodPlatform implements Platform {
 
   @Override
   public void start(Server server, String bootstrap) {
+    if (server.isPd()
+        && inventory().installations().stream().noneMatch(each -> each.server().isPd())) {
+      markFounders();
+    }
     var installed = inventory().installation(server).orElse(null);
     var claim = installed == null ? createClaim(server, bootstrap) : installed.claimName();
     if (topology.settings().containsKey(server)) {
@@ -71,6 +76,15 @@ final class PodPlatform implements Platform {
         inspection().recordForStart(server, claim),
         installed == null ? bootstrap : installed.claimAnnotation(Manifests.BOOTSTRAP),
         installed != null && installed.hasData());
+  }
+
+  /// Once the first member of a new PD is installed, only this mark keeps the others from waiting
+  /// to join it.
+  private void markFounders() {
+    topology.servers().stream()
+        .filter(Server::isPd)
+        .flatMap(member -> inventory().storedRecord(member).stream())
+        .forEach(record -> objects.save(record.with(Data.RETIRED_WITH_ALL)));
   }
 
   private String createClaim(Server server, String bootstrap) {
@@ -96,8 +110,7 @@ final class PodPlatform implements Platform {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED, "the disruption budget does not allow it yet");
     }
-    var template = inspection().wanted(server);
-    objects.save(new ServerRecord(server.encode(), claim(server), template, false, false));
+    objects.save(inspection().recordForTurn(server));
   }
 
   @Override
@@ -128,7 +141,10 @@ final class PodPlatform implements Platform {
   @Override
   public void retire(Server server) {
     var installed = inventory().installation(server);
-    installed.map(Installation::record).map(ServerRecord::asRetired).ifPresent(objects::save);
+    installed
+        .map(Installation::record)
+        .map(record -> record.with(Data.RETIRED))
+        .ifPresent(objects::save);
     client.pods().withName(server.name()).delete();
     client.secrets().withName(server.name()).delete();
     installed.ifPresent(each ->

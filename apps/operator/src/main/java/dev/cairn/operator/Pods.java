@@ -11,6 +11,8 @@ import java.util.Set;
 final class Pods {
   private static final Duration KUBELET_DELAY_MAX = Duration.ofMinutes(1);
 
+  private static final Duration STABLE_UPTIME = Duration.ofMinutes(1);
+
   private Pods() {}
 
   static boolean isReady(Pod pod) {
@@ -24,8 +26,16 @@ final class Pods {
         || container(pod).filter(status -> Boolean.TRUE.equals(status.getStarted())).isPresent();
   }
 
-  static boolean hasRestarted(Pod pod) {
-    return container(pod).map(ContainerStatus::getRestartCount).orElse(0) > 0;
+  /// Whether it has started, and has not crashed, or not for a while.
+  static boolean staysUp(Pod pod, Instant now) {
+    boolean hasRestarted = container(pod).map(ContainerStatus::getRestartCount).orElse(0) > 0;
+    return hasStarted(pod)
+        && (!hasRestarted
+            || container(pod)
+                .map(status -> status.getState().getRunning())
+                .map(running -> running.getStartedAt())
+                .filter(since -> Instant.parse(since).plus(STABLE_UPTIME).isBefore(now))
+                .isPresent());
   }
 
   /// Whether the kubelet will not run it again, as after an eviction for node pressure.

@@ -48,7 +48,7 @@ final class Reconciliation {
     var platform = new PodPlatform(objects, topology, nodes, refusals);
     try (var controller = new Controller(topology, platform)) {
       var seen = controller.observe();
-      var goal = new ResourceGoal(platform);
+      var goal = new ResourceGoal(spec, platform, controller);
       var step = report(goal.next(seen), seen, platform.inspection());
       if (spec.paused()) {
         return false;
@@ -78,22 +78,26 @@ final class Reconciliation {
     return refusals;
   }
 
-  /// Sets the conditions, and returns the step. If the planner is done or blocked, the faults
-  /// replace its text, whose advice is for `cairn cluster`.
+  /// Sets the conditions, and returns the step. If the planner is done, or blocked by lost data,
+  /// the faults replace its text, whose advice is for `cairn cluster`.
   private Step report(Step planned, Observation seen, Inspection inspection) {
-    for (var server : seen.wanted()) {
-      var inventory = inspection.inventory();
-      if (Replacement.isNeeded(seen, server)
-          && inventory.installation(server).isEmpty()
-          && !inspection.isToBeReplaced(server)) {
-        faults.add(Fault.notInstalled(server, inventory.replacementKey(server)));
-      }
-    }
+    var inventory = inspection.inventory();
+    var awaitingRequest =
+        seen.wanted().stream()
+            .filter(
+                server -> Replacement.isNeeded(seen, server) && !inspection.isToBeReplaced(server))
+            .toList();
+    awaitingRequest.stream()
+        .filter(server -> inventory.installation(server).isEmpty())
+        .forEach(
+            server -> faults.add(Fault.notInstalled(server, inventory.replacementKey(server))));
     conditions.setDegraded(faults);
     conditions.setAvailable(seen);
     var advice =
         faults.stream().filter(Fault::needsPerson).map(Fault::message).collect(joining(". "));
-    boolean isAtEnd = planned instanceof Step.Done || planned instanceof Step.Blocked;
+    boolean isAtEnd =
+        planned instanceof Step.Done
+            || (planned instanceof Step.Blocked && !awaitingRequest.isEmpty());
     var step = isAtEnd && !advice.isEmpty() ? new Step.Blocked(advice) : planned;
     boolean isDone = step instanceof Step.Done;
     conditions.set("Ready", isDone, isDone ? "UpToDate" : "Progressing", step.text());

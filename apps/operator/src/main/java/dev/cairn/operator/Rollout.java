@@ -2,6 +2,7 @@ package dev.cairn.operator;
 
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.plan.Server.Kind;
+import dev.cairn.operator.ServerRecord.Trial;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -12,8 +13,8 @@ import java.util.stream.Stream;
 ///
 /// - A server whose template has never worked takes every correction.
 /// - Any other server waits while one that has taken the change is not ready.
-/// - If so many others are down that this one cannot become ready, it only has to stay up. So a
-///   remedy reaches a cluster whose servers all fail.
+/// - If so many others are down that this one cannot become ready, it only has to stay up, unless
+///   it was ready before the change. So a remedy reaches a cluster whose servers all fail.
 /// - A new server does not wait if a ready server of its kind is up to date, or if the cluster has
 ///   never had a working store.
 ///
@@ -23,19 +24,23 @@ record Rollout(List<Member> members, String common) {
   /// How well a server runs.
   enum Health {
     READY,
-    /// It has started and has not crashed, but is not ready.
+    /// It has started and stays up, but is not ready.
     LIVE,
     /// It is starting or stopping, or runs between crashes.
     UNSETTLED,
     FAILING,
-    /// Its node is down, or its data is lost.
+    /// It has no working node, or its data is lost.
     ABSENT
   }
 
   /// @param common [Template#common] of its template
   /// @param isUpToDate whether its template is the wanted one
-  /// @param isProven see [ServerRecord#proven]
-  record Member(Server server, String common, boolean isUpToDate, boolean isProven, Health health) {
+
+  record Member(Server server, String common, boolean isUpToDate, Trial trial, Health health) {
+    boolean isProven() {
+      return trial == Trial.PROVEN;
+    }
+
     Kind kind() {
       return server.kind();
     }
@@ -45,7 +50,7 @@ record Rollout(List<Member> members, String common) {
   Optional<Server> blocker(Server server) {
     var self = members(member -> member.server.equals(server)).findAny();
     boolean isExempt =
-        self.map(member -> !member.isProven)
+        self.map(member -> !member.isProven())
             .orElseGet(() -> isProven(server.kind()) || !hasHadWorkingStore());
     if (isExempt) {
       return Optional.empty();
@@ -67,23 +72,25 @@ record Rollout(List<Member> members, String common) {
   }
 
   private boolean hasHadWorkingStore() {
-    return count(member -> member.kind() == Kind.STORE && member.isProven) > 0;
+    return count(member -> member.kind() == Kind.STORE && member.isProven()) > 0;
   }
 
   /// A proven template may still be the cause, if the server has failed since. Edge nodes do not
   /// vote, so they delay only each other.
   private static boolean isOnTrial(Member other, Kind waiting) {
     return other.kind() == waiting
-        ? !other.isProven || other.isUpToDate
-        : !other.isProven && other.kind() != Kind.EDGE;
+        ? !other.isProven() || other.isUpToDate
+        : !other.isProven() && other.kind() != Kind.EDGE;
   }
 
   private boolean hasPassed(Member member) {
     return switch (member.health) {
       case READY -> true;
-      case LIVE -> isPdWithoutQuorum() || (!member.server.isPd() && down(Kind.STORE) >= 2);
+      case LIVE ->
+          member.trial != Trial.CHANGE
+              && (isPdWithoutQuorum() || (!member.server.isPd() && down(Kind.STORE) >= 2));
       case UNSETTLED, FAILING -> false;
-      case ABSENT -> member.isProven;
+      case ABSENT -> member.isProven();
     };
   }
 

@@ -4,6 +4,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.control.Topology;
 import dev.cairn.cluster.plan.Server;
+import dev.cairn.operator.ServerRecord.Data;
 import dev.cairn.tools.io.ErrorLine;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -32,6 +33,9 @@ record ServerObjects(KubernetesClient client, Manifests manifests) {
     var record = installed.record();
     if (record != null && isProvenBy(installed, installed.hasPodThat(Pods::isReady))) {
       record = record.asProven();
+    }
+    if (record != null && !record.retired()) {
+      record = record.with(installed.hasData() ? Data.PRESENT : Data.NONE);
     }
     if (record != null && !record.equals(inventory.storedRecord(installed.server()).orElse(null))) {
       save(record);
@@ -101,7 +105,7 @@ record ServerObjects(KubernetesClient client, Manifests manifests) {
     annotations.put(VolumeGuard.HAS_DATA, "" + hasData);
     var old = existing(pod);
     if (old == null) {
-      save(record);
+      save(record.with(hasData ? Data.PRESENT : Data.NONE));
       client.resource(pod).create();
       log.atInfo()
           .addKeyValue("server", server.name())

@@ -17,8 +17,8 @@ import java.util.List;
 ///
 /// - The Pod has the annotation [#HAS_DATA]. The operator keeps it on the claim, and copies it to
 ///   the current and each later Pod. The kubelet reads it at every start of the container.
-/// - The container has run before, as a file in the Pod's volume `state` shows. This covers the
-///   time until the operator has seen the first start.
+/// - The container has run before, as a file in the Pod's shared memory shows. This covers the time
+///   until the operator has seen the first start. An `emptyDir` would make `kubectl drain` refuse.
 ///
 /// Kubernetes expands `$(NAME)` and `$$` in a command, so the script must contain neither.
 final class VolumeGuard {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.cluster.plan.Server;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.time.Instant;
@@ -34,7 +35,8 @@ final class ManifestsTest {
     assertThatThrownBy(() -> template("annotations: {cairn.dev/update: 'true'}"))
         .hasMessageContaining("spec.store.annotations");
     assertThatThrownBy(() ->
-            manifests("resources: {}", "{storage: 's3://b/db', interval: often}").topology(null))
+            manifests("resources: {}", "{storage: 's3://bucket/db', interval: often}")
+                .topology(null))
         .hasMessageContainingAll("spec.backup", "interval");
   }
 
@@ -45,7 +47,13 @@ final class ManifestsTest {
             + " tolerations: [{operator: Exists, effect: NoExecute, tolerationSeconds: 30}]";
     var manifests = manifests(settings, "null");
     var server = manifests.topology(null).servers().getLast();
-    var record = new ServerRecord(server.encode(), "claim", template(settings), true, false);
+    var record =
+        new ServerRecord(
+            server.encode(),
+            "claim",
+            template(settings),
+            ServerRecord.Trial.PROVEN,
+            ServerRecord.Data.PRESENT);
     var stored = JSON.unmarshal(JSON.asJson(record), ServerRecord.class);
     assertThat(stored).isEqualTo(record);
     assertThat(JSON.asJson(manifests.pod(server, stored.template(), "", "")))
@@ -56,10 +64,10 @@ final class ManifestsTest {
   void theBackupScheduleReachesTheTopology() {
     assertThat(manifests("resources: {}", "null").topology(null).backup()).isEmpty();
     assertThat(
-            manifests("resources: {}", "{storage: 's3://b/db', rate-limit: 0}")
+            manifests("resources: {}", "{storage: 's3://bucket/db', rate-limit: 0}")
                 .topology(null)
                 .backup())
-        .isEqualTo(Map.of("storage", "s3://b/db", "rate-limit", "0"));
+        .isEqualTo(Map.of("storage", "s3://bucket/db", "rate-limit", "0"));
   }
 
   @Test
@@ -73,6 +81,19 @@ final class ManifestsTest {
             .build();
     assertThat(Pods.isStuckTerminating(pod, deadline.plusSeconds(30))).isFalse();
     assertThat(Pods.isStuckTerminating(pod, deadline.plusSeconds(90))).isTrue();
+  }
+
+  @Test
+  void aContainerThatHasCrashedStaysUpAfterAMinute() {
+    var start = Instant.parse("2030-01-01T00:00:00Z");
+    var status =
+        "{name: cairn, started: true, restartCount: 1, state: {running: {startedAt: '%s'}}}"
+            .formatted(start);
+    var pod =
+        JSON.unmarshal(
+            "apiVersion: v1\nkind: Pod\nstatus: {containerStatuses: [" + status + "]}", Pod.class);
+    assertThat(Pods.staysUp(pod, start.plusSeconds(30))).isFalse();
+    assertThat(Pods.staysUp(pod, start.plusSeconds(90))).isTrue();
   }
 
   /// The requests and the limits of a store.

@@ -6,6 +6,7 @@ import dev.cairn.cluster.plan.Server;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.operator.Rollout.Health;
 import dev.cairn.operator.Rollout.Member;
+import dev.cairn.operator.ServerRecord.Trial;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -46,7 +47,7 @@ final class RolloutTest {
   @Test
   void aCorrectionReachesTheBrokenServerOnly() {
     unchanged(Health.FAILING, "pd-0");
-    members.put("pd-2", new Member(server("pd-2"), "wrong", false, false, Health.FAILING));
+    members.put("pd-2", new Member(server("pd-2"), "wrong", false, Trial.CHANGE, Health.FAILING));
     assertThat(blocker("pd-2")).isEmpty();
     assertThat(blocker("pd-0")).isEqualTo("pd-2");
   }
@@ -80,6 +81,21 @@ final class RolloutTest {
     assertThat(blocker("store-1")).isEmpty();
     onTrial(Health.FAILING, "store-0");
     assertThat(blocker("store-1")).isEqualTo("store-0");
+  }
+
+  @Test
+  void aChangeThatMadeAReadyServerUnreadyIsNoRemedy() {
+    updated(Health.READY, "pd-0", "pd-1", "pd-2");
+    unchanged(Health.ABSENT, "store-1", "store-2");
+    members.put("store-0", new Member(server("store-0"), "new", true, Trial.CHANGE, Health.LIVE));
+    assertThat(blocker("store-1")).isEqualTo("store-0");
+  }
+
+  @Test
+  void aRevertReachesMembersThatFailedAfterTheyWereReady() {
+    unchanged(Health.FAILING, "pd-0", "pd-1");
+    updated(Health.LIVE, "pd-2", "store-0", "store-1", "store-2");
+    assertThat(blocker("pd-0")).isEmpty();
   }
 
   @Test
@@ -121,17 +137,17 @@ final class RolloutTest {
 
   private void unchanged(Health health, String... names) {
     for (var name : names) {
-      members.put(name, new Member(server(name), "old", false, true, health));
+      members.put(name, new Member(server(name), "old", false, Trial.PROVEN, health));
     }
   }
 
   private void onTrial(Health health, String name) {
-    members.put(name, new Member(server(name), wantedImage, true, false, health));
+    members.put(name, new Member(server(name), wantedImage, true, Trial.REMEDY, health));
   }
 
   private void updated(Health health, String... names) {
     for (var name : names) {
-      members.put(name, new Member(server(name), wantedImage, true, true, health));
+      members.put(name, new Member(server(name), wantedImage, true, Trial.PROVEN, health));
     }
   }
 

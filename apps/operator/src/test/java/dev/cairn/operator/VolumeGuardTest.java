@@ -60,6 +60,7 @@ final class VolumeGuardTest {
     line.add("" + STARTED);
     var builder = new ProcessBuilder(line).directory(home.toFile());
     builder.environment().put("PATH", home + ":" + System.getenv("PATH"));
+    builder.environment().put("POD_STATE_DIR", home + "/state");
     builder.environment().put(VolumeGuard.VARIABLE, hasData);
     return builder.start().waitFor();
   }

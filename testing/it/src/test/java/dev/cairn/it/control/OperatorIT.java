@@ -34,23 +34,28 @@ final class OperatorIT {
         var cluster = new OperatedCluster(api, network, images)) {
       cluster.startOperator(images.get("0.3"));
       cluster.deploy("0.2", 3, Builds.STORE_CONFIG);
-      try (var pd = cluster.pdAdmin();
-          var load =
-              StrictLoad.start(
-                  network.addHost("client"),
-                  OperatedCluster.PD_ADDRESS,
-                  cluster.credentials("app"))) {
-        takeOverWithAWrongImage(cluster);
-        replaceAnEmptiedFoundingMember(cluster, pd);
-        upgradeAfterAMistake(cluster);
-        takeZonesOnceNodesAreReadable(cluster, api, pd);
-        replaceAnEmptiedStore(cluster, pd);
-        replaceADeletedClaim(cluster, pd);
-        moveAStoreOffADeadNode(cluster, api, pd);
-        growAndShrinkWithADeadNode(cluster);
-        scheduleBackups(cluster, pd);
+      var client = network.addHost("client");
+      var app = cluster.credentials("app");
+      try (var pd = cluster.pdAdmin()) {
+        try (var load = StrictLoad.start(client, OperatedCluster.PD_ADDRESS, app)) {
+          takeOverWithAWrongImage(cluster);
+          replaceAnEmptiedFoundingMember(cluster, pd);
+          upgradeAfterAMistake(cluster);
+          takeZonesOnceNodesAreReadable(cluster, api, pd);
+          growAndShrinkWithADeadNode(cluster, api);
+          load.verify();
+        }
+        try (var load =
+            StrictLoad.startSecondWithLongTimeouts(client, OperatedCluster.PD_ADDRESS, app)) {
+          replaceAnEmptiedStore(cluster, pd);
+          replaceADeletedClaim(cluster, pd);
+          moveAStoreOffADeadNode(cluster, api, pd);
+          replaceAMemberWhoseVolumeWasOnADeadNode(cluster, api, pd);
+          scheduleBackups(cluster, pd);
+          load.verify();
+        }
         pd.assertNoLeadersAreEvicted();
-        load.verify();
+        refuseToGiveUpAQuorum(cluster);
       }
     }
   }
@@ -153,7 +158,20 @@ final class OperatorIT {
     assertThat(pd.labels(hostName("db-store-2")).get("host")).isNotNull().isNotEqualTo(node);
   }
 
-  private static void growAndShrinkWithADeadNode(OperatedCluster cluster) {
+  private static void replaceAMemberWhoseVolumeWasOnADeadNode(
+      OperatedCluster cluster, ApiServer api, PdAdmin pd) throws IOException {
+    var old = pd.memberId("db-pd-1");
+    var claim = claim(cluster.pod("db-pd-1"));
+    var node = cluster.kubelet.powerOffNodeWithVolume(cluster.pod("db-pd-1"));
+    follow(api, cluster.await("Degraded", "True", node));
+    cluster.await("Degraded", "True", "add " + claim + " to spec.replace");
+
+    replace(cluster, claim);
+    assertThat(pd.memberId("db-pd-1")).isNotEqualTo(old);
+  }
+
+  private static void growAndShrinkWithADeadNode(OperatedCluster cluster, ApiServer api)
+      throws IOException {
     int removed = cluster.removedVolumes().size();
     cluster.patch("{'store': {'replicas': 5}}");
     cluster.awaitReady();
@@ -163,7 +181,18 @@ final class OperatorIT {
     cluster.awaitReady();
     assertThat(cluster.removedVolumes()).hasSize(removed + 2);
     assertThat(cluster.pod("db-store-4").isMarkedForDeletion()).isTrue();
-    cluster.await("Degraded", "True", node);
+    follow(api, cluster.await("Degraded", "True", node));
+  }
+
+  private static void refuseToGiveUpAQuorum(OperatedCluster cluster) {
+    int removed = cluster.removedVolumes().size();
+    var first = cluster.pod("db-store-0");
+    var second = cluster.pod("db-store-1");
+    cluster.kubelet.powerOffNode(first);
+    cluster.kubelet.powerOffNode(second);
+    cluster.patch("{'replace': ['%s', '%s']}".formatted(claim(first), claim(second)));
+    cluster.await("Blocked", "True", "have no quorum without");
+    assertThat(cluster.removedVolumes()).hasSize(removed);
   }
 
   private static void scheduleBackups(OperatedCluster cluster, PdAdmin pd) throws IOException {

@@ -1,9 +1,11 @@
 package dev.cairn.it.control;
 
+import static dev.cairn.it.control.OperatedResource.claim;
 import static dev.cairn.it.control.OperatedResource.image;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.io.IOException;
@@ -33,6 +35,7 @@ final class OperatorPodsIT {
       keepsAWrongImageToOnePod(cluster);
       keepsARefusedPodFromStoppingOthers(cluster, api);
       bringsARemedyToAllWhenAllFail(cluster);
+      foundsAnEmptyPdOnlyOnRequest(cluster);
       updatesAPodOnRequest(cluster, api);
     }
   }
@@ -59,6 +62,14 @@ final class OperatorPodsIT {
             accessModes: [ReadWriteOnce]
             capacity: {storage: 20Gi}
             csi: {driver: none.cairn.test, volumeHandle: NAME}
+          ---
+          apiVersion: v1
+          kind: PersistentVolume
+          metadata: {name: NAME-spare}
+          spec:
+            accessModes: [ReadWriteOnce]
+            capacity: {storage: 20Gi}
+            csi: {driver: none.cairn.test, volumeHandle: NAME-spare}
           """
               .replace("NAME", node)
               .formatted(
@@ -74,10 +85,12 @@ final class OperatorPodsIT {
     cluster.create(
         """
         {"image": "v1",
-         "pd": {"tolerations": [{"key": "database", "operator": "Exists"}],
+         "pd": {"storageClassName": "absent",
+                "tolerations": [{"key": "database", "operator": "Exists"}],
                 "annotations": {"example.com/team": "shop"},
                 "resources": {"requests": {"cpu": 2}}}}
         """);
+    correctTheStorageClass(cluster);
     awaitAllProven(cluster, "v1");
     assertThat(MEMBERS)
         .map(name -> cluster.pod(name).getSpec().getNodeName().charAt(0))
@@ -87,6 +100,13 @@ final class OperatorPodsIT {
     var resources = pod.getSpec().getContainers().getFirst().getResources();
     assertThat(resources.getLimits()).isEqualTo(Map.of("memory", new Quantity("1Gi")));
     assertThat(resources.getRequests()).containsEntry("cpu", new Quantity("2"));
+  }
+
+  private static void correctTheStorageClass(ScriptedCluster cluster) {
+    cluster.await("three Pods", () -> assertThat(cluster.images()).hasSize(3));
+    cluster.patch("{'pd': {'storageClassName': null}}");
+    cluster.await("Ready", "False", "Unschedulable");
+    cluster.client.persistentVolumeClaims().delete();
   }
 
   private static void replacesPodsWhileTheResourceIsInvalid(ScriptedCluster cluster) {
@@ -158,9 +178,44 @@ final class OperatorPodsIT {
     assertThat(cluster.serversThatHad(pod -> image(pod).equals("no-remedy"))).isOne();
   }
 
+  /// With a store's claim, the cluster does not count as new.
+  private static void foundsAnEmptyPdOnlyOnRequest(ScriptedCluster cluster) {
+    var claims = MEMBERS.stream().map(name -> claim(cluster.pod(name))).toList();
+    var template = cluster.client.persistentVolumeClaims().withName(claims.getFirst()).require();
+    var store =
+        new PersistentVolumeClaimBuilder()
+            .withNewMetadata()
+            .withName("store")
+            .withLabels(template.getMetadata().getLabels())
+            .addToAnnotations(
+                "cairn.dev/server", "STORE db-store-9 db-store-9:20160 20180 ca volume/data")
+            .endMetadata()
+            .withNewSpecLike(template.getSpec())
+            .withVolumeName(null)
+            .withStorageClassName("absent")
+            .endSpec()
+            .build();
+    cluster.client.resource(store).create();
+    cluster.follow(
+        pod -> claims.contains(claim(pod)) ? PodStatusPatch.crashing(1, 86) : PodStatusPatch.READY);
+    cluster.patch("{'replace': ['%s', '%s']}".formatted(claims.get(0), claims.get(1)));
+    cluster.await("Blocked", "True", "add " + claims.get(2) + " to spec.replace");
+    assertThat(MEMBERS).map(name -> claim(cluster.pod(name))).isEqualTo(claims);
+
+    cluster.patch("{'replace': ['" + String.join("', '", claims) + "']}");
+    awaitAllProven(cluster, "remedy");
+    assertThat(MEMBERS)
+        .map(cluster::pod)
+        .allSatisfy(pod -> {
+          assertThat(claim(pod)).isNotIn(claims);
+          assertThat(pod.getSpec().getContainers().getFirst().getArgs().getLast())
+              .startsWith("--initial-cluster=");
+        });
+  }
+
   private static void updatesAPodOnRequest(ScriptedCluster cluster, ApiServer api) {
-    cluster.patch("{'image': 'v3'}");
     cluster.follow(_ -> PodStatusPatch.UNREADY);
+    cluster.patch("{'image': 'v3'}");
     cluster.await("Ready", "False", "");
     api.kubectl("annotate", "pod", "db-pd-1", "cairn.dev/update=true");
     cluster.await(
@@ -200,7 +255,7 @@ final class OperatorPodsIT {
                         .require()
                         .getData()
                         .get("record.json"))
-                .contains("\"proven\":true");
+                .contains("PROVEN");
           }
         });
   }

@@ -19,6 +19,15 @@ record PodStatusPatch(
     return new PodStatusPatch("CrashLoopBackOff", false, false, restarts, exitCode);
   }
 
+  static void sendUnschedulable(KubernetesClient client, Pod pod) {
+    var patch =
+        """
+        {"status": {"conditions": [{"type": "PodScheduled", "status": "False",
+                                    "reason": "Unschedulable", "message": "no node has its volume"}]}}
+        """;
+    client.resource(pod).subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE), patch);
+  }
+
   /// The uid keeps it from reaching a later Pod of the same name.
   void send(KubernetesClient client, Pod pod) {
     var patch =

@@ -41,6 +41,7 @@ final class StandInKubelet implements AutoCloseable {
   private final Map<String, StandInContainer> containers = new HashMap<>();
   private final Map<String, PodStatusPatch> statuses = new HashMap<>();
   private final Set<String> deadNodes = new HashSet<>();
+  private final Set<String> strandedClaims = new HashSet<>();
   private final Set<String> everReady = new HashSet<>();
   private final List<String> events = new ArrayList<>();
   private final Http probes;
@@ -112,6 +113,12 @@ final class StandInKubelet implements AutoCloseable {
     return node;
   }
 
+  /// Like [#powerOffNode], for a Pod whose volume no other node can mount.
+  String powerOffNodeWithVolume(Pod pod) {
+    strandedClaims.add(OperatedResource.claim(pod));
+    return powerOffNode(pod);
+  }
+
   /// See [StandInContainer#lastExitCode].
   int lastExitCode(Pod pod) {
     var container = containers.get(id(pod));
@@ -135,6 +142,12 @@ final class StandInKubelet implements AutoCloseable {
   }
 
   private void run(Pod pod) {
+    if (strandedClaims.contains(OperatedResource.claim(pod))) {
+      if (pod.getStatus().getConditions().isEmpty()) {
+        PodStatusPatch.sendUnschedulable(client, pod);
+      }
+      return;
+    }
     if (pod.getSpec().getNodeName() == null) {
       bind(pod);
     }
@@ -222,6 +235,7 @@ final class StandInKubelet implements AutoCloseable {
       throw new UncheckedIOException(e);
     }
     var line = new ArrayList<>(List.of("env", "--chdir=" + root + container.getWorkingDir()));
+    line.add("POD_STATE_DIR=" + root);
     line.add("PATH=" + root + "/bin:" + System.getenv("PATH"));
     container
         .getEnv()
@@ -271,8 +285,6 @@ final class StandInKubelet implements AutoCloseable {
               .entrySet()) {
         Files.writeString(Files.createDirectories(at).resolve(file.getKey()), file.getValue());
       }
-    } else if (volume.getEmptyDir() != null) {
-      Files.createDirectories(at);
     } else {
       Files.createSymbolicLink(
           at, Files.createDirectories(volume(volume.getPersistentVolumeClaim().getClaimName())));

@@ -19,7 +19,8 @@ final class StrictClient {
 
   private StrictClient() {}
 
-  /// The arguments are PD's addresses, the CA, the certificate, its key, and optionally a timeout.
+  /// The arguments are PD's addresses, the CA, the certificate, its key, and optionally a timeout
+  /// and the first digit of the keys.
   public static void main(String[] arguments) throws IOException, InterruptedException {
     var builder =
         CairnClient.builder(arguments[0])
@@ -31,17 +32,18 @@ final class StrictClient {
       builder.timeout(timeout).requestTimeout(timeout);
     }
     try (var client = builder.connect()) {
+      var prefix = arguments.length > 5 ? arguments[5] : "0";
       var written = new ArrayList<String>();
       while (System.in.available() == 0) {
-        var key = "%08d".formatted(written.size());
+        var key = prefix + "%07d".formatted(written.size());
         client.raw().put(key, key);
         client.txn().execute(txn -> txn.put(key, key));
         written.add(key);
         System.out.println("wrote " + written.size());
         Thread.sleep(PAUSE);
       }
-      check(client.raw().scan(Range.prefix("0")), written);
-      check(client.txn().snapshot().scan(Range.prefix("0")), written);
+      check(client.raw().scan(Range.prefix(prefix)), written);
+      check(client.txn().snapshot().scan(Range.prefix(prefix)), written);
       System.out.println("verified " + written.size());
     }
   }

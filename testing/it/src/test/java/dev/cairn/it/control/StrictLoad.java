@@ -33,6 +33,11 @@ final class StrictLoad implements AutoCloseable {
     return new StrictLoad(host, pd, tls, List.of(RealCluster.DEADLINE.toString()));
   }
 
+  /// Like [#startWithLongTimeouts], with other keys than those of an earlier load.
+  static StrictLoad startSecondWithLongTimeouts(Host host, String pd, TlsConfig tls) {
+    return new StrictLoad(host, pd, tls, List.of(RealCluster.DEADLINE.toString(), "1"));
+  }
+
   void awaitProgress() {
     long writes = program.output().lines().filter(line -> line.startsWith("wrote ")).count();
     program.awaitOutput("wrote " + (writes + PROGRESS) + "\n");
