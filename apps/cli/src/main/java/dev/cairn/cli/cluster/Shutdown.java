@@ -3,7 +3,6 @@ package dev.cairn.cli.cluster;
 import static java.util.stream.Collectors.joining;
 
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.base.error.CairnException;
 import dev.cairn.cluster.control.Controller;
 import dev.cairn.cluster.plan.Instance;
 import dev.cairn.cluster.plan.Observation;

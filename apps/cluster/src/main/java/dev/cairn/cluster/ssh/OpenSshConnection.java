@@ -42,7 +42,7 @@ final class OpenSshConnection implements SshConnection {
       Pattern.compile(
           "(?i)bad configuration option|bad owner or permissions|no user exists|unable to negotiate");
 
-  /// It gives the passphrase to nobody who asks for a password.
+  /// It does not answer a prompt for a password with the passphrase.
   private static final String ASKPASS =
       """
       #!/bin/sh

@@ -43,7 +43,7 @@ public final class BackupScheduleClient {
     /// PD's leader is of a release without schedules.
     UNSUPPORTED,
     ABSENT,
-    /// It has the same settings and credentials, whoever has set it.
+    /// It has the same settings and credentials, regardless of its owner.
     EQUAL,
     DIFFERENT
   }

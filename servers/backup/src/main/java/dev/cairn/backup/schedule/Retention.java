@@ -16,7 +16,7 @@ public final class Retention {
     GOOD,
     /// It was verified, and has lost or changed a file since.
     DAMAGED,
-    /// It was never verified, and nobody will finish it.
+    /// It was never verified, and no run will finish it.
     UNFINISHED
   }
 

@@ -24,7 +24,7 @@ public interface ExternalStorage extends AutoCloseable {
   /// Deletes an object if it exists.
   void delete(String name);
 
-  /// Removes what is not an object in and above `directory`, to which nobody writes any more: empty
+  /// Removes what is not an object in and above `directory`, which is no longer written: empty
   /// directories, and the temporary files of writes that crashed.
   default void prune(String directory) {}
 

@@ -115,7 +115,7 @@ final class AllFeaturesIT {
       followed = load.followed();
       nemesis.awaitProgress();
       backups.backUpFully();
- backups.setSchedule();
+      backups.setSchedule();
       // After the full backup, so that only the log has these keys.
       BulkImport.run(cluster, network.home());
       cluster.cairnUntilDone("ctl", "quota", "set", "--keyspace", "tenant", "3000");

@@ -9,13 +9,13 @@ final class Backups {
   private final SecuredCluster cluster;
   private final String full;
   private final String log;
- private final String scheduled;
+  private final String scheduled;
 
   Backups(SecuredCluster cluster, Path home) {
     this.cluster = cluster;
     this.full = home.resolve("full-backup").toString();
     this.log = home.resolve("log-backup").toString();
- this.scheduled = home.resolve("scheduled-backups").toString();
+    this.scheduled = home.resolve("scheduled-backups").toString();
   }
 
   /// The interval is short because GC cannot pass the checkpoint.
