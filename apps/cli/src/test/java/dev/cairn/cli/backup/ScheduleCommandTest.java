@@ -318,18 +318,24 @@ final class ScheduleCommandTest {
   @Test
   void aBaseThatHasDecayedIsNoticedBeforeItReplacesOlderBackups() throws IOException {
     set();
+    var older = lastBackup();
     schedule(Exit.OK, "run", "--wait");
     var decayed = lastBackup();
     var file = firstFile(decayed.resolve("data"));
     Files.write(file, new byte[(int) Files.size(file)]);
-    long decayedTs = status().at("/last_backup/ts").asLong();
+    // No later backup can be verified, so the decayed one is certain to become the base.
+    unreadable =
+        path ->
+            path.toString().matches(".*/full-[^/]+/data/.*")
+                && !path.startsWith(older)
+                && !path.startsWith(decayed);
 
-    set("--interval=1s", "--retention=1s");
+    schedule(Exit.OK, "set", "--storage=" + storage, "--interval=1s", "--retention=1s");
+
+    await(() -> lastBackup().equals(older));
+    FullBackupFixture.offline(Exit.OK, "backup", "verify", "--storage=" + older);
+    unreadable = _ -> false;
     await(() -> !Files.exists(decayed));
-
-    assertThat(status().at("/last_backup/ts").asLong()).isGreaterThan(decayedTs);
-    assertThat(status().at("/last_failure/message").asText())
-        .contains(decayed.getFileName() + " is damaged");
   }
 
   @Tag("soak")
