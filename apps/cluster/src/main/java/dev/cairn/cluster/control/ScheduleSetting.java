@@ -4,6 +4,7 @@ import dev.cairn.backup.cluster.BackupScheduleClient;
 import dev.cairn.backup.cluster.BackupScheduleClient.State;
 import dev.cairn.backup.schedule.BackupSchedule;
 import dev.cairn.backup.schedule.BackupSchedule.Owner;
+import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.error.UnavailableException;
@@ -24,10 +25,12 @@ record ScheduleSetting(Map<String, String> keys, BackupScheduleClient client) {
           : Optional.empty();
     }
     var wanted = BackupSchedule.parse(keys);
+    var text =
+        "set the backup schedule, with an interval of %s and a retention of %s"
+            .formatted(DurationText.of(wanted.interval()), DurationText.of(wanted.retention()));
     return client.compare(wanted).state() == State.EQUAL
         ? Optional.empty()
-        : Optional.of(
-            new Setting(new Step.Configure("set the backup schedule", true), () -> set(wanted)));
+        : Optional.of(new Setting(new Step.Configure(text, true), () -> set(wanted)));
   }
 
   private void remove() {
