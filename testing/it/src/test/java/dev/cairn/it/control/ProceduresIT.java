@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The procedures of docs/operate/cluster.md under load, on a cluster that release 0.3 has
@@ -46,21 +47,31 @@ final class ProceduresIT {
   @AutoClose private final SshSite site = new SshSite(NETWORK.network());
 
   @Test
-  void noWriteIsLostAndEachRegionKeepsAMajority() throws Exception {
+  void noWriteIsLostAndEachRegionKeepsAMajority(TestReporter reporter) throws Exception {
     site.startHosts(4);
     deployWithTheOldRelease();
     try (var s3 = S3Server.start(home, NETWORK.network().testJvm().ipv4());
         var pd = new PdAdmin(site.host(1), site.credentials("admin"));
         var load =
-            StrictLoad.startWithLongTimeouts(
+            StrictLoad.startRepeating(
                 site.host(3), site.pdAddresses(MEMBERS), site.issueAppCertificate())) {
       splitAndPutAMajorityOnOneHost(pd);
       upgrade(s3, pd);
+      assertThat(load.repeats()).as("unknown outcomes during the upgrade").isEmpty();
+
+      // Each of these three faults can leave the write that is under way without an outcome.
       killTheHostWithTwoStores(pd, load);
+      reporter.publishEntry("after the kill", load.repeats().toString());
       replaceAWipedDisk(pd);
+      reporter.publishEntry("after the wiped disk", load.repeats().toString());
       replaceAReinstalledHost(pd);
+      var repeats = load.repeats();
+      reporter.publishEntry("after the reinstallation", repeats.toString());
+      assertThat(repeats).hasSizeLessThanOrEqualTo(3);
+
       maintainAHost(load);
       restartAServer();
+      assertThat(load.repeats()).as("unknown outcomes during planned stops").isEqualTo(repeats);
       site.cluster("prometheus").assertSuccess();
       site.assertPrometheusScrapes("pd0", "pd1", "pd2", "s0", "s1", "s2", "s3");
       restoreToATime(s3, load);

@@ -41,9 +41,11 @@ final class SshClusterIT {
     site.pack("old", Builds.released());
     site.pack("new", Builds.current());
     write("old", 3, 3, "");
-    assertThat(site.cluster("apply", "--yes").output()).contains("no cluster");
+    assertThat(site.cluster("apply", "--yes").output()).contains("'cairn cluster deploy' creates");
     assertThat(site.cluster("deploy", "--dry-run").checkedOutput())
         .contains("install and start s2");
+    assertThat(home.resolve("certs")).doesNotExist();
+    assertThat(site.directory(0)).isEmptyDirectory();
     killAndResume("deploy", "start pd1 as");
     admin("log", "start", "--storage=" + home.resolve("log"));
     try (var pd = new PdAdmin(site.host(0), site.credentials("admin"));

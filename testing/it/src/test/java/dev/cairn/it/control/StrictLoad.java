@@ -38,6 +38,18 @@ final class StrictLoad implements AutoCloseable {
     return new StrictLoad(host, pd, tls, List.of(RealCluster.DEADLINE.toString(), "1"));
   }
 
+  /// Like [#startWithLongTimeouts], for a test in which stores fail. A write whose outcome is
+  /// unknown is repeated once; see [#repeats].
+  static StrictLoad startRepeating(Host host, String pd, TlsConfig tls) {
+    return new StrictLoad(host, pd, tls, List.of(RealCluster.DEADLINE.toString(), "0", "repeat"));
+  }
+
+  /// Waits for more writes, and returns the errors of all that have been repeated.
+  List<String> repeats() {
+    awaitProgress();
+    return program.output().lines().filter(line -> line.startsWith(StrictClient.REPEATED)).toList();
+  }
+
   void awaitProgress() {
     long writes = program.output().lines().filter(line -> line.startsWith("wrote ")).count();
     program.awaitOutput("wrote " + (writes + PROGRESS) + "\n");
