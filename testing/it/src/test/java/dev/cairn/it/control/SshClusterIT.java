@@ -72,7 +72,9 @@ final class SshClusterIT {
 
   private void upgradeAndAddAnEdgeNode() throws IOException {
     write("old", 3, 3, "[pd-config]\nnmae = 1");
-    assertThat(site.cluster("apply", "--yes").output()).contains("unknown key", "was not changed");
+    assertThat(site.cluster("apply", "--yes").output())
+        .containsPattern("topology.toml:\\d+: unknown key")
+        .contains("no server was changed");
     write("new", 3, 3, "[edge.e0]\nhost = '" + site.host(4).ipv4() + "'");
     assertThat(site.cluster("apply", "--yes").output()).contains("cairn cluster upgrade");
     killAndResume("upgrade", "wait: s1: stopping");
