@@ -12,6 +12,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
@@ -51,6 +52,8 @@ final class SystemDisk implements Disk {
     }
     try (var entries = Files.list(directory)) {
       return entries.map(path -> path.getFileName().toString()).sorted().toList();
+    } catch (NoSuchFileException deletedMeanwhile) {
+      return List.of();
     }
   }
 
