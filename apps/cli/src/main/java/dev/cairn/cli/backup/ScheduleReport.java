@@ -42,7 +42,7 @@ record ScheduleReport(ClusterFlags cluster, Console console, LogOutput output) {
   }
 
   /// Prints the status after a command has requested a run. Problems count only if it `waits` for
-  /// the end of that run, since they may be those that the run mends.
+  /// the end of that run, since they may be those that the run repairs.
   int showAfterRequest(boolean waits) throws InterruptedException {
     try (var http = new JsonHttpClient(cluster.timeout(), cluster.tls())) {
       if (!waits) {

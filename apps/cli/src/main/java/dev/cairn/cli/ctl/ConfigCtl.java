@@ -146,7 +146,8 @@ final class ConfigCtl extends CommandGroup {
       int exit = Exit.OK;
       var body = NODES.objectNode();
       body.put(setting, value.equals("default") ? null : value);
-      for (var entry : flags().stores(selector.equals("all") ? null : storeNames().id(selector))) {
+      Long chosen = selector.equals("all") ? null : storeNames().idOrFail(selector);
+      for (var entry : flags().stores(chosen)) {
         try {
           var response = PdHttpClient.parse(entry.post("/config", body));
           boolean needsRestart = !response.path("after_restart").isEmpty();

@@ -142,7 +142,7 @@ final class SchedulerCtl extends CommandGroup {
 
     private JsonNode field(String name, String value) {
       return switch (name) {
-        case "store_id" -> NODES.numberNode(storeNames().id(value));
+        case "store_id" -> NODES.numberNode(storeNames().idOrFail(value));
         case "store-leader-id", "store-id" -> NODES.textNode(storeIds(value));
         case "limit" ->
             value.matches("[0-9]{1,18}")
@@ -158,7 +158,7 @@ final class SchedulerCtl extends CommandGroup {
 
     private String storeIds(String stores) {
       return Arrays.stream(stores.split(",", -1))
-          .map(store -> Long.toString(storeNames().id(store.strip())))
+          .map(store -> Long.toString(storeNames().idOrFail(store.strip())))
           .collect(Collectors.joining(","));
     }
   }

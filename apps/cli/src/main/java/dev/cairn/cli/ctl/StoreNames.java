@@ -1,6 +1,8 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.tools.io.PdHttpClient;
 import java.util.List;
@@ -69,6 +71,15 @@ final class StoreNames {
                     candidates.stream()
                         .map(store -> store.id + " (" + store.state + ")")
                         .collect(Collectors.joining(", "))));
+  }
+
+  /// Like [#id], for the commands that exit with 1 if an argument names no store.
+  long idOrFail(String argument) {
+    try {
+      return id(argument);
+    } catch (ParameterException e) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()));
+    }
   }
 
   /// Empty if the store has no name.

@@ -187,10 +187,14 @@ final class StoreCtlTest {
             "operator add add-peer 2 s9",
             "transfer-region-leader 2 s9",
             "config show --store s9",
-            "config set --store s9 log.level info",
             "compact --store s9",
             "unsafe-recovery 4,s9")) {
       assertThat(ctl(Exit.USAGE, line)).contains("'s9' is not a store ID or name");
+    }
+    for (var line :
+        List.of(
+            "config set --store s9 log.level info", "scheduler add evict-leader-scheduler s9")) {
+      assertThat(ctl(Exit.FAILED, line)).contains("'s9' is not a store ID or name");
     }
   }
 
