@@ -6,10 +6,16 @@ import static dev.cairn.it.control.OperatedResource.image;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.backup.storage.S3Server;
+import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.hosts.Host;
 import dev.cairn.it.hosts.NetworkExtension;
+import dev.cairn.net.tls.TlsConfig;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -55,6 +61,7 @@ final class OperatorIT {
           load.verify();
         }
         pd.assertNoLeadersAreEvicted();
+        recoverFromTheLossOfAllPdData(cluster, pd, client);
         refuseToGiveUpAQuorum(cluster);
       }
     }
@@ -182,6 +189,52 @@ final class OperatorIT {
     assertThat(cluster.removedVolumes()).hasSize(removed + 2);
     assertThat(cluster.pod("db-store-4").isMarkedForDeletion()).isTrue();
     follow(api, cluster.await("Degraded", "True", node));
+  }
+
+  private static void recoverFromTheLossOfAllPdData(
+      OperatedCluster cluster, PdAdmin pd, Host client) throws IOException {
+    var admin = cluster.credentials("admin");
+    var address = OperatedCluster.PD_ADDRESS;
+    cairn(
+        client,
+        admin,
+        "raw",
+        "put",
+        "--pd",
+        address,
+        "--keyspace",
+        "DEFAULT",
+        "before",
+        "the loss");
+    long store = storeId(pd, "db-store-0");
+    var members = Stream.of("db-pd-0", "db-pd-1", "db-pd-2").map(cluster::pod).toList();
+    members.forEach(cluster.kubelet::emptyVolume);
+    cluster.await("Degraded", "True", "has lost its data");
+
+    var claims = members.stream().map(pod -> "'" + claim(pod) + "'").toList();
+    cluster.patch("{'replace': " + claims + "}");
+    cluster.await("an empty PD", () -> assertThat(pd.hasLeader()).isTrue());
+    cairn(client, admin, "pd-recover", "--endpoints", "https://" + address, "--wait", "180");
+    cairn(client, admin, "pd-recover", "--endpoints", "https://" + address, "--resume");
+
+    cluster.awaitReady();
+    cluster.await("Degraded", "False", "");
+    assertThat(storeId(pd, "db-store-0")).isEqualTo(store);
+    assertThat(pd.locationLabels()).isEqualTo("zone,host");
+    assertThat(
+            cairn(client, admin, "raw", "get", "--pd", address, "--keyspace", "DEFAULT", "before"))
+        .contains("the loss");
+  }
+
+  private static String cairn(Host host, TlsConfig tls, String... arguments) {
+    var line = new ArrayList<>(Builds.current());
+    line.addAll(List.of(arguments));
+    line.addAll(
+        List.of(
+            "--ca-path", tls.caPath(), "--cert-path", tls.certPath(), "--key-path", tls.keyPath()));
+    try (var command = host.start(line.toArray(String[]::new))) {
+      return command.awaitSuccess(RealCluster.DEADLINE.multipliedBy(2));
+    }
   }
 
   private static void refuseToGiveUpAQuorum(OperatedCluster cluster) {

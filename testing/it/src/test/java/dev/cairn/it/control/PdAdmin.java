@@ -139,6 +139,10 @@ final class PdAdmin implements AutoCloseable {
         .orElseThrow();
   }
 
+  boolean hasLeader() {
+    return http.send("GET", url + "/leader", "").status() == 200;
+  }
+
   void assertNoLeadersAreEvicted() {
     assertThat(get("/schedulers").toString()).doesNotContain("evict-leader");
   }
