@@ -40,13 +40,19 @@ final class ScriptedCluster extends OperatedResource {
       seen.put(uid, pod);
       if (pod.isMarkedForDeletion()) {
         client.resource(pod).withGracePeriod(0).delete();
-      } else if (pod.getSpec().getNodeName() != null) {
+      } else if (statuses.containsKey(uid) || canStart(pod)) {
         var status = script.apply(pod);
         if (!status.equals(statuses.put(uid, status))) {
           status.send(client, pod);
         }
       }
     }
+  }
+
+  /// A kubelet starts no Pod whose Secret it cannot mount.
+  private boolean canStart(Pod pod) {
+    return pod.getSpec().getNodeName() != null
+        && client.secrets().withName(pod.getMetadata().getName()).get() != null;
   }
 
   @Override
