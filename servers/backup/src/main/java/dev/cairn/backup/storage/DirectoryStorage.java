@@ -1,8 +1,11 @@
 package dev.cairn.backup.storage;
 
+import static dev.cairn.backup.storage.DiskFileStream.TRANSFER_BYTES;
+
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.RandomSource;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
@@ -21,9 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Writing or deleting an object that is a symbolic link affects only the link. [Disk] cannot
 /// detect links, so reads follow them, and links to directories are always followed.
-final class DirectoryStorage implements ExternalStorage {
-  /// Bounds the native buffer that the JDK copies through and keeps for each thread.
-  private static final int TRANSFER_BYTES = 1 << 20;
+final class DirectoryStorage implements StreamingStorage {
 
   /// Ends a listing that runs into a cycle of symbolic links.
   private static final int DEPTH_MAX = 16;
@@ -41,10 +42,40 @@ final class DirectoryStorage implements ExternalStorage {
     this.random = random;
   }
 
+  /// Fills a new file.
+  private interface Content {
+    void writeTo(Disk.File file) throws IOException;
+  }
+
   @Override
   public void write(String name, byte[] data) {
     ObjectRules.checkName(name);
     ObjectRules.checkSize(name, data.length, location());
+    replace(
+        name,
+        file -> {
+          for (int at = 0; at < data.length; at += TRANSFER_BYTES) {
+            file.write(ByteBuffer.wrap(data, at, Math.min(TRANSFER_BYTES, data.length - at)), at);
+          }
+        });
+  }
+
+  @Override
+  public void writeStream(String name, InputStream content) {
+    ObjectRules.checkName(name);
+    replace(
+        name,
+        file -> {
+          byte[] buffer = new byte[TRANSFER_BYTES];
+          long position = 0;
+          for (int read = content.read(buffer); read >= 0; read = content.read(buffer)) {
+            file.write(ByteBuffer.wrap(buffer, 0, read), position);
+            position += read;
+          }
+        });
+  }
+
+  private void replace(String name, Content content) {
     checkRoot();
     Path target = root.resolve(name);
     Path directory = Objects.requireNonNull(target.getParent());
@@ -53,25 +84,39 @@ final class DirectoryStorage implements ExternalStorage {
     try {
       disk.createDirectories(directory);
       rootSeen = true;
-      writeFile(temporary, data);
+      try (var file = disk.openForWrite(temporary)) {
+        content.writeTo(file);
+        file.sync();
+      }
       disk.rename(temporary, target);
       disk.syncDirectory(directory);
     } catch (IOException e) {
-      try {
-        disk.delete(temporary);
-      } catch (IOException cleanup) {
-        e.addSuppressed(cleanup);
-      }
+      discard(temporary, e);
       throw failure("write " + name + " to", e);
+    } catch (RuntimeException e) {
+      discard(temporary, e);
+      throw e;
     }
   }
 
-  private void writeFile(Path path, byte[] data) throws IOException {
-    try (var file = disk.openForWrite(path)) {
-      for (int at = 0; at < data.length; at += TRANSFER_BYTES) {
-        file.write(ByteBuffer.wrap(data, at, Math.min(TRANSFER_BYTES, data.length - at)), at);
-      }
-      file.sync();
+  private void discard(Path temporary, Exception failure) {
+    try {
+      disk.delete(temporary);
+    } catch (IOException cleanup) {
+      failure.addSuppressed(cleanup);
+    }
+  }
+
+  @Override
+  public @Nullable InputStream openStream(String name) {
+    ObjectRules.checkName(name);
+    checkRoot();
+    try {
+      return new DiskFileStream(disk, root.resolve(name));
+    } catch (NoSuchFileException _) {
+      return null;
+    } catch (IOException e) {
+      throw failure("read " + name + " from", e);
     }
   }
 

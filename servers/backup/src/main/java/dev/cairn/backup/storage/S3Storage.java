@@ -3,6 +3,7 @@ package dev.cairn.backup.storage;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -18,52 +19,89 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
 /// External storage below a prefix of an S3 bucket, which must exist.
-final class S3Storage implements ExternalStorage {
+final class S3Storage implements StreamingStorage {
   /// Larger objects are uploaded in parts of this size. S3 requires at least 5 MiB.
   static final int PART_BYTES = 8 << 20;
 
   private final S3Url url;
   private final int pageSize;
+  private final S3WriteOptions options;
   private final S3Client client;
 
   S3Storage(S3Url url, S3Limits limits) {
+    this(url, S3WriteOptions.NONE, limits);
+  }
+
+  S3Storage(S3Url url, S3WriteOptions options, S3Limits limits) {
     this.url = url;
+    this.options = options;
     pageSize = limits.pageSize();
     client = S3Clients.create(url, limits);
   }
 
   @Override
   public void write(String name, byte[] data) {
-    var key = key(name);
+    ObjectRules.checkName(name);
     ObjectRules.checkSize(name, data.length, location());
+    upload(name, new ByteArrayInputStream(data), Math.min(PART_BYTES, data.length + 1));
+  }
+
+  @Override
+  public void writeStream(String name, InputStream content) {
+    upload(name, content, PART_BYTES);
+  }
+
+  /// @param bufferBytes [#PART_BYTES], or more than the content has
+  private void upload(String name, InputStream content, int bufferBytes) {
+    var key = key(name);
     try {
-      if (data.length > PART_BYTES) {
-        putInParts(key, data);
+      byte[] buffer = new byte[bufferBytes];
+      int length = content.readNBytes(buffer, 0, buffer.length);
+      if (length == PART_BYTES) {
+        putInParts(key, buffer, content);
       } else {
         client.putObject(
-            put -> put.bucket(url.bucket()).key(key).contentMD5(md5(data, 0, data.length)),
-            body(data, 0, data.length));
+            put ->
+                put.bucket(url.bucket())
+                    .key(key)
+                    .contentMD5(md5(buffer, length))
+                    .storageClass(options.storageClass())
+                    .acl(options.acl())
+                    .serverSideEncryption(options.encryption())
+                    .ssekmsKeyId(options.kmsKeyId()),
+            body(buffer, length));
       }
-    } catch (SdkException | UncheckedIOException e) {
+    } catch (SdkException | UncheckedIOException | IOException e) {
       throw failure("write " + name + " to", e);
     }
   }
 
-  private void putInParts(String key, byte[] data) {
-    var id = client.createMultipartUpload(start -> start.bucket(url.bucket()).key(key)).uploadId();
+  /// @param buffer holds the first part
+  private void putInParts(String key, byte[] buffer, InputStream rest) throws IOException {
+    var id =
+        client
+            .createMultipartUpload(start ->
+                start
+                    .bucket(url.bucket())
+                    .key(key)
+                    .storageClass(options.storageClass())
+                    .acl(options.acl())
+                    .serverSideEncryption(options.encryption())
+                    .ssekmsKeyId(options.kmsKeyId()))
+            .uploadId();
     try {
       var parts = new ArrayList<CompletedPart>();
       var request = UploadPartRequest.builder().bucket(url.bucket()).key(key).uploadId(id);
-      for (int at = 0; at < data.length; at += PART_BYTES) {
-        int length = Math.min(PART_BYTES, data.length - at);
+      for (int length = PART_BYTES; length > 0; length = rest.readNBytes(buffer, 0, PART_BYTES)) {
         int number = parts.size() + 1;
-        request.partNumber(number).contentMD5(md5(data, at, length));
-        var tag = client.uploadPart(request.build(), body(data, at, length)).eTag();
+        request.partNumber(number).contentMD5(md5(buffer, length));
+        var tag = client.uploadPart(request.build(), body(buffer, length)).eTag();
         parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
       }
       client.completeMultipartUpload(end ->
@@ -71,7 +109,7 @@ final class S3Storage implements ExternalStorage {
               .key(key)
               .uploadId(id)
               .multipartUpload(upload -> upload.parts(parts)));
-    } catch (SdkException | UncheckedIOException e) {
+    } catch (RuntimeException | IOException e) {
       try {
         client.abortMultipartUpload(abort -> abort.bucket(url.bucket()).key(key).uploadId(id));
       } catch (SdkException | UncheckedIOException cleanup) {
@@ -81,15 +119,15 @@ final class S3Storage implements ExternalStorage {
     }
   }
 
-  private static RequestBody body(byte[] data, int at, int length) {
+  private static RequestBody body(byte[] data, int length) {
     return RequestBody.fromContentProvider(
-        () -> new ByteArrayInputStream(data, at, length), length, "application/octet-stream");
+        () -> new ByteArrayInputStream(data, 0, length), length, "application/octet-stream");
   }
 
-  private static String md5(byte[] data, int at, int length) {
+  private static String md5(byte[] data, int length) {
     try {
       var digest = MessageDigest.getInstance("MD5");
-      digest.update(data, at, length);
+      digest.update(data, 0, length);
       return Base64.getEncoder().encodeToString(digest.digest());
     } catch (NoSuchAlgorithmException e) {
       throw new StorageException("S3 uploads need MD5, which this Java runtime lacks", e);
@@ -132,6 +170,13 @@ final class S3Storage implements ExternalStorage {
   }
 
   @Override
+  public @Nullable InputStream openStream(String name) {
+    var object = GetObjectRequest.builder().bucket(url.bucket()).key(key(name)).build();
+    var stream = new S3ObjectStream(client, object, e -> failure("read " + name + " from", e));
+    return stream.open() ? stream : null;
+  }
+
+  @Override
   public List<String> list(String directory) {
     ObjectRules.checkDirectory(directory);
     var prefix = url.prefix() + directory;
@@ -167,7 +212,7 @@ final class S3Storage implements ExternalStorage {
     return url.prefix() + name;
   }
 
-  private StorageException failure(String action, RuntimeException cause) {
+  private StorageException failure(String action, Exception cause) {
     var code =
         cause instanceof AwsServiceException refused && refused.awsErrorDetails() != null
             ? refused.awsErrorDetails().errorCode()

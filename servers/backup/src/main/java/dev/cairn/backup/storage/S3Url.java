@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -44,12 +45,39 @@ record S3Url(
   }
 
   static S3Url parse(String url) {
+    return parse(url, S3Url::prefix);
+  }
+
+  /// Parses a URL whose prefix is as BR accepts it: any characters, with percent escapes.
+  static S3Url parseWithAnyPrefix(String url) {
+    return parse(
+        url,
+        path -> {
+          if (PARAMETERS.stream().anyMatch(name -> path.contains(name + "="))) {
+            throw invalid("parameters must follow a '?'");
+          }
+          return anyPrefix(unescape("the prefix", path));
+        });
+  }
+
+  private static S3Url parse(String url, UnaryOperator<String> toPrefix) {
     String[] pathAndQuery = url.substring(SCHEME.length()).split("\\?", 2);
     String[] bucketAndPrefix = pathAndQuery[0].split("/", 2);
-    if (!BUCKET.matcher(bucketAndPrefix[0]).matches()) {
+    checkBucket(bucketAndPrefix[0]);
+    var query = parameters(pathAndQuery.length == 1 ? "" : pathAndQuery[1]);
+    var prefix = toPrefix.apply(bucketAndPrefix.length == 1 ? "" : bucketAndPrefix[1]);
+    return of(bucketAndPrefix[0], prefix, query);
+  }
+
+  private static void checkBucket(String bucket) {
+    if (!BUCKET.matcher(bucket).matches()) {
       throw invalid("expected a bucket name, as in s3://BUCKET/PREFIX");
     }
-    var query = parameters(pathAndQuery.length == 1 ? "" : pathAndQuery[1]);
+  }
+
+  /// @param query the decoded parameters
+  static S3Url of(String bucket, String prefix, Map<String, String> query) {
+    checkBucket(bucket);
     var endpoint = endpoint(query.get("endpoint"));
     var region = query.get("region");
     if (region != null && !region.matches("[A-Za-z0-9-]+")) {
@@ -61,12 +89,18 @@ record S3Url(
       throw invalid("force-path-style must be true or false");
     }
     return new S3Url(
-        bucketAndPrefix[0],
-        prefix(bucketAndPrefix.length == 1 ? "" : bucketAndPrefix[1]),
+        bucket,
+        prefix,
         endpoint,
         region == null && endpoint != null ? "us-east-1" : region,
         credentials(query),
         pathStyle.equals("true"));
+  }
+
+  /// Like BR, ignores slashes at both ends.
+  static String anyPrefix(String path) {
+    var trimmed = path.replaceAll("\\A/+|/+\\z", "");
+    return trimmed.isEmpty() ? "" : trimmed + "/";
   }
 
   private static String prefix(String path) {
@@ -96,12 +130,20 @@ record S3Url(
     return parameters;
   }
 
-  private static String decode(String name, String encoded) {
+  private static String unescape(String name, String encoded) {
     if (Pattern.compile("%(?!\\p{XDigit}{2})").matcher(encoded).find()) {
       throw invalid(name + " has an invalid percent escape");
     }
     // Secret keys often contain '+', and never a space.
-    var value = URLDecoder.decode(encoded.replace("+", "%2B"), StandardCharsets.UTF_8);
+    return URLDecoder.decode(encoded.replace("+", "%2B"), StandardCharsets.UTF_8);
+  }
+
+  private static String decode(String name, String encoded) {
+    return printable(name, unescape(name, encoded));
+  }
+
+  /// Returns the value of the parameter `name` if it can be part of an HTTP header.
+  static String printable(String name, String value) {
     if (!value.matches("\\p{Graph}+")) {
       throw invalid(name + " needs a value of printable ASCII characters without spaces");
     }

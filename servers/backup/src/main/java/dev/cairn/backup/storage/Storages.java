@@ -16,6 +16,14 @@ public final class Storages {
     return new EncryptionLayer(backend(config, env), cipher);
   }
 
+  /// Opens a storage that another program has written: the key file is not used, and an S3 prefix
+  /// may have any characters.
+  public static StreamingStorage openForeign(StorageConfig config, Env env) {
+    return config.url().startsWith(S3Url.SCHEME)
+        ? new S3Storage(S3Url.parseWithAnyPrefix(config.url()), S3Limits.DEFAULT)
+        : backend(config, env);
+  }
+
   /// Throws [StorageException] if `config` names a directory that does not exist, which a listing
   /// would show as empty.
   public static void requireDirectoryExists(StorageConfig config, Env env) {
@@ -42,7 +50,7 @@ public final class Storages {
     return new StorageConfig("local://" + path(config.localPath()), config.keyFile()).toAbsolute();
   }
 
-  private static ExternalStorage backend(StorageConfig config, Env env) {
+  private static StreamingStorage backend(StorageConfig config, Env env) {
     if (config.url().startsWith(S3Url.SCHEME)) {
       return new S3Storage(S3Url.parse(config.url()), S3Limits.DEFAULT);
     }

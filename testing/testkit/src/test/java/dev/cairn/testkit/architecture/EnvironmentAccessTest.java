@@ -79,7 +79,8 @@ final class EnvironmentAccessTest {
 
   /// Nonces and tokens cannot come from a source that may be seeded.
   private static final Exemptions MAY_USE_SECURE_RANDOM =
-      Exemptions.of("backup.storage.BackupCipher", "net.placement.StoreToken");
+      Exemptions.of(
+          "backup.br.BrCipher", "backup.storage.BackupCipher", "net.placement.StoreToken");
 
   private static ArchRule rule(String root) {
     var mustBeSeeded = MAY_USE_SECURE_RANDOM.othersUnder(root);
