@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.backup.br.BrKeys;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.CairnClient;
@@ -16,10 +17,15 @@ import dev.cairn.client.feed.FeedGapException;
 import dev.cairn.client.feed.FeedTransport;
 import dev.cairn.client.feed.GrpcFeedTransport;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.engine.rocks.BackupSstWriter;
+import dev.cairn.engine.rocks.Compression;
+import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.mvcc.record.WriteRecord;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.StatusException;
 import io.grpc.stub.ClientCalls;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -28,8 +34,10 @@ import kvproto.cairnpb.RestoreRecord;
 import kvproto.cairnpb.RestoreWriteRequest;
 import kvproto.cdcpb.ChangeDataRequest;
 import kvproto.cdcpb.Event;
+import kvproto.import_sstpb.DownloadRequest;
 import kvproto.import_sstpb.ImportSSTGrpc;
 import kvproto.import_sstpb.IngestRequest;
+import kvproto.import_sstpb.MultiIngestRequest;
 import kvproto.import_sstpb.SSTMeta;
 import kvproto.import_sstpb.WriteRequest;
 import kvproto.kvrpcpb.Context;
@@ -41,6 +49,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Watches that meet a change outside transactions. The cluster has one Region.
 @CairnCluster(stores = 1)
@@ -252,6 +261,43 @@ final class HistoryBreakTest {
     assertThat(ImportSSTGrpc.newBlockingStub(store).ingest(ingest.build())).hasToString("");
 
     assertFails("d/", checkpoint, "keys were imported");
+  }
+
+  @Test
+  void aDownloadedBackupArrivesAsACommitOrFailsAWatch(@TempDir Path backup) {
+    long startTs = client.txn().timestamp();
+    long commitTs = client.txn().timestamp();
+    long later = client.txn().timestamp();
+    // Enough for an ingest of files.
+    var value = "v".repeat(300_000);
+    var ingest = MultiIngestRequest.newBuilder().setContext(context);
+    var importer = ImportSSTGrpc.newBlockingStub(store);
+    for (var family : List.of("write", "default")) {
+      boolean isWrite = family.equals("write");
+      try (var file = new BackupSstWriter(backup.resolve(family), Compression.ZSTD, 0)) {
+        for (int i = 0; i < 4; i++) {
+          var key = StoredKeys.of(("br/" + i).getBytes(UTF_8));
+          file.put(
+              BrKeys.fileKey(StoredKeys.version(key, isWrite ? commitTs : startTs)),
+              isWrite
+                  ? WriteRecord.of(WriteRecord.Kind.PUT, startTs, null).encode()
+                  : value.getBytes(UTF_8));
+        }
+        file.finish();
+      }
+      var download = DownloadRequest.newBuilder().setName(family);
+      download.getStorageBackendBuilder().getLocalBuilder().setPath(backup.toString());
+      ingest.addSsts(download.getSstBuilder().setUuid(bytes("0".repeat(16))).setCfName(family));
+      assertThat(importer.download(download.build()).hasRange()).isTrue();
+    }
+
+    assertThat(importer.multiIngest(ingest.build())).hasToString("");
+
+    assertGoesOn(client.watch(Range.prefix("br/"), startTs), () -> commitTs);
+    assertFails("br/", later, "keys were imported");
+    try (var txn = client.txn().begin()) {
+      assertThat(txn.get("br/3")).contains(value);
+    }
   }
 
   @Test

@@ -25,7 +25,7 @@ final class StoreExtensions {
             new BackupExtension(
                 context, paths, () -> settings.get().logBackup().limits(context.memory())),
         (context, _) -> new FeedExtension(context, config.extension().changeFeed()),
-        ImportExtension::new,
+        (context, paths) -> new ImportExtension(context, paths, config.extension().import_()),
         (context, paths) ->
             new FunctionExtension(context, paths, config.readpool().maxThreadCount()),
         (context, _) -> new QuotaExtension(context),

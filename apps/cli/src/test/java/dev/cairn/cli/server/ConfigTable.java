@@ -115,7 +115,7 @@ final class ConfigTable {
   }
 
   private static String kebab(String name) {
-    return name.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
+    return name.replaceFirst("_$", "").replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
   }
 
   /// The `@param` texts of the comment that precedes the record's declaration, by component name.

@@ -9,7 +9,8 @@ import java.util.Optional;
 public final class KeyNames {
   private KeyNames() {}
 
-  /// `raftElectionTimeout` is written `raft-election-timeout`.
+  /// `raftElectionTimeout` is written `raft-election-timeout`. A final `_` avoids a Java keyword,
+  /// and is left out.
   static String kebab(String component) {
     var out = new StringBuilder();
     for (int i = 0; i < component.length(); i++) {
@@ -19,7 +20,7 @@ public final class KeyNames {
       }
       out.append(Character.toLowerCase(c));
     }
-    return out.toString();
+    return component.endsWith("_") ? out.substring(0, out.length() - 1) : out.toString();
   }
 
   /// All dotted keys of a configuration, such as `server.addr`, including the table names.

@@ -22,6 +22,7 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import kvproto.backup.S3;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -95,6 +96,38 @@ final class S3FailureTest {
     assertThat(headers)
         .contains("Content-md5", "X-amz-security-token")
         .noneMatch(name -> name.matches(".*(checksum|trailer|decoded).*|Expect"));
+  }
+
+  @Test
+  void theOptionsOfBrReachTheServer() {
+    var headers = new CopyOnWriteArrayList<String>();
+    server.createContext(
+        "/bucket/p/a",
+        exchange -> {
+          exchange.getRequestHeaders().forEach((name, values) -> headers.add(name + values));
+          reply(exchange, 200, "");
+        });
+    var backend =
+        S3.newBuilder()
+            .setEndpoint("http://127.0.0.1:" + server.getAddress().getPort() + "/")
+            .setForcePathStyle(true)
+            .setBucket("bucket")
+            .setPrefix("/p/")
+            .setAccessKey("id")
+            .setSecretAccessKey("secret")
+            .setStorageClass("STANDARD_IA")
+            .setAcl("private")
+            .setSse("aws:kms")
+            .setSseKmsKeyId("key");
+    try (var storage = S3Backends.open(backend.build())) {
+      storage.write("a", DATA);
+    }
+    assertThat(headers)
+        .contains(
+            "X-amz-storage-class[STANDARD_IA]",
+            "X-amz-acl[private]",
+            "X-amz-server-side-encryption[aws:kms]",
+            "X-amz-server-side-encryption-aws-kms-key-id[key]");
   }
 
   @Test

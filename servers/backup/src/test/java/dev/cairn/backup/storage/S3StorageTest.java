@@ -3,7 +3,9 @@ package dev.cairn.backup.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -52,6 +54,25 @@ final class S3StorageTest extends StorageContract {
       assertThat(
               client.headObject(head -> head.bucket(S3Server.BUCKET).key(prefix + "/large")).eTag())
           .contains("-3");
+    }
+  }
+
+  @Test
+  void aStreamIsWrittenInPartsAndReadInRangesBelowAnyPrefix() throws IOException {
+    byte[] data = bytes(S3Storage.PART_BYTES + 1);
+    try (var streams =
+        Storages.openForeign(new StorageConfig(server.url("/day=1/a%20b+c/"), ""), ENV)) {
+      streams.writeStream("large", new ByteArrayInputStream(data));
+      streams.writeStream("empty", InputStream.nullInputStream());
+
+      assertThat(streams.location()).isEqualTo("s3://backups/day=1/a b+c");
+      assertThat(Arrays.mismatch(streams.openStream("large").readAllBytes(), data)).isEqualTo(-1);
+      assertThat(streams.openStream("empty")).isEmpty();
+      assertThat(streams.openStream("missing")).isNull();
+      var replaced = streams.openStream("large");
+      data[0]++;
+      streams.write("large", data);
+      assertThatThrownBy(replaced::readAllBytes).hasMessageContaining("changed during the read");
     }
   }
 

@@ -4,12 +4,14 @@ import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.ConfigExtension;
 import dev.cairn.base.config.Default;
 import dev.cairn.server.feature.feed.FeedSettings;
+import dev.cairn.server.feature.importer.ImportSettings;
 import java.time.Duration;
 
 /// Declares the keys that are added to a store, in any table. The released records of
 /// [StoreServerConfig] cannot take them; [ConfigExtension] has the reason and an example. Not a
 /// public API.
-public record StoreConfigExtension(Raftstore raftstore, Rocksdb rocksdb, FeedSettings changeFeed)
+public record StoreConfigExtension(
+    Raftstore raftstore, Rocksdb rocksdb, FeedSettings changeFeed, ImportSettings import_)
     implements ConfigExtension {
   /// Keys of `[raftstore]`.
   ///

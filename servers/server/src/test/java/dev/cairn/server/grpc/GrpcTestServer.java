@@ -32,6 +32,7 @@ import dev.cairn.server.extension.Teardown;
 import dev.cairn.server.feature.coprocessor.CoprocessorExtension;
 import dev.cairn.server.feature.function.FunctionExtension;
 import dev.cairn.server.feature.importer.ImportExtension;
+import dev.cairn.server.feature.importer.ImportSettings;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.Rpc;
 import dev.cairn.server.handler.RpcTable;
@@ -137,7 +138,7 @@ public final class GrpcTestServer implements AutoCloseable {
 
   final RpcTable rpcs;
 
-  private final Path dataDir = createDataDir();
+  final Path dataDir = createDataDir();
   private final Teardown teardown = new Teardown();
   private final Loop timers;
 
@@ -213,7 +214,7 @@ public final class GrpcTestServer implements AutoCloseable {
   static GrpcTestServer withExtensions(RawFormat format) {
     return new GrpcTestServer(
         format,
-        ImportExtension::new,
+        (context, paths) -> new ImportExtension(context, paths, new ImportSettings(2)),
         (context, paths) -> new FunctionExtension(context, paths, 1),
         (context, _) -> new CoprocessorExtension(context));
   }

@@ -3,14 +3,19 @@ package dev.cairn.server.feature.importer;
 import static java.util.Comparator.comparing;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.server.feature.importer.download.SstDownloader;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.function.Consumer;
 import kvproto.import_sstpb.AddPartitionRangeRequest;
 import kvproto.import_sstpb.AddPartitionRangeResponse;
+import kvproto.import_sstpb.ApplyRequest;
+import kvproto.import_sstpb.ApplyResponse;
 import kvproto.import_sstpb.ClearRequest;
 import kvproto.import_sstpb.ClearResponse;
+import kvproto.import_sstpb.DownloadRequest;
+import kvproto.import_sstpb.DownloadResponse;
 import kvproto.import_sstpb.DuplicateDetectRequest;
 import kvproto.import_sstpb.DuplicateDetectResponse;
 import kvproto.import_sstpb.GetModeRequest;
@@ -25,6 +30,8 @@ import kvproto.import_sstpb.RawWriteResponse;
 import kvproto.import_sstpb.RemovePartitionRangeRequest;
 import kvproto.import_sstpb.RemovePartitionRangeResponse;
 import kvproto.import_sstpb.SSTMeta;
+import kvproto.import_sstpb.SetDownloadSpeedLimitRequest;
+import kvproto.import_sstpb.SetDownloadSpeedLimitResponse;
 import kvproto.import_sstpb.SwitchMode;
 import kvproto.import_sstpb.SwitchModeRequest;
 import kvproto.import_sstpb.SwitchModeResponse;
@@ -35,13 +42,14 @@ import kvproto.import_sstpb.WriteRequest;
 import kvproto.import_sstpb.WriteResponse;
 import kvproto.kvrpcpb.Context;
 
-/// Implements the part of `import_sstpb.ImportSST` that imports data sent by clients. Other methods
-/// return UNIMPLEMENTED.
+/// Implements the part of `import_sstpb.ImportSST` that imports data sent by clients or restores
+/// BR's snapshot backups. Other methods return UNIMPLEMENTED.
 ///
 /// The import mode is only recorded and forced partition ranges are ignored: the engine is not
 /// tuned for an import.
 public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
   private final SstImporter importer;
+  private final SstDownloader downloader;
   private final ImportStream.Target target;
   private final Formats formats;
   private final DuplicateScan duplicates;
@@ -53,10 +61,12 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
   /// @param onUnexpected receives exceptions that a call threw; the call fails with INTERNAL
   public ImportService(
       SstImporter importer,
+      SstDownloader downloader,
       Formats formats,
       DuplicateScan duplicates,
       Consumer<RuntimeException> onUnexpected) {
     this.importer = importer;
+    this.downloader = downloader;
     this.target = new ImportStream.Target(importer, onUnexpected);
     this.formats = formats;
     this.duplicates = duplicates;
@@ -129,6 +139,45 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
   }
 
   @Override
+  public void download(DownloadRequest request, StreamObserver<DownloadResponse> observer) {
+    downloader.download(request, observer);
+  }
+
+  @Override
+  public void setDownloadSpeedLimit(
+      SetDownloadSpeedLimitRequest request,
+      StreamObserver<SetDownloadSpeedLimitResponse> observer) {
+    downloader.setSpeedLimit(request, observer);
+  }
+
+  @Override
+  public void batchDownload(DownloadRequest request, StreamObserver<DownloadResponse> observer) {
+    refuseLogRestore("BatchDownload", observer);
+  }
+
+  @Override
+  public void batchDownloadLatestMVCC(
+      DownloadRequest request, StreamObserver<DownloadResponse> observer) {
+    refuseLogRestore("BatchDownloadLatestMVCC", observer);
+  }
+
+  @Override
+  public void apply(ApplyRequest request, StreamObserver<ApplyResponse> observer) {
+    refuseLogRestore("Apply", observer);
+  }
+
+  /// BR probes for these methods by this status, and does not retry it.
+  private static void refuseLogRestore(String method, StreamObserver<?> observer) {
+    observer.onError(
+        Status.UNIMPLEMENTED
+            .withDescription(
+                method
+                    + " is not supported: Cairn restores BR's snapshot backups, but not TiKV's log"
+                    + " backups (br restore point); restore a full or incremental backup")
+            .asRuntimeException());
+  }
+
+  @Override
   public void ingest(IngestRequest request, StreamObserver<IngestResponse> observer) {
     ingest(request.getContext(), List.of(request.getSst()), observer);
   }
@@ -140,6 +189,10 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
 
   private void ingest(
       Context context, List<SSTMeta> files, StreamObserver<IngestResponse> observer) {
+    if (downloader.hasAny(files)) {
+      downloader.ingest(context, files, observer);
+      return;
+    }
     importer.ingest(
         context,
         // Values go in before the write records that make them visible.

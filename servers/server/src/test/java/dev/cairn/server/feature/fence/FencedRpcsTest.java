@@ -45,11 +45,11 @@ final class FencedRpcsTest {
           Map.entry("tikvpb.Tikv", "BatchCommands Raft BatchRaft Snapshot"),
           Map.entry("cairnpb.Restore", "Describe Checksum SyncSafePoints"),
           Map.entry("cairnpb.StoreFences", "SyncFences"),
-          // Upload, Write and RawWrite only stage files.
+          // Upload, Write, RawWrite and Download only stage files.
           Map.entry(
               "import_sstpb.ImportSST",
               "Upload Write RawWrite SwitchMode GetMode DuplicateDetect ClearFiles"
-                  + " AddForcePartitionRange RemoveForcePartitionRange"),
+                  + " AddForcePartitionRange RemoveForcePartitionRange Download SetDownloadSpeedLimit"),
           Map.entry("backup.Backup", "backup"),
           Map.entry("cairnpb.BackupStorage", "ProbeStorage"),
           Map.entry("logbackup.LogBackup", "GetLastFlushTSOfRegion SubscribeFlushEvent FlushNow"),
