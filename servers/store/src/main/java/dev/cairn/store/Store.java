@@ -433,6 +433,14 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     return List.copyOf(regions.leaders());
   }
 
+  /// The same for all Regions whose data this store has, whatever its role.
+  public List<RegionView> replicaRegions() {
+    return regions.all().stream()
+        .filter(delegate -> delegate.role().initialized())
+        .map(RegionView.class::cast)
+        .toList();
+  }
+
   /// The one of [#leaderRegions] that has this id.
   public Optional<RegionView> leaderRegion(long id) {
     var delegate = regions.get(id);

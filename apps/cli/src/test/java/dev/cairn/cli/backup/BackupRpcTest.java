@@ -10,10 +10,12 @@ import dev.cairn.backup.full.ProgressFile;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.server.StoreServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import kvproto.backup.AzureBlobStorage;
 import kvproto.backup.BackupGrpc;
 import kvproto.backup.BackupMode;
 import kvproto.backup.BackupRequest;
@@ -21,6 +23,8 @@ import kvproto.backup.BackupResponse;
 import kvproto.backup.CairnBackupOptions;
 import kvproto.backup.CipherInfo;
 import kvproto.backup.CompressionType;
+import kvproto.backup.File;
+import kvproto.backup.GCS;
 import kvproto.backup.Local;
 import kvproto.backup.StorageBackend;
 import kvproto.encryptionpb.EncryptionMethod;
@@ -68,10 +72,7 @@ final class BackupRpcTest {
 
   /// The only response besides reports of progress.
   private BackupResponse send(BackupRequest.Builder request) {
-    var channel =
-        cluster.connection().channels().channel(cluster.firstStore().address().toString());
-    var responses = new ArrayList<BackupResponse>();
-    BackupGrpc.newBlockingStub(channel).backup(request.build()).forEachRemaining(responses::add);
+    var responses = responses(cluster.firstStore(), request);
     responses.removeIf(response -> !response.hasError() && !response.hasCairnSegment());
     assertThat(responses).hasSize(1);
     return responses.getFirst();
@@ -131,25 +132,86 @@ final class BackupRpcTest {
     assertThat(dir.resolve("out/data")).doesNotExist();
   }
 
-  /// BR gives up, and prints the message, only for an error in a response that has these words.
-  @Test
-  void refusesEveryKindOfBackupByBrInAFormThatItShows() {
+  private BackupRequest.Builder brRequest() {
     var local = Local.newBuilder().setPath(dir.resolve("br").toString());
-    var txn =
-        BackupRequest.newBuilder()
-            .setEndVersion(cluster.now())
-            .setCompressionType(CompressionType.ZSTD)
-            .setStorageBackend(StorageBackend.newBuilder().setLocal(local))
-            .build();
-    for (var request :
-        List.of(
-            txn.toBuilder(),
-            txn.toBuilder().setCompressionType(CompressionType.LZ4),
-            txn.toBuilder().setEndVersion(0).setIsRawKv(true).setCf("default"),
-            txn.toBuilder().setContext(Context.newBuilder().setRequestSource("internal_br")))) {
-      assertThat(send(request).getError().getMsg())
-          .contains("cairn backup full", "context canceled");
+    return BackupRequest.newBuilder()
+        .setEndVersion(cluster.now())
+        .setCompressionType(CompressionType.ZSTD)
+        .setStorageBackend(StorageBackend.newBuilder().setLocal(local));
+  }
+
+  private List<BackupResponse> responses(StoreServer store, BackupRequest.Builder request) {
+    var channel = cluster.connection().channels().channel(store.address().toString());
+    var responses = new ArrayList<BackupResponse>();
+    BackupGrpc.newBlockingStub(channel).backup(request.build()).forEachRemaining(responses::add);
+    return responses;
+  }
+
+  /// Repeats the request, as BR does, until `store` answers it without a Region error.
+  private BackupResponse sendAsBr(StoreServer store, BackupRequest.Builder request) {
+    var responses = responses(store, request);
+    while (responses.isEmpty() || responses.getFirst().getError().hasRegionError()) {
+      responses = responses(store, request);
     }
-    assertThat(dir.resolve("br")).doesNotExist();
+    assertThat(responses).hasSize(1);
+    return responses.getFirst();
+  }
+
+  private BackupResponse sendAsBr(BackupRequest.Builder request) {
+    return sendAsBr(cluster.firstStore(), request);
+  }
+
+  /// The number of pairs in the files of a successful response.
+  private long pairs(BackupResponse response) {
+    assertThat(response.hasError()).as("%s", response).isFalse();
+    assertThat(response.getFilesList())
+        .allSatisfy(
+            file -> assertThat(dir.resolve("br").resolve(file.getName())).hasSize(file.getSize()));
+    return response.getFilesList().stream().mapToLong(File::getTotalKvs).sum();
+  }
+
+  @Test
+  void servesEveryKindOfBackupByBr() {
+    cluster.put("a", "1");
+    cluster.put("b", "v".repeat(1000));
+    var full = brRequest();
+    assertThat(pairs(sendAsBr(full))).isEqualTo(2);
+    assertThat(pairs(sendAsBr(brRequest().setEndVersion(0).setIsRawKv(true)))).isEqualTo(1);
+    var empty = sendAsBr(brRequest().setStartKey(bytes("x")).setEndKey(bytes("y")));
+    assertThat(List.of(empty.getStartKey(), empty.getEndKey()))
+        .containsExactly(bytes("x"), bytes("y"));
+    assertThat(pairs(empty)).isZero();
+
+    cluster.put("a", "");
+    var txn = new FullBackupFixture.Txn("k", cluster.now(), 60_000, true);
+    cluster.prewrite(txn, "k", "1");
+    var incremental = brRequest().setStartVersion(full.getEndVersion());
+    assertThat(sendAsBr(incremental).getError().getKvError().getLocked().getKey())
+        .isEqualTo(bytes("k"));
+    incremental.getContextBuilder().addResolvedLocks(txn.startTs());
+    assertThat(pairs(sendAsBr(incremental))).isEqualTo(1);
+
+    // BR gives up, and prints the message, only for an error in a response that has these words.
+    var gcs = StorageBackend.newBuilder().setGcs(GCS.getDefaultInstance());
+    assertThat(sendAsBr(brRequest().setStorageBackend(gcs)).getError().getMsg())
+        .contains("gcs://", "context canceled");
+    var azure =
+        StorageBackend.newBuilder().setAzureBlobStorage(AzureBlobStorage.getDefaultInstance());
+    assertThat(sendAsBr(brRequest().setStorageBackend(azure)).getError().getMsg())
+        .contains("azure://", "context canceled");
+    var cipher = CipherInfo.newBuilder().setCipherType(EncryptionMethod.AES256_CTR);
+    assertThat(sendAsBr(brRequest().setCipherInfo(cipher)).getError().getMsg())
+        .contains("32 bytes", "context canceled");
+    assertThat(sendAsBr(brRequest().setClusterId(7)).getError().hasClusterIdError()).isTrue();
+  }
+
+  @Tag("soak")
+  @Test
+  void aFollowerServesBrOnlyForAReplicaRead() {
+    cluster.put("a", "1");
+    var second = cluster.addStore(cluster.env());
+
+    assertThat(pairs(sendAsBr(second, brRequest().setReplicaRead(true)))).isEqualTo(1);
+    assertThat(responses(second, brRequest())).isEmpty();
   }
 }

@@ -139,7 +139,7 @@ final class BackupOperator {
           var _ = coverage.add(segment);
         }
         case RangeOutcome.Locked _ -> locksReported = true;
-        case RangeOutcome.Unavailable _ -> {}
+        case RangeOutcome.Unavailable _, RangeOutcome.Exported _ -> {}
         case RangeOutcome.Failed(var message) -> trace("full backup fails: " + message);
       }
     }

@@ -1,6 +1,5 @@
 package dev.cairn.backup.full;
 
-import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.KeyRange;
@@ -14,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +23,12 @@ final class BackupJob {
   private static final long BUSY_BACKOFF_MILLIS = 200;
 
   private record Part(Region region, KeyRange range) {}
+
+  /// An open storage, and how a snapshot is written to it.
+  ///
+  /// @param writer runs on the pool
+  record Target(
+      ExternalStorage storage, BiFunction<RegionSnapshot, Throttle, RangeOutcome> writer) {}
 
   private final FullBackupWorker.Dependencies dependencies;
   private final Loop loop;
@@ -54,7 +60,7 @@ final class BackupJob {
   }
 
   /// Checks the timestamp first, because one that is ahead of PD must not raise max_ts.
-  void start(Supplier<ExternalStorage> opener) {
+  void start(Supplier<Target> opener) {
     var limit = dependencies.maxTsLimit();
     if (limit.allows(spec.backupTs())) {
       open(opener);
@@ -80,13 +86,13 @@ final class BackupJob {
                 }));
   }
 
-  private void open(Supplier<ExternalStorage> opener) {
+  private void open(Supplier<Target> opener) {
     Runnable task =
         () -> {
           try {
-            var storage = opener.get();
-            openStorage.set(storage);
-            loop.execute(() -> plan(storage));
+            var target = opener.get();
+            openStorage.set(target.storage());
+            loop.execute(() -> plan(target));
           } catch (RuntimeException e) {
             var outcome = failed(e);
             loop.execute(() -> finishWith(outcome));
@@ -97,42 +103,32 @@ final class BackupJob {
     }
   }
 
-  private void plan(ExternalStorage storage) {
-    for (var view : store.leaderRegions()) {
+  private void plan(Target target) {
+    for (var view : spec.anyReplica() ? store.replicaRegions() : store.leaderRegions()) {
       var region = view.region();
-      for (var range : spec.ranges()) {
-        if (range.overlaps(region.range())) {
-          waiting.add(new Part(region, intersection(range, region.range())));
-        }
-      }
+      spec.partsIn(region.range()).forEach(range -> waiting.add(new Part(region, range)));
     }
-    startParts(storage);
+    startParts(target);
   }
 
-  private static KeyRange intersection(KeyRange one, KeyRange other) {
-    return new KeyRange(
-        one.contains(other.start()) ? other.start() : one.start(),
-        !one.end().isEmpty() && other.contains(one.end()) ? one.end() : other.end());
-  }
-
-  private void startParts(ExternalStorage storage) {
+  private void startParts(Target target) {
     int limit = Math.clamp(spec.concurrency(), 1, FullBackupWorker.THREADS);
     while (running < limit && !waiting.isEmpty() && !throttle.isCancelled()) {
       running++;
-      startPart(waiting.remove(), storage);
+      startPart(waiting.remove(), target);
     }
     if (running == 0) {
       finish();
     }
   }
 
-  private void startPart(Part part, ExternalStorage storage) {
+  private void startPart(Part part, Target target) {
     Consumer<RangeOutcome> done =
         outcome ->
             loop.execute(() -> {
               running--;
               report(outcome);
-              startParts(storage);
+              startParts(target);
             });
     var request =
         new SnapshotRequest(
@@ -142,7 +138,7 @@ final class BackupJob {
             spec,
             part.range(),
             snapshot -> {
-              if (!pool.tryExecute(() -> done.accept(write(snapshot, storage)))) {
+              if (!pool.tryExecute(() -> done.accept(write(snapshot, target)))) {
                 snapshot.close();
                 done.accept(busy(part.range(), "the backup queue is full"));
               }
@@ -152,16 +148,9 @@ final class BackupJob {
   }
 
   /// Runs on the pool.
-  private RangeOutcome write(RegionSnapshot snapshot, ExternalStorage storage) {
+  private RangeOutcome write(RegionSnapshot snapshot, Target target) {
     try (snapshot) {
-      var prefix =
-          "data/%d/%d-%016x"
-              .formatted(
-                  store.id(),
-                  snapshot.view().region().id(),
-                  dependencies.env().random().nextLong());
-      return new SegmentWriter(snapshot, spec, dependencies.format(), throttle)
-          .write(storage, prefix, RecordFile.targetBytes(dependencies.memoryBytes()));
+      return target.writer().apply(snapshot, throttle);
     } catch (CancellationException _) {
       return busy(snapshot.range(), "the backup was cancelled");
     } catch (RuntimeException e) {
@@ -178,7 +167,7 @@ final class BackupJob {
     return new RangeOutcome.Failed(e.getMessage() == null ? e.toString() : e.getMessage());
   }
 
-  private static RangeOutcome busy(KeyRange range, String reason) {
+  static RangeOutcome busy(KeyRange range, String reason) {
     return new RangeOutcome.Unavailable(
         range, new RegionError.ServerBusy(reason, BUSY_BACKOFF_MILLIS));
   }

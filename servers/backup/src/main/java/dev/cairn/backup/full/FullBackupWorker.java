@@ -1,6 +1,9 @@
 package dev.cairn.backup.full;
 
+import dev.cairn.backup.br.BrFiles;
+import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StreamingStorage;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
@@ -18,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// Backs up the Regions that a store leads. Thread-safe.
 ///
 /// A loop coordinates the jobs, and a small pool reads and writes. A pool thread holds one data
-/// file at a time, so memory does not depend on the size of a Region. Without a rate limit nothing
-/// waits for another thread.
+/// file at a time, so memory does not depend on the size of a Region. Without a rate limit, a
+/// backup in Cairn's own format never waits for another thread.
 public final class FullBackupWorker implements AutoCloseable {
   /// The most Regions that a store reads at once, over all jobs.
   public static final int THREADS = 4;
@@ -60,15 +63,54 @@ public final class FullBackupWorker implements AutoCloseable {
   ///
   /// @param storage opens the storage, on the pool; the job closes it
   /// @return an action that cancels the job, or null if the worker is busy or closed
-  public synchronized @Nullable Runnable start(
+  public @Nullable Runnable start(
       Store store, BackupSpec spec, Supplier<ExternalStorage> storage, BackupListener listener) {
+    return submit(store, spec, () -> segmentTarget(store, spec, storage.get()), listener);
+  }
+
+  private BackupJob.Target segmentTarget(Store store, BackupSpec spec, ExternalStorage storage) {
+    return new BackupJob.Target(
+        storage,
+        (snapshot, throttle) -> {
+          var prefix =
+              "data/%d/%d-%016x"
+                  .formatted(
+                      store.id(),
+                      snapshot.view().region().id(),
+                      dependencies.env().random().nextLong());
+          return new SegmentWriter(snapshot, spec, dependencies.format(), throttle)
+              .write(storage, prefix, RecordFile.targetBytes(dependencies.memoryBytes()));
+        });
+  }
+
+  /// Like [#start], but writes BR's format.
+  public @Nullable Runnable export(
+      Store store,
+      BackupSpec spec,
+      SstSpec sst,
+      SstScratch scratch,
+      Supplier<StreamingStorage> storage,
+      BackupListener listener) {
+    Supplier<BackupJob.Target> opener =
+        () -> {
+          var files = new BrFiles(storage.get(), sst.cipher(), dependencies.env().disk());
+          var job = new SstExporter.Job(store.id(), spec, sst, scratch, files);
+          return new BackupJob.Target(
+              files.storage(),
+              (snapshot, throttle) -> new SstExporter(job, snapshot, throttle).write());
+        };
+    return submit(store, spec, opener, listener);
+  }
+
+  private synchronized @Nullable Runnable submit(
+      Store store, BackupSpec spec, Supplier<BackupJob.Target> opener, BackupListener listener) {
     jobs.removeIf(BackupJob::isFinished);
     if (closed || jobs.size() >= JOBS_MAX) {
       return null;
     }
     var job = new BackupJob(dependencies, loop, pool, store, spec, listener);
     jobs.add(job);
-    loop.execute(() -> job.start(storage));
+    loop.execute(() -> job.start(opener));
     return job::cancel;
   }
 

@@ -8,16 +8,10 @@ import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.mvcc.command.SafePointCheck;
 import dev.cairn.mvcc.read.GetResult;
-import dev.cairn.mvcc.read.LatestWriteCache;
-import dev.cairn.mvcc.read.LockScan;
-import dev.cairn.mvcc.read.MvccReadOptions;
-import dev.cairn.mvcc.read.MvccScanner;
 import dev.cairn.mvcc.record.Lock;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +24,7 @@ final class SegmentWriter {
   private final RawFormat format;
   private final Throttle.Meter meter;
   private final boolean transactional;
-  private final MvccReadOptions options;
+  private final SnapshotReader reader;
   private long rawPairs;
 
   SegmentWriter(RegionSnapshot snapshot, BackupSpec spec, RawFormat format, Throttle throttle) {
@@ -39,13 +33,7 @@ final class SegmentWriter {
     this.format = format;
     this.meter = throttle.newMeter();
     this.transactional = format != RawFormat.V1TTL;
-    var known = spec.knownLocks();
-    this.options =
-        new MvccReadOptions(
-            spec.backupTs(),
-            MvccReadOptions.Isolation.SNAPSHOT,
-            known.invisible(),
-            known.committed().keySet());
+    this.reader = new SnapshotReader(snapshot, spec);
   }
 
   /// Looks for locks first, so that an attempt that must be repeated writes no files.
@@ -79,51 +67,28 @@ final class SegmentWriter {
         : new RangeOutcome.Done(new Segment(range, snapshot.position(), rawPairs, written));
   }
 
-  /// Null if the reads so far are valid.
   private @Nullable RangeOutcome validate() {
-    var removed = snapshot.view().confirm();
-    if (removed != null) {
-      return new RangeOutcome.Unavailable(snapshot.range(), removed);
-    }
-    var tooOld =
-        transactional
-            ? SafePointCheck.range(snapshot.view(), snapshot.range(), spec.backupTs())
-            : null;
-    return tooOld == null ? null : new RangeOutcome.Failed(tooOld.getAbort());
+    return reader.validate(transactional ? spec.backupTs() : 0);
   }
 
+  /// One lock of each transaction.
   private Map<Key, Lock> blockingLocks() {
-    var found = new TreeMap<Key, Lock>();
     var transactions = new HashSet<Long>();
-    LockScan.Sink sink =
-        (key, lock) -> {
-          if (found.size() < LOCKS_MAX
-              && options.checkLock(key, lock) == MvccReadOptions.LockEffect.BLOCKED
-              && transactions.add(lock.startTs())) {
-            found.put(key, lock);
-          }
-          return found.size() < LOCKS_MAX;
-        };
-    snapshot.memoryLocks().forEach(sink::accept);
-    LockScan.run(snapshot.data(), snapshot.range(), sink);
-    return found;
+    return reader.blockingLocks(LOCKS_MAX, lock -> transactions.add(lock.startTs()));
   }
 
   private void scanVersions(Consumer<BackupRecord> sink) {
-    // A forward scan does not use the cache of latest writes, so an empty one will do.
-    var noCache = new LatestWriteCache(0, 0);
-    var scanner =
-        new MvccScanner(
-            snapshot.data(), snapshot.range(), snapshot.memoryLocks(), noCache, options, false);
-    scanner.scanForward((key, result) -> {
-      if (!(result instanceof GetResult.Value(var value, var commitTs))) {
-        throw new IllegalStateException("key " + key + " is blocked after the check for locks");
-      }
-      sink.accept(
-          new BackupRecord.Version(
-              key, commitTs == 0 ? commitTsOfLock(key) : commitTs, value, false));
-      return true;
-    });
+    reader
+        .scanner()
+        .scanForward((key, result) -> {
+          if (!(result instanceof GetResult.Value(var value, var commitTs))) {
+            throw new IllegalStateException("key " + key + " is blocked after the check for locks");
+          }
+          sink.accept(
+              new BackupRecord.Version(
+                  key, commitTs == 0 ? commitTsOfLock(key) : commitTs, value, false));
+          return true;
+        });
   }
 
   /// The commit ts of a value that was read from the lock of a committed transaction.

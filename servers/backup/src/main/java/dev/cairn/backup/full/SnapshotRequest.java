@@ -6,7 +6,10 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
+import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.engine.replicated.Mutation;
+import dev.cairn.engine.replicated.ReadFrom;
+import dev.cairn.engine.replicated.ReadIntent;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionContext;
@@ -23,7 +26,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /// Gets a [RegionSnapshot] in the order of any transactional read: the leader grants the read,
-/// max_ts is raised, the in-memory locks are collected, and then the snapshot is taken.
+/// max_ts is raised, the in-memory locks are collected, and then the snapshot is taken. For a
+/// follower, the leader takes the first three steps when it is asked for a read index.
 ///
 /// Exactly one of the two callbacks runs, on any thread.
 final class SnapshotRequest {
@@ -34,6 +38,7 @@ final class SnapshotRequest {
   private final ConcurrencyManager locks;
   private final Loop loop;
   private final long readTs;
+  private final boolean anyReplica;
   private final KeyRange range;
   private final Consumer<RegionSnapshot> onSnapshot;
   private final Consumer<RegionError> onError;
@@ -51,6 +56,7 @@ final class SnapshotRequest {
     this.locks = locks;
     this.loop = loop;
     this.readTs = spec.backupTs();
+    this.anyReplica = spec.anyReplica();
     this.range = range;
     this.onSnapshot = onSnapshot;
     this.onError = onError;
@@ -63,7 +69,12 @@ final class SnapshotRequest {
             fail(
                 new RegionError.ReadIndexNotReady(
                     region.id(), "no snapshot within " + TIMEOUT.toSeconds() + " s")));
-    var context = new RegionContext(region.id(), store.id(), 0, region.epoch(), 0, false);
+    ReadFrom from =
+        anyReplica
+            ? new ReadFrom.AnyReplica(new ReadIntent(readTs, List.of(range)))
+            : ReadFrom.Leader.INSTANCE;
+    var context =
+        new RegionContext(region.id(), store.id(), 0, region.epoch(), 0, from, DiskUsage.NORMAL);
     store.read(
         context.at(readTs),
         outcome -> {

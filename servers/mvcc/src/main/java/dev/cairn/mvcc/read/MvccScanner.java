@@ -41,6 +41,12 @@ public final class MvccScanner {
     boolean accept(Key key, GetResult result);
   }
 
+  /// Receives committed versions in the order of their keys.
+  public interface VersionSink {
+    /// @param value empty for a deletion
+    void accept(Key key, Version version, byte[] value);
+  }
+
   /// `memoryLocks` comes from [ConcurrencyManager#prepareSnapshotRead], called before `snapshot`
   /// was taken. With `keysOnly` all values are empty.
   public MvccScanner(
@@ -84,6 +90,27 @@ public final class MvccScanner {
         start = end;
         remaining -= size;
         more = moveToNextKey(writes, rows.getLast().key());
+      }
+    }
+  }
+
+  /// Passes on each key's newest put or deletion at the read ts, if it was committed after
+  /// `afterTs`. It ignores locks, so the caller must have checked them.
+  public void scanVersions(long afterTs, VersionSink sink) {
+    try (var writes = TxnCursor.writes(snapshot, range);
+        var values = new LongValueReader(snapshot, range)) {
+      boolean more = writes.seekToFirst();
+      while (more) {
+        var key = StoredKeys.key(writes.key());
+        var newest = MvccReader.currentVersion(writes, key);
+        var change =
+            newest == null
+                ? null
+                : MvccReader.getPutOrDelete(writes, newest, key, options.timestamp());
+        if (change != null && Timestamps.isAfter(change.commitTs(), afterTs)) {
+          sink.accept(key, change, change.isPut() ? value(key, change, values) : NO_BYTES);
+        }
+        more = moveToNextKey(writes, key);
       }
     }
   }
@@ -149,10 +176,12 @@ public final class MvccScanner {
     if (row.isNewer()) {
       return new GetResult.NewerVersion(row.version());
     }
-    var put = row.version().record();
-    byte[] value = keysOnly ? NO_BYTES : put.shortValue();
-    return new GetResult.Value(
-        value == null ? values.read(row.key(), put.startTs()) : value, row.version().commitTs());
+    return new GetResult.Value(value(row.key(), row.version(), values), row.version().commitTs());
+  }
+
+  private byte[] value(Key key, Version put, LongValueReader values) {
+    byte[] value = keysOnly ? NO_BYTES : put.record().shortValue();
+    return value == null ? values.read(key, put.record().startTs()) : value;
   }
 
   /// Moves the cursor to the next key.

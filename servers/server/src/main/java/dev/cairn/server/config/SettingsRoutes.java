@@ -58,6 +58,9 @@ public final class SettingsRoutes {
     try {
       var json = Json.MAPPER.readTree(ConfigText.toJson(config));
       json.withObjectProperty("log-backup").put("max-flush-interval", TASK_FLUSH_INTERVAL_DEFAULT);
+      // Otherwise `br log start` advises setting it. This way it gets PD's refusal, with the
+      // reason.
+      json.withObjectProperty("log-backup").put("enable", true);
       return json.toString();
     } catch (JsonProcessingException e) {
       throw new CairnException(ErrorCode.BUG, "the configuration is not valid JSON", e);

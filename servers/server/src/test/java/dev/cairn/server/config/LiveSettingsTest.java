@@ -156,6 +156,9 @@ final class LiveSettingsTest {
     assertThat(route("/config").reading().answer("").text())
         .as("TiDB polls this key")
         .contains("\"max-flush-interval\":\"30s\"");
+    assertThat(route("/config").reading().answer("").text())
+        .as("BR reads this key before it starts a log backup")
+        .containsPattern("\"log-backup\":\\{[^}]*\"enable\":true");
     assertThat(route("/config/changed").reading().answer("").text())
         .isEqualTo("{\"log.level\":\"warn\",\"rocksdb.max-open-files\":\"100\"}");
   }

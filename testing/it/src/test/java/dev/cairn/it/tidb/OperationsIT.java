@@ -165,12 +165,20 @@ final class OperationsIT {
   }
 
   @Test
-  void sqlBackupIsRefusedWithAPointerToTheCommand() {
-    var target = CLUSTER.cluster().home().resolve("sql-backup");
-    sql.run("INSERT INTO item (body) VALUES ('x')");
-    assertThat(sql.attempt("BACKUP DATABASE shop TO 'local://" + target + "'").message())
-        .contains("cairn backup full");
-    assertThat(target.resolve("backupmeta")).doesNotExist();
+  void aSqlBackupIsRestoredWithItsRowsAndIndexes() {
+    var target = "'local://" + CLUSTER.cluster().home().resolve("sql-backup") + "'";
+    sql.run("ALTER TABLE item ADD INDEX (body(4))");
+    sql.run("INSERT INTO item (body) VALUES ('short'), (REPEAT('long', 1000)), ('deleted')");
+    sql.run("DELETE FROM item WHERE body = 'deleted'");
+    var query = "SELECT id, MD5(body) FROM shop.item ORDER BY id";
+    var rows = sql.run(query);
+
+    sql.run("BACKUP DATABASE shop TO " + target);
+    sql.run("DROP TABLE item");
+    sql.run("RESTORE DATABASE shop FROM " + target);
+
+    sql.run("ADMIN CHECK TABLE shop.item");
+    assertThat(sql.run(query)).hasSize(2).isEqualTo(rows);
   }
 
   /// A store is not told of a KILL, so its work must come in pages that TiDB stops asking for.

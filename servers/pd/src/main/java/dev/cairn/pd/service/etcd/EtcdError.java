@@ -15,6 +15,9 @@ public enum EtcdError {
   LEASE_EXISTS("etcdserver: lease already exists"),
   TTL_TOO_LARGE("etcdserver: too large lease TTL"),
   REQUEST_TOO_LARGE("etcdserver: request is too large"),
+  /// Cairn's own: no store would run a log backup task that BR stores here.
+  BR_LOG_TASK(
+      "Cairn does not support 'br log'; use 'cairn log start' for log backup, and 'cairn restore point'"),
   TOO_MANY_REQUESTS("etcdserver: too many requests"),
   /// This member is not the leader; the request had no effect.
   NO_LEADER("etcdserver: no leader"),

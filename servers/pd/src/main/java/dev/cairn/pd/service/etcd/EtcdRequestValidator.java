@@ -1,5 +1,6 @@
 package dev.cairn.pd.service.etcd;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import java.util.List;
 import kvproto.etcdserverpb.Compare;
@@ -20,15 +21,29 @@ final class EtcdRequestValidator {
   /// The maximum size of a write request.
   static final int REQUEST_BYTES_MAX = 3 << 19;
 
+  private static final ByteString BR_LOG_TASKS = ByteString.copyFromUtf8("/tidb/br-stream/info/");
+
   private EtcdRequestValidator() {}
 
   static @Nullable EtcdError validate(RangeRequest request) {
-    return request.getKey().isEmpty() ? EtcdError.NO_KEY : null;
+    if (request.getKey().isEmpty()) {
+      return EtcdError.NO_KEY;
+    }
+    return startsBrLogTask(request) ? EtcdError.BR_LOG_TASK : null;
+  }
+
+  /// `br log start` counts the tasks in pages of one, before it holds GC or writes to its storage.
+  /// TiDB, Lightning and BR's other commands list them without a limit, and must succeed.
+  private static boolean startsBrLogTask(RangeRequest request) {
+    return request.getLimit() == 1 && request.getKey().equals(BR_LOG_TASKS);
   }
 
   static @Nullable EtcdError validate(PutRequest request) {
     if (request.getKey().isEmpty()) {
       return EtcdError.NO_KEY;
+    }
+    if (request.getKey().startsWith(BR_LOG_TASKS)) {
+      return EtcdError.BR_LOG_TASK;
     }
     if (request.getIgnoreValue() && !request.getValue().isEmpty()) {
       return EtcdError.VALUE_GIVEN;

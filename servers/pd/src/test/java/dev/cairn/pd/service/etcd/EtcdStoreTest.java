@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 import kvproto.etcdserverpb.Compare;
 import kvproto.etcdserverpb.Compare.CompareResult;
 import kvproto.etcdserverpb.Compare.CompareTarget;
+import kvproto.etcdserverpb.PutRequest;
 import kvproto.etcdserverpb.RangeRequest;
 import kvproto.etcdserverpb.RangeRequest.SortOrder;
 import kvproto.etcdserverpb.RangeRequest.SortTarget;
@@ -45,6 +46,21 @@ final class EtcdStoreTest {
     assertThat(etcd.get("a")).isNull();
     etcd.put("a", "3");
     assertThat(etcd.get("a")).isEqualTo(pair("a", "3", 6, 6, 1));
+  }
+
+  @Test
+  void aLogBackupTaskOfBrIsRefusedWhileOtherToolsFindNone() {
+    var list =
+        RangeRequest.newBuilder()
+            .setKey(bytes("/tidb/br-stream/info/"))
+            .setRangeEnd(bytes("/tidb/br-stream/info0"));
+    assertThat(EtcdRequestValidator.validate(list.build())).isNull();
+    assertThat(EtcdRequestValidator.validate(list.setLimit(1).build()))
+        .isEqualTo(EtcdError.BR_LOG_TASK);
+    var put = PutRequest.newBuilder().setKey(bytes("/tidb/br-stream/info/task"));
+    var txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(put));
+    assertThat(EtcdRequestValidator.validate(txn.build())).isEqualTo(EtcdError.BR_LOG_TASK);
+    assertThat(EtcdError.BR_LOG_TASK.text()).contains("cairn log");
   }
 
   @Test

@@ -2,17 +2,20 @@ package dev.cairn.server.feature.backup;
 
 import dev.cairn.backup.cluster.ScheduleRunner;
 import dev.cairn.backup.full.FullBackupWorker;
+import dev.cairn.backup.full.SstScratch;
 import dev.cairn.backup.log.FlushResult;
 import dev.cairn.backup.log.LogBackupLimits;
 import dev.cairn.backup.log.LogBackupWorker;
 import dev.cairn.backup.log.RangeDeletionGuard;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.error.Invariant;
+import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.mvcc.history.BreakRecordingKv;
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.channel.Deadline;
+import dev.cairn.net.placement.BreakClient;
 import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.RunningStore;
 import dev.cairn.server.extension.StoreContext;
@@ -31,6 +34,11 @@ import org.slf4j.LoggerFactory;
 /// serves the requests of a restore.
 public final class BackupExtension implements StoreExtension {
   private static final Logger log = LoggerFactory.getLogger(BackupExtension.class);
+
+  /// The keys and values in one range of BR's files, which are built on the store's disk.
+  private static final long BR_RANGE_BYTES = 96 << 20;
+
+  private static final long BR_RANGE_BYTES_ON_FULL_DISK = 4 << 20;
 
   private final StoreContext context;
   private final Supplier<LogBackupLimits> limits;
@@ -52,7 +60,7 @@ public final class BackupExtension implements StoreExtension {
     this.context = context;
     this.limits = limits;
     this.guard = new RangeDeletionGuard(recording);
-    this.fullBackup = openFullBackup(context);
+    this.fullBackup = openFullBackup();
     this.restore =
         new RestoreService(
             guard,
@@ -64,7 +72,7 @@ public final class BackupExtension implements StoreExtension {
             context.onRequestFailure());
   }
 
-  private static BackupService openFullBackup(StoreContext context) {
+  private BackupService openFullBackup() {
     var worker =
         new FullBackupWorker(
             new FullBackupWorker.Dependencies(
@@ -76,12 +84,25 @@ public final class BackupExtension implements StoreExtension {
                 context.onRequestFailure(),
                 context.onFatal()));
     context.teardown().push("backup worker", worker::close);
+    var scratch =
+        new SstScratch(
+            context.env(),
+            context.dataDir().resolve("backup-scratch"),
+            () ->
+                context.hasDiskSpace().getAsBoolean()
+                    ? BR_RANGE_BYTES
+                    : BR_RANGE_BYTES_ON_FULL_DISK);
+    var brParser =
+        new BrRequestParser(context.format(), context.rawRules().clock(), this::breaksAfter);
     return new BackupService(
-        context.gate(),
-        context.clusterId(),
-        context.format(),
-        worker,
-        storage -> Storages.open(storage, context.env()));
+        context.gate(), context.clusterId(), worker, context.env(), brParser, scratch);
+  }
+
+  private CompletableFuture<List<HistoryBreak>> breaksAfter(long timestamp) {
+    var current = started;
+    return current == null
+        ? CompletableFuture.failedFuture(new IllegalStateException("the store is starting"))
+        : new BreakClient(current.running.pd()).after(timestamp);
   }
 
   private CompletableFuture<GcSafePoints> syncSafePoints() {

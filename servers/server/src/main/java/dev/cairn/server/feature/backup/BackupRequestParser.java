@@ -41,29 +41,39 @@ final class BackupRequestParser {
   static Parsed parse(BackupRequest request) {
     checkFields(request, "", REQUEST_FIELDS);
     checkFields(request.getContext(), "context.", CONTEXT_FIELDS);
-    require(
-        request.getEndVersion() != 0 && Timestamps.isConcrete(request.getEndVersion()),
-        "end_version must be a timestamp from PD");
-    require(request.getRateLimit() >= 0, "rate_limit is too large");
     var locks =
         new BackupSpec.KnownLocks(
             Set.copyOf(request.getContext().getResolvedLocksList()),
             request.getCairn().getCommittedLocksMap());
-    long concurrency = Integer.toUnsignedLong(request.getConcurrency());
-    var spec =
-        new BackupSpec(
-            ranges(request),
-            request.getEndVersion(),
-            locks,
-            request.getRateLimit(),
-            concurrency == 0
-                ? DEFAULT_CONCURRENCY
-                : Math.clamp(concurrency, 1, FullBackupWorker.THREADS));
+    var spec = spec(request, ranges(request), backupTs(request), locks);
     var options = request.getCairn();
     return new Parsed(spec, new StorageConfig(options.getStorageUrl(), options.getKeyFile()));
   }
 
-  private static void checkFields(Message message, String path, Set<String> supported) {
+  static long backupTs(BackupRequest request) {
+    require(
+        request.getEndVersion() != 0 && Timestamps.isConcrete(request.getEndVersion()),
+        "end_version must be a timestamp from PD");
+    return request.getEndVersion();
+  }
+
+  /// Adds the request's limits.
+  static BackupSpec spec(
+      BackupRequest request, List<KeyRange> ranges, long backupTs, BackupSpec.KnownLocks locks) {
+    require(request.getRateLimit() >= 0, "rate_limit is too large");
+    long concurrency = Integer.toUnsignedLong(request.getConcurrency());
+    return new BackupSpec(
+        ranges,
+        backupTs,
+        locks,
+        request.getRateLimit(),
+        concurrency == 0
+            ? DEFAULT_CONCURRENCY
+            : Math.clamp(concurrency, 1, FullBackupWorker.THREADS),
+        request.getReplicaRead());
+  }
+
+  static void checkFields(Message message, String path, Set<String> supported) {
     for (var field : message.getAllFields().keySet()) {
       require(supported.contains(field.getName()), path + field.getName() + " is not supported");
     }
@@ -91,14 +101,14 @@ final class BackupRequestParser {
     return ranges.isEmpty() ? List.of(whole) : ranges;
   }
 
-  private static KeyRange range(ByteString start, ByteString end) {
+  static KeyRange range(ByteString start, ByteString end) {
     var from = Key.of(start.toByteArray());
     var to = Key.of(end.toByteArray());
     require(to.isEmpty() || from.compareTo(to) < 0, "start_key must be before end_key");
     return new KeyRange(from, to);
   }
 
-  private static void require(boolean condition, String message) {
+  static void require(boolean condition, String message) {
     if (!condition) {
       throw new IllegalArgumentException(message);
     }

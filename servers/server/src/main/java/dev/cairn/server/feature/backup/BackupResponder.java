@@ -20,8 +20,8 @@ import kvproto.backup.File;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.KeyError;
 
-/// Sends the results of a backup job as responses. Their number is bounded by the store's Regions
-/// and the duration of the job, and they are small, so it applies no flow control.
+/// Sends the results of a backup job to `cairn backup full`. Their number is bounded by the store's
+/// Regions and the duration of the job, and they are small, so it applies no flow control.
 final class BackupResponder implements BackupListener {
   private final StreamObserver<BackupResponse> out;
   private final long backupTs;
@@ -33,7 +33,7 @@ final class BackupResponder implements BackupListener {
     this.format = format;
   }
 
-  private static APIVersion apiVersion(RawFormat format) {
+  static APIVersion apiVersion(RawFormat format) {
     return switch (format) {
       case V1 -> APIVersion.V1;
       case V1TTL -> APIVersion.V1TTL;
@@ -57,6 +57,8 @@ final class BackupResponder implements BackupListener {
     var response =
         switch (outcome) {
           case RangeOutcome.Done(var segment) -> done(segment);
+          case RangeOutcome.Exported _ ->
+              throw new IllegalStateException("files of BR in a backup of Cairn");
           case RangeOutcome.Locked(var range, var locks) -> locked(range, locks);
           case RangeOutcome.Unavailable(var range, var error) ->
               response(range)
@@ -105,7 +107,7 @@ final class BackupResponder implements BackupListener {
             .setKvError(KeyError.newBuilder().setLocked(response.getCairnLocks(0))));
   }
 
-  private static BackupResponse.Builder response(KeyRange range) {
+  static BackupResponse.Builder response(KeyRange range) {
     return BackupResponse.newBuilder()
         .setStartKey(ByteString.copyFrom(range.start().bytes()))
         .setEndKey(ByteString.copyFrom(range.end().bytes()));

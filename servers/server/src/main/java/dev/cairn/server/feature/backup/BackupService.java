@@ -1,11 +1,17 @@
 package dev.cairn.server.feature.backup;
 
+import dev.cairn.backup.br.BrStorages;
 import dev.cairn.backup.full.FullBackupWorker;
 import dev.cairn.backup.full.ProgressFile;
+import dev.cairn.backup.full.SstScratch;
 import dev.cairn.backup.storage.ExternalStorage;
-import dev.cairn.backup.storage.StorageConfig;
-import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.backup.storage.StreamingStorage;
+import dev.cairn.base.env.Env;
+import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.server.grpc.StartupGate;
+import dev.cairn.store.Store;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -19,49 +25,51 @@ import kvproto.backup.BackupResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Serves `backup.Backup/backup`. The response stream has one message for each part of the range
-/// that this store leads; the caller retries the rest elsewhere. The files are in Cairn's format
-/// and need the manifest that `cairn backup full` writes, so every other caller is refused.
+/// that this store leads; the caller retries the rest elsewhere. A request of `cairn backup full`
+/// gets files in Cairn's format, and every other one gets BR's.
 public final class BackupService extends BackupGrpc.BackupImplBase {
-  /// BR retries without end unless the error is in a response and has the words "context canceled".
-  private static final String BR_REFUSAL =
-      "Cairn does not support SQL's BACKUP or BR, because nothing could restore the result; use 'cairn backup full' and 'cairn restore' (context canceled)";
+  private static final String BUSY = "the store is starting or stopping, or runs too many backups";
+  private static final long BUSY_BACKOFF_MILLIS = 1_000;
 
   private final StartupGate gate;
   private final long clusterId;
-  private final RawFormat format;
   private final FullBackupWorker worker;
-  private final Function<StorageConfig, ExternalStorage> storages;
+  private final Env env;
+  private final BrRequestParser brParser;
+  private final SstScratch scratch;
 
   /// The caller keeps ownership of `worker`.
-  public BackupService(
+  BackupService(
       StartupGate gate,
       long clusterId,
-      RawFormat format,
       FullBackupWorker worker,
-      Function<StorageConfig, ExternalStorage> storages) {
+      Env env,
+      BrRequestParser brParser,
+      SstScratch scratch) {
     this.gate = gate;
     this.clusterId = clusterId;
-    this.format = format;
     this.worker = worker;
-    this.storages = storages;
+    this.env = env;
+    this.brParser = brParser;
+    this.scratch = scratch;
   }
 
   @Override
   public void backup(BackupRequest request, StreamObserver<BackupResponse> out) {
     for (long requested : List.of(request.getClusterId(), request.getContext().getClusterId())) {
       if (requested != 0 && requested != clusterId) {
-        out.onNext(BackupResponder.clusterMismatch(clusterId, requested));
-        out.onCompleted();
+        respondOnce(out, BackupResponder.clusterMismatch(clusterId, requested));
         return;
       }
     }
-    if (!request.hasCairn()) {
-      var response = BackupResponse.newBuilder();
-      response.getErrorBuilder().setMsg(BR_REFUSAL);
-      out.onNext(response.build());
-      out.onCompleted();
-      return;
+    if (request.hasCairn()) {
+      backUpForCairn(request, out);
+    } else {
+      backUpForBr(request, out);
     }
+  }
+
+  private void backUpForCairn(BackupRequest request, StreamObserver<BackupResponse> out) {
     BackupRequestParser.Parsed parsed;
     try {
       parsed = BackupRequestParser.parse(request);
@@ -73,13 +81,46 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
               .asRuntimeException());
       return;
     }
-    var store = gate.store();
-    if (store == null) {
-      out.onError(Status.UNAVAILABLE.withDescription("the store is starting").asRuntimeException());
+    Supplier<ExternalStorage> storage =
+        () ->
+            ProgressFile.openShared(
+                () -> Storages.open(parsed.storage(), env), request.getCairn().getRun());
+    var responder = new BackupResponder(out, parsed.spec().backupTs(), brParser.format());
+    if (!startJob(out, store -> worker.start(store, parsed.spec(), storage, responder))) {
+      out.onError(Status.UNAVAILABLE.withDescription(BUSY).asRuntimeException());
+    }
+  }
+
+  /// Every error is sent in a response, since BR retries a failed call without showing why.
+  private void backUpForBr(BackupRequest request, StreamObserver<BackupResponse> out) {
+    BrRequestParser.Parsed parsed;
+    try {
+      parsed = brParser.parse(request);
+    } catch (IllegalArgumentException | StorageException e) {
+      respondOnce(out, BrResponder.failure(String.valueOf(e.getMessage())));
       return;
     }
+    var backend = request.getStorageBackend();
+    Supplier<StreamingStorage> storage = () -> BrStorages.open(backend, env);
+    var responder = new BrResponder(out, parsed.written());
+    if (!startJob(
+        out,
+        store -> worker.export(store, parsed.spec(), parsed.sst(), scratch, storage, responder))) {
+      respondOnce(out, BrResponder.retry(new RegionError.ServerBusy(BUSY, BUSY_BACKOFF_MILLIS)));
+    }
+  }
+
+  /// Returns false if no job can start now.
+  ///
+  /// @param start returns the action that cancels the job, or null
+  private boolean startJob(
+      StreamObserver<BackupResponse> out, Function<Store, @Nullable Runnable> start) {
+    var store = gate.store();
+    if (store == null) {
+      return false;
+    }
     // With a handler, responses after a cancellation are dropped instead of throwing. gRPC does not
-    // run it before this method has returned.
+    // run it before the service's method has returned.
     var cancel = new AtomicReference<@Nullable Runnable>();
     ((ServerCallStreamObserver<BackupResponse>) out)
         .setOnCancelHandler(() -> {
@@ -88,19 +129,12 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
             action.run();
           }
         });
-    var responder = new BackupResponder(out, parsed.spec().backupTs(), format);
-    cancel.set(worker.start(store, parsed.spec(), opener(request, parsed.storage()), responder));
-    if (cancel.get() == null) {
-      out.onError(
-          Status.UNAVAILABLE
-              .withDescription("the store is stopping or runs too many backups")
-              .asRuntimeException());
-    }
+    cancel.set(start.apply(store));
+    return cancel.get() != null;
   }
 
-  private Supplier<ExternalStorage> opener(BackupRequest request, StorageConfig config) {
-    Supplier<ExternalStorage> plain = () -> storages.apply(config);
-    long run = request.getCairn().getRun();
-    return () -> ProgressFile.openShared(plain, run);
+  private static void respondOnce(StreamObserver<BackupResponse> out, BackupResponse response) {
+    out.onNext(response);
+    out.onCompleted();
   }
 }

@@ -47,7 +47,7 @@ final class LeaderGuard {
               Status.INVALID_ARGUMENT;
           case COMPACTED, FUTURE_REVISION, TTL_TOO_LARGE -> Status.OUT_OF_RANGE;
           case LEASE_NOT_FOUND -> Status.NOT_FOUND;
-          case LEASE_EXISTS -> Status.FAILED_PRECONDITION;
+          case LEASE_EXISTS, BR_LOG_TASK -> Status.FAILED_PRECONDITION;
           case NO_SPACE, TOO_MANY_REQUESTS -> Status.RESOURCE_EXHAUSTED;
           case NO_LEADER, LEADER_LOST -> Status.UNAVAILABLE;
         };
