@@ -81,6 +81,23 @@ public record SplitCommand(Epoch epoch, boolean rightDerive, List<Part> parts) {
     return Key.of(MemComparable.withoutWhatFollows(key.bytes()));
   }
 
+  /// Adjusts the keys of a request. As in TiKV, it drops those that are no new bound: keys that are
+  /// not strictly inside `range`, and keys that become equal to their predecessor. If none remains
+  /// it returns all, so that [#validateKeys] names the reason.
+  static List<Key> usableKeys(List<Key> requested, KeyRange range) {
+    var usable = new ArrayList<Key>();
+    for (var given : requested) {
+      var key = adjustSplitKey(given);
+      boolean isRepeated = !key.equals(given) && !usable.isEmpty() && key.equals(usable.getLast());
+      if (range.contains(key) && !key.equals(range.start()) && !isRepeated) {
+        usable.add(key);
+      }
+    }
+    return usable.isEmpty()
+        ? requested.stream().map(SplitCommand::adjustSplitKey).toList()
+        : usable;
+  }
+
   /// Returns why the Region cannot be split at these keys, or null. They must be inside it, after
   /// its start key, and ascending.
   ///

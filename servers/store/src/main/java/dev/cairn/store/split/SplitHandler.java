@@ -25,7 +25,11 @@ import org.slf4j.LoggerFactory;
 
 public final class SplitHandler {
   private static final Logger log = LoggerFactory.getLogger(SplitHandler.class);
+
+  /// PD allocates ids for at most this many Regions at once.
   private static final int KEYS_MAX = 2048;
+
+  private static final int REQUEST_KEYS_MAX = 8 * KEYS_MAX;
   private static final long BACKOFF_MILLIS = 500;
 
   private final LocalPeer peer;
@@ -124,24 +128,34 @@ public final class SplitHandler {
       return;
     }
     var region = peer.region();
-    var keys = request.keys().stream().map(SplitCommand::adjustSplitKey).toList();
+    var keys = SplitCommand.usableKeys(request.keys(), region.range());
     var invalid =
-        keys.size() > KEYS_MAX
-            ? "a region is split at up to %d keys at once".formatted(KEYS_MAX)
+        keys.size() > REQUEST_KEYS_MAX
+            ? "a region is split at up to %d keys at once".formatted(REQUEST_KEYS_MAX)
             : SplitCommand.validateKeys(keys, region, services.config().encodedKeys());
     if (invalid != null) {
       SplitQueue.reject(request.callback(), new RegionError.BadSplit(invalid));
       return;
     }
-    var adjusted = new SplitMessage.Request(request.version(), keys, request.callback());
+    new SplitBatches(KEYS_MAX, services.config().rightDerive(), this::askForIds)
+        .run(new SplitMessage.Request(request.version(), keys, request.callback()));
+  }
+
+  private void askForIds(SplitMessage.Request request) {
+    var error = peer.checkProposal(request.version());
+    if (error != null) {
+      SplitQueue.reject(request.callback(), error);
+      return;
+    }
+    var region = peer.region();
     pending.awaitIds(request.callback());
     services
         .pd()
         .askSplit(
             region,
-            keys.size(),
+            request.keys().size(),
             ids -> {
-              var allocated = new SplitMessage.IdsAllocated(adjusted, ids);
+              var allocated = new SplitMessage.IdsAllocated(request, ids);
               services.preAdminHook().prepare(region.id(), () -> peer.send(allocated));
             });
   }

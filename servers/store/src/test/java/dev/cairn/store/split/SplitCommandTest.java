@@ -9,6 +9,7 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.command.LogEntryCodec;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -109,5 +110,15 @@ final class SplitCommandTest {
             EPOCH,
             List.of(new Peer(1, 10, Peer.Role.VOTER), new Peer(2, 20, Peer.Role.INCOMING_VOTER)));
     assertThat(split(true, part("f", 100)).validate(joint)).contains("joint configuration");
+  }
+
+  @Test
+  void keysThatDifferOnlyInTheirSuffixAreOneBound() {
+    byte[] encoded = MemComparable.encode(Key.of("m").bytes());
+    var requested =
+        List.of(
+            Key.of(Arrays.copyOf(encoded, encoded.length + 1)),
+            Key.of(Arrays.copyOf(encoded, encoded.length + 2)));
+    assertThat(SplitCommand.usableKeys(requested, KeyRange.ALL)).containsExactly(Key.of(encoded));
   }
 }

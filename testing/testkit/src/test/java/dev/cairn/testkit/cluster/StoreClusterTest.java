@@ -317,6 +317,11 @@ final class StoreClusterTest {
         .isEqualTo(
             new SplitOutcome.Refused(
                 new RegionError.BadSplit("split keys must ascend: b follows b")));
+    var tooMany = IntStream.range(0, 16_385).mapToObj("k%05d"::formatted).toArray(String[]::new);
+    assertThat(cluster.split(1, tooMany))
+        .isEqualTo(
+            new SplitOutcome.Refused(
+                new RegionError.BadSplit("a region is split at up to 16384 keys at once")));
     var parts = split("m");
     assertThat(cluster.split(1, "c"))
         .as("with the epoch of the right part")
@@ -324,6 +329,30 @@ final class StoreClusterTest {
             SplitOutcome.Refused.class,
             refused -> assertThat(refused.error()).isInstanceOf(RegionError.BadSplit.class));
     assertThat(parts).hasSize(2);
+  }
+
+  /// TiKV skips them too.
+  @Test
+  void keysThatAreNoNewBoundAreSkipped() {
+    put("b", "1");
+    split("m");
+    assertThat(cluster.split(1, "c", "m", "p"))
+        .isInstanceOfSatisfying(
+            SplitOutcome.Done.class,
+            done ->
+                assertThat(done.regions())
+                    .map(part -> part.range().start())
+                    .containsExactly(Key.of("m"), Key.of("p")));
+  }
+
+  @Test
+  @Tag("soak")
+  void aRequestMayHaveMoreKeysThanOneSplit() {
+    put("b", "1");
+    var keys = IntStream.range(0, 2_100).mapToObj("k%04d"::formatted).toArray(String[]::new);
+    assertThat(cluster.split(1, keys))
+        .isInstanceOfSatisfying(
+            SplitOutcome.Done.class, done -> assertThat(done.regions()).hasSize(2_101));
   }
 
   @Test
