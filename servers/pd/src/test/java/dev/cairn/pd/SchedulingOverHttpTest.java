@@ -12,6 +12,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.List;
 import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
 import kvproto.metapb.RegionEpoch;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The scheduling routes and JSON that PD's tools use, on a cluster with one store and one Region.
 final class SchedulingOverHttpTest {
+  private static final String GO_AGENT = "Go-http-client/1.1";
+
   private final HttpClient web = HttpClient.newHttpClient();
 
   @TempDir private Path dir;
@@ -63,15 +66,17 @@ final class SchedulingOverHttpTest {
     web.close();
   }
 
-  private JsonNode send(int status, String method, String path, String body)
+  private JsonNode send(int status, String method, String path, String body, String... headers)
       throws IOException, InterruptedException {
     var uri = URI.create("http://" + pd.clientAddress() + "/pd/api/v1" + path);
     var request =
         HttpRequest.newBuilder(uri)
             .version(HttpClient.Version.HTTP_1_1)
-            .method(method, HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    var response = web.send(request, HttpResponse.BodyHandlers.ofString());
+            .method(method, HttpRequest.BodyPublishers.ofString(body));
+    if (headers.length > 0) {
+      request.headers(headers);
+    }
+    var response = web.send(request.build(), HttpResponse.BodyHandlers.ofString());
     assertThat(response.statusCode()).as(path + " " + response.body()).isEqualTo(status);
     return new ObjectMapper().readTree(response.body());
   }
@@ -108,6 +113,13 @@ final class SchedulingOverHttpTest {
     assertThat(get("/config/schedule").path("max-merge-region-size").intValue()).isEqualTo(32);
     assertThat(send(200, "POST", "/config", "{\"max-pending-peer-count\":8}").asText())
         .endsWith("no effect in Cairn: schedule.max-pending-peer-count");
+    var ignored = "{\"schedule.max-pending-peer-count\":8}";
+    assertThat(send(409, "POST", "/config", ignored, "User-Agent", GO_AGENT).asText())
+        .as("TiDB shows only the body of an error")
+        .endsWith("no effect in Cairn: schedule.max-pending-peer-count");
+    send(200, "POST", "/config", "{\"schedule.leader-schedule-limit\":4}", "User-Agent", GO_AGENT);
+    send(200, "POST", "/config", ignored, "User-Agent", GO_AGENT, "X-Caller-ID", "br");
+    send(200, "POST", "/config?ttlSecond=0", ignored, "User-Agent", GO_AGENT);
     send(400, "POST", "/config", "{\"security.encryption.data-encryption-method\":\"sm4-ctr\"}");
   }
 
@@ -145,6 +157,49 @@ final class SchedulingOverHttpTest {
     send(200, "POST", "/config/schedule", change);
     send(400, "POST", "/config?ttlSecond=-1", quiet);
     send(400, "POST", "/config?ttlSecond=5", "{\"max-replicas\":5}");
+  }
+
+  @Test
+  void theRequestsWithWhichBrPreparesARestoreSucceed() throws IOException, InterruptedException {
+    assertThat(get("/config/cluster-version").asText()).matches("\\d+\\.\\d+\\.\\d+");
+    assertThat(get("/stats/region?start_key=&end_key=&count").path("count").isNumber()).isTrue();
+    assertThat(get("/store/1").at("/status/available").asText()).matches("[0-9.]+([KMGT]i)?B");
+    var before = get("/config/schedule");
+    // BR multiplies these by the number of stores, and crashes on any other type.
+    for (var key :
+        List.of("leader-schedule-limit", "region-schedule-limit", "max-snapshot-count")) {
+      assertThat(before.path(key).isNumber()).as(key).isTrue();
+    }
+    var paused =
+        """
+        {"schedule.max-merge-region-keys": 0, "schedule.max-merge-region-size": 0,
+         "schedule.merge-schedule-limit": 0, "schedule.leader-schedule-limit": 12,
+         "schedule.region-schedule-limit": 40, "schedule.max-snapshot-count": 40,
+         "schedule.enable-location-replacement": "false",
+         "schedule.max-pending-peer-count": 2147483647}
+        """;
+    var rule =
+        """
+        {"id": "0b5f9c1e-7d0a-4c57-9f0e-3a1b2c4d5e6f", "index": 0, "rule_type": "key-range",
+         "labels": [{"key": "schedule", "value": "deny", "ttl": "5m0s"}],
+         "data": [{"start_key": "7400000000000000f8", "end_key": "7500000000000000f8"}]}
+        """;
+    send(200, "POST", "/config?ttlSecond=300", paused, "User-Agent", GO_AGENT);
+    send(200, "POST", "/config/region-label/rule", rule);
+    for (var name : get("/schedulers")) {
+      send(200, "POST", "/schedulers/" + name.asText(), "{\"delay\":300}");
+      send(200, "POST", "/schedulers/" + name.asText(), "{\"delay\":0}");
+    }
+    send(200, "POST", "/admin/reset-ts", "{\"tso\":\"1\",\"force-use-larger\":true}");
+    send(
+        200,
+        "PATCH",
+        "/config/region-label/rules",
+        "{\"sets\":null,\"deletes\":[\"0b5f9c1e-7d0a-4c57-9f0e-3a1b2c4d5e6f\"]}");
+    send(200, "POST", "/config?ttlSecond=0", paused, "User-Agent", GO_AGENT);
+    assertThat(get("/config/region-label/rules")).isEmpty();
+    assertThat(get("/config").has("schedule-for-now")).isFalse();
+    assertThat(get("/config/schedule")).isEqualTo(before);
   }
 
   @Test

@@ -46,9 +46,9 @@ final class StorageComponent implements AutoCloseable {
       opened.push("engine", repairable::close);
       var rocks = repairable.engine();
       opened.push("engine flush", () -> flushUnlessFailed(rocks, hasFailed));
-      var stallTriggers = new StallTriggerUpdater(rocks, config);
-      opened.push("stall triggers", stallTriggers::close);
-      context.settings().follow(stallTriggers::update);
+      var engineOptions = new EngineOptionsUpdater(rocks, memory);
+      opened.push("engine options", engineOptions::close);
+      context.settings().follow(engineOptions::update);
       dataFiles = repairable.files();
       var loop = context.unwatchedEnv().loops().open("slow-scan-compactor", context.onFatal());
       var compactor = SlowScanCompactor.start(rocks, context.env().clock(), loop);

@@ -269,6 +269,7 @@ final class StoreServerTest {
       assertThat(http(server, "/config"))
           .contains("\"api-version\":1")
           .contains("\"enable-ttl\":false");
+      assertSettingsChangeOnline(server);
       assertThat(http(server, "/status")).isEmpty();
       await()
           .atMost(Duration.ofMinutes(1))
@@ -283,6 +284,32 @@ final class StoreServerTest {
                 .contains("tikv_raftstore_region_count{type=\"leader\"} 1")
                 .contains("tikv_raftstore_hibernated_peer_state{state=\"awaken\"} 1");
           });
+    }
+  }
+
+  private static void assertSettingsChangeOnline(StoreServer server)
+      throws IOException, InterruptedException {
+    var cache = "{\"storage.block-cache.capacity\":\"16MiB\"}";
+    var pool = "{\"raftstore.apply-pool-size\":3}";
+    var goAgent = "Go-http-client/1.1";
+    assertThat(postConfig(server, cache, "User-Agent", goAgent)).isEqualTo(200);
+    assertThat(http(server, "/metrics"))
+        .contains("cairn_engine_statistics{name=\"block_cache_capacity_bytes\"} 1.6777216E7");
+    assertThat(postConfig(server, pool, "User-Agent", goAgent)).as("TiDB").isEqualTo(409);
+    assertThat(postConfig(server, pool, "User-Agent", goAgent, "Content-Type", "application/json"))
+        .isEqualTo(200);
+    assertThat(postConfig(server, pool, "User-Agent", "script")).isEqualTo(200);
+  }
+
+  private static int postConfig(StoreServer server, String body, String... headers)
+      throws IOException, InterruptedException {
+    try (var http = HttpClient.newHttpClient()) {
+      var request =
+          HttpRequest.newBuilder(URI.create("http://" + server.statusAddress() + "/config"))
+              .headers(headers)
+              .POST(HttpRequest.BodyPublishers.ofString(body))
+              .build();
+      return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
     }
   }
 

@@ -55,6 +55,11 @@ final class SearchableLog extends ProcessLog {
   }
 
   @Override
+  public String level() {
+    return LogSetup.level();
+  }
+
+  @Override
   public void setLevel(String level) {
     onLevel.accept(level);
   }

@@ -15,6 +15,8 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.MutableColumnFamilyOptionsInterface;
 import org.rocksdb.Options;
 import org.rocksdb.RateLimiter;
 import org.rocksdb.SstPartitionerFixedPrefixFactory;
@@ -77,7 +79,7 @@ final class NativeOptions implements AutoCloseable {
       database.setRateLimiter(rateLimiter);
     }
     for (var name : ColumnFamily.values()) {
-      var family = family(options, options.tuning().of(name), cache);
+      var family = family(options, name, cache);
       if (name == ColumnFamily.RAFT) {
         family.setSstPartitionerFactory(raftFiles);
       }
@@ -138,8 +140,8 @@ final class NativeOptions implements AutoCloseable {
     return settings;
   }
 
-  private ColumnFamilyOptions family(RocksOptions options, FamilyTuning tuning, BlockCache cache) {
-    var bloom = new BloomFilter(tuning.bloomBitsPerKey(), false);
+  private ColumnFamilyOptions family(RocksOptions options, ColumnFamily name, BlockCache cache) {
+    var bloom = new BloomFilter(options.tuning().of(name).bloomBitsPerKey(), false);
     filters.add(bloom);
     var table =
         new BlockBasedTableConfig()
@@ -156,7 +158,7 @@ final class NativeOptions implements AutoCloseable {
     // Only Options accepts a collector; ColumnFamilyOptions copies it from there.
     try (var withCollector = new Options()) {
       withCollector.setTablePropertiesCollectorFactory(List.of(deletions));
-      return family(new ColumnFamilyOptions(withCollector), table, options, tuning);
+      return family(new ColumnFamilyOptions(withCollector), table, options, name);
     }
   }
 
@@ -164,16 +166,9 @@ final class NativeOptions implements AutoCloseable {
       ColumnFamilyOptions base,
       BlockBasedTableConfig table,
       RocksOptions options,
-      FamilyTuning tuning) {
-    long wanted =
-        tuning.memtableBytes() == 0 ? options.memtableBytes() / 2 : tuning.memtableBytes();
-    long memtable = Math.clamp(wanted, MEBIBYTE, options.memtableBytes());
-    // Each compaction of level 0 rewrites the next level, which should therefore be about as large.
-    long baseLevel =
-        tuning.baseLevelBytes() == 0
-            ? Math.max(BASE_LEVEL_BYTES_MIN, memtable * tuning.level0Trigger())
-            : tuning.baseLevelBytes();
-    var stalls = options.tuning().stalls();
+      ColumnFamily name) {
+    var tuning = options.tuning().of(name);
+    setChangeable(base, options, name);
     var bottommost = tuning.bottommostCompression();
     if (bottommost != null) {
       base.setBottommostCompressionType(bottommost.type());
@@ -181,21 +176,44 @@ final class NativeOptions implements AutoCloseable {
     return base.setTableFormatConfig(table)
         .setCompressionPerLevel(tuning.compression().stream().map(Compression::type).toList())
         .setBlobCompressionType(BlobFileReader.COMPRESSION)
-        .setWriteBufferSize(memtable)
         .setMaxWriteBufferNumber(3)
-        // Large enough for huge pages, if malloc uses them, as lookups access the arena randomly.
-        .setArenaBlockSize(Math.min(ARENA_BLOCK_BYTES_MAX, memtable / ARENA_BLOCKS))
         // Most keys that are read are not in a memtable; the filter avoids searching it.
         .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_RATIO)
         .setMemtableWholeKeyFiltering(true)
-        .setTargetFileSizeBase(tuning.fileBytes())
-        .setMaxBytesForLevelBase(baseLevel)
-        .setLevel0FileNumCompactionTrigger(tuning.level0Trigger())
-        .setLevel0SlowdownWritesTrigger(stalls.slowdownFiles())
-        .setLevel0StopWritesTrigger(stalls.stopFiles())
-        .setSoftPendingCompactionBytesLimit(stalls.slowdownBytes())
-        .setHardPendingCompactionBytesLimit(stalls.stopBytes())
         .setForceConsistencyChecks(true);
+  }
+
+  /// Sets the options that an open database can change too.
+  private static void setChangeable(
+      MutableColumnFamilyOptionsInterface<?> target, RocksOptions options, ColumnFamily name) {
+    var tuning = options.tuning().of(name);
+    long memtable = options.memtableBytesOf(name);
+    target.setWriteBufferSize(memtable);
+    // Large enough for huge pages, if malloc uses them, as lookups access the arena randomly.
+    target.setArenaBlockSize(Math.min(ARENA_BLOCK_BYTES_MAX, memtable / ARENA_BLOCKS));
+    target.setTargetFileSizeBase(tuning.fileBytes());
+    // Each compaction of level 0 rewrites the next level, which should therefore be about as large.
+    target.setMaxBytesForLevelBase(
+        tuning.baseLevelBytes() == 0
+            ? Math.max(BASE_LEVEL_BYTES_MIN, memtable * tuning.level0Trigger())
+            : tuning.baseLevelBytes());
+    target.setLevel0FileNumCompactionTrigger(tuning.level0Trigger());
+    var stalls = options.tuning().stalls();
+    target.setLevel0SlowdownWritesTrigger(stalls.slowdownFiles());
+    target.setLevel0StopWritesTrigger(stalls.stopFiles());
+    target.setSoftPendingCompactionBytesLimit(stalls.slowdownBytes());
+    target.setHardPendingCompactionBytesLimit(stalls.stopBytes());
+  }
+
+  /// The options of one column family that an open database can change.
+  static MutableColumnFamilyOptions changeable(RocksOptions options, ColumnFamily name) {
+    var builder = MutableColumnFamilyOptions.builder();
+    setChangeable(builder, options, name);
+    return builder.build();
+  }
+
+  WriteBufferManager memtables() {
+    return memtables;
   }
 
   @Override

@@ -29,6 +29,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Options;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
@@ -52,7 +53,6 @@ public final class RocksEngine implements Engine {
   private static final int INGEST_ATTEMPTS = 10;
 
   private final Path directory;
-  private final RocksOptions options;
   private final RocksDB db;
   private final ColumnFamilyHandles families;
   private final NativeOptions settings;
@@ -71,6 +71,7 @@ public final class RocksEngine implements Engine {
   private final BlobPolicy blobPolicy;
   private final RocksReader reader;
   private final RocksReader cachedReader;
+  private volatile RocksOptions options;
   private volatile boolean closed;
 
   private RocksEngine(
@@ -505,16 +506,36 @@ public final class RocksEngine implements Engine {
     return families.of(family).getID();
   }
 
-  /// Changes when RocksDB stalls writes. Blocks while RocksDB rewrites its options file.
-  public void setStallTriggers(StallTriggers triggers) {
+  /// Whether [#reconfigure] can change the sizes of the block cache and of all memtables. That
+  /// needs RocksDB's C API, which is missing on Windows and without native access.
+  public static boolean canResizeMemory() {
+    return NativeIterator.IS_AVAILABLE;
+  }
+
+  /// Applies what an open engine can change: the sizes of its own block cache, of memtables, files
+  /// and levels, the triggers of compactions and stalls, and the number of background jobs. Blocks
+  /// while RocksDB rewrites its options file. Calls must not overlap.
+  public void reconfigure(RocksOptions wanted) {
     checkOpen();
-    try {
-      for (var family : families.all()) {
-        db.setOptions(family, triggers.toOptions());
-      }
-    } catch (RocksDBException e) {
-      throw errors.of("change the write stall triggers", e);
+    if (wanted.equals(options)) {
+      return;
     }
+    try {
+      for (var family : ColumnFamily.values()) {
+        db.setOptions(families.of(family), NativeOptions.changeable(wanted, family));
+      }
+      db.setDBOptions(
+          MutableDBOptions.builder().setMaxBackgroundJobs(wanted.backgroundJobsMax()).build());
+    } catch (RocksDBException e) {
+      throw errors.of("change the options", e);
+    }
+    if (wanted.memtableBytes() != options.memtableBytes()) {
+      NativeLimits.setBufferSize(settings.memtables(), wanted.memtableBytes());
+    }
+    if (ownsCache && wanted.blockCacheBytes() != options.blockCacheBytes()) {
+      NativeLimits.setCapacity(cache.cache(), wanted.blockCacheBytes());
+    }
+    options = wanted;
   }
 
   /// Pauses or resumes the automatic and manual compactions of a column family.

@@ -1,5 +1,7 @@
 package dev.cairn.engine.rocks;
 
+import dev.cairn.engine.ColumnFamily;
+
 /// The resource limits and durability mode of a [RocksEngine].
 ///
 /// @param hasWal whether to use a write-ahead log, synced on every write, for users without a Raft
@@ -67,6 +69,12 @@ public record RocksOptions(
   public RocksOptions withMemtableBytes(long bytes) {
     return new RocksOptions(
         hasWal, blockCacheBytes, bytes, openFilesMax, backgroundJobsMax, tuning);
+  }
+
+  /// The size of one memtable of `family`.
+  public long memtableBytesOf(ColumnFamily family) {
+    long wanted = tuning.of(family).memtableBytes();
+    return Math.clamp(wanted == 0 ? memtableBytes / 2 : wanted, MEBIBYTE, memtableBytes);
   }
 
   /// @deprecated Use [#withoutWal].

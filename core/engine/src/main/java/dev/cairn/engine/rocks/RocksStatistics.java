@@ -16,6 +16,8 @@ final class RocksStatistics {
     statistics.put("block_cache_bytes", cache.usedBytes());
     try {
       statistics.put(
+          "block_cache_capacity_bytes", db.getLongProperty("rocksdb.block-cache-capacity"));
+      statistics.put(
           "memtable_bytes", db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"));
       statistics.put("sst_bytes", db.getAggregatedLongProperty("rocksdb.live-sst-files-size"));
       statistics.put(

@@ -1,7 +1,5 @@
 package dev.cairn.engine.rocks;
 
-import org.rocksdb.MutableColumnFamilyOptions;
-
 /// The compaction debt of one column family at which RocksDB slows down or stops all writes.
 ///
 /// @param slowdownFiles level-0 files at which writes slow down
@@ -26,14 +24,5 @@ public record StallTriggers(int slowdownFiles, int stopFiles, long slowdownBytes
         Math.max(DEFAULT.stopFiles, files + STOP_MARGIN_FILES),
         Math.max(DEFAULT.slowdownBytes, bytes + bytes / 4),
         Math.max(DEFAULT.stopBytes, bytes * 2));
-  }
-
-  MutableColumnFamilyOptions toOptions() {
-    return MutableColumnFamilyOptions.builder()
-        .setLevel0SlowdownWritesTrigger(slowdownFiles)
-        .setLevel0StopWritesTrigger(stopFiles)
-        .setSoftPendingCompactionBytesLimit(slowdownBytes)
-        .setHardPendingCompactionBytesLimit(stopBytes)
-        .build();
   }
 }

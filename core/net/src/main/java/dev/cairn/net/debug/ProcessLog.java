@@ -1,6 +1,7 @@
 package dev.cairn.net.debug;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.Predicate;
 import kvproto.diagnosticspb.LogMessage;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,14 @@ public abstract class ProcessLog {
     }
     return log;
   }
+
+  /// Empty in an application that has its own logging.
+  public static Optional<String> currentLevel() {
+    return Optional.ofNullable(installed).map(ProcessLog::level);
+  }
+
+  /// The lowest level that is logged: debug, info, warn or error.
+  public abstract String level();
 
   /// @param level debug, info, warn or error
   public abstract void setLevel(String level);

@@ -1,4 +1,5 @@
-/// The blocking HTTP client of commands, tools and stores: [JsonHttpClient].
+/// The blocking HTTP client of commands, tools and stores: [JsonHttpClient]. [TidbSetConfig]
+/// recognizes the one request of TiDB that needs another response than theirs.
 @NullMarked
 package dev.cairn.net.http;
 

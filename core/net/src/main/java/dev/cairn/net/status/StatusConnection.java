@@ -1,6 +1,7 @@
 package dev.cairn.net.status;
 
 import dev.cairn.base.env.Loops;
+import dev.cairn.net.http.TidbSetConfig;
 import dev.cairn.net.status.StatusRouter.Request;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -134,6 +135,7 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
         query == null ? "" : query,
         contentType(request.headers()),
         request.content().toString(StandardCharsets.UTF_8),
+        TidbSetConfig.isSender(request.headers()::get),
         () -> visitor(context, request.headers()));
   }
 

@@ -52,5 +52,10 @@ public record StatusRoute(
   public interface Handler {
     /// Handles a request, given its query or, for POST, its body.
     StatusReply answer(String input);
+
+    /// Handles a POST that [dev.cairn.net.http.TidbSetConfig] recognizes.
+    default StatusReply answerTidb(String body) {
+      return answer(body);
+    }
   }
 }

@@ -37,6 +37,7 @@ final class StatusRouter {
   /// @param path decoded; null if the request line has none, as in `GET mailto:x`
   /// @param query raw, without `?`; empty if there is none
   /// @param contentType null if absent
+  /// @param isFromTidb whether it has the headers of TiDB's `SET CONFIG`
   /// @param visitor identifies the caller lazily, as few routes need it
   record Request(
       String method,
@@ -44,6 +45,7 @@ final class StatusRouter {
       String query,
       @Nullable String contentType,
       String body,
+      boolean isFromTidb,
       Supplier<Visitor> visitor) {
     boolean isRead() {
       return method.equals("GET") || method.equals("HEAD");
@@ -85,7 +87,8 @@ final class StatusRouter {
     if (request.contentType == null || !request.contentType.startsWith("application/json")) {
       return StatusReply.text(415, "send JSON, with Content-Type: application/json\n");
     }
-    return handle(route.path(), postHandler, request.body);
+    return handle(
+        route.path(), request.isFromTidb ? postHandler::answerTidb : postHandler, request.body);
   }
 
   /// The methods that the requested path supports.

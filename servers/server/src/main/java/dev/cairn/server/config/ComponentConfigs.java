@@ -1,5 +1,6 @@
 package dev.cairn.server.config;
 
+import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -27,7 +28,9 @@ import dev.cairn.store.load.LoadSplitLimits;
 import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.SplitLimits;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -91,6 +94,21 @@ public final class ComponentConfigs {
         tuning(config));
   }
 
+  /// The sizes that RocksDB uses, by key. They differ from the configured ones where those are 0 or
+  /// exceed their share of the memory.
+  static Map<String, ByteSize> engineSizes(StoreServerConfig config, MemoryPlan memory) {
+    var engine = engine(config, memory);
+    var sizes = new TreeMap<String, ByteSize>();
+    sizes.put("storage.block-cache.capacity", ByteSize.ofBytes(engine.blockCacheBytes()));
+    sizes.put("rocksdb.write-buffer-limit", ByteSize.ofBytes(engine.memtableBytes()));
+    for (var family : List.of(ColumnFamily.DEFAULT, ColumnFamily.WRITE, ColumnFamily.LOCK)) {
+      sizes.put(
+          "rocksdb." + family.familyName() + "cf.write-buffer-size",
+          ByteSize.ofBytes(engine.memtableBytesOf(family)));
+    }
+    return sizes;
+  }
+
   private static RocksTuning tuning(StoreServerConfig config) {
     var rocksdb = config.rocksdb();
     return new RocksTuning(
@@ -108,7 +126,7 @@ public final class ComponentConfigs {
 
   /// RocksDB's write stalls are the last resort: for a follower that its quorum does not need, and
   /// while flow control is off.
-  public static StallTriggers stallTriggers(StoreServerConfig config) {
+  private static StallTriggers stallTriggers(StoreServerConfig config) {
     var flow = config.storage().flowControl();
     return flow.enable()
         ? StallTriggers.above(

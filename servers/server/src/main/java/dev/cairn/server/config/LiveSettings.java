@@ -1,5 +1,6 @@
 package dev.cairn.server.config;
 
+import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.config.ConfigText;
@@ -7,6 +8,7 @@ import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.LineFile;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.server.memory.MemoryPlan;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class LiveSettings {
   private static final String FILE = "SETTINGS";
 
-  /// Prefixes of the keys that take effect at once. Their users call [#get] each time.
+  /// Prefixes of the keys that take effect at once. Their users call [#get] each time, or
+  /// [#follow].
   private static final List<String> ONLINE_PREFIXES =
       List.of(
           "slow-log-threshold",
@@ -35,6 +38,7 @@ public final class LiveSettings {
           "security.redact-info-log",
           "tracing.sample-ratio",
           "storage.reserve-space",
+          "rocksdb.max-background-jobs",
           "storage.flow-control.l0-",
           "storage.flow-control.soft-",
           "storage.flow-control.hard-",
@@ -56,6 +60,18 @@ public final class LiveSettings {
           "replication.max-bandwidth",
           "replication.mode",
           "replication.semi-sync-timeout");
+
+  /// Keys of every column family that take effect at once.
+  private static final List<String> ONLINE_FAMILY_SUFFIXES =
+      List.of(
+          "cf.write-buffer-size",
+          "cf.target-file-size-base",
+          "cf.max-bytes-for-level-base",
+          "cf.level0-file-num-compaction-trigger");
+
+  /// These take effect at once if RocksDB can be resized on this platform.
+  private static final List<String> MEMORY_KEYS =
+      List.of("storage.block-cache.capacity", "rocksdb.write-buffer-limit");
 
   private static final List<String> STARTUP_ONLY_PREFIXES =
       List.of(
@@ -124,6 +140,17 @@ public final class LiveSettings {
     return prefixes.stream().anyMatch(key::startsWith);
   }
 
+  private static boolean takesEffectAtOnce(String key) {
+    return matchesAny(ONLINE_PREFIXES, key)
+        || ONLINE_FAMILY_SUFFIXES.stream().anyMatch(key::endsWith)
+        || (MEMORY_KEYS.contains(key) && RocksEngine.canResizeMemory());
+  }
+
+  /// The sizes in use for the keys whose configured size is only a request.
+  Map<String, ByteSize> sizesInUse() {
+    return ComponentConfigs.engineSizes(effective, memory);
+  }
+
   /// The configuration in effect.
   public StoreServerConfig get() {
     return effective;
@@ -135,7 +162,7 @@ public final class LiveSettings {
   }
 
   /// Calls `listener` now and after every change, in order. It may wait for the disk, as a change
-  /// does, but for nothing else.
+  /// does, but for nothing else. Its [CairnException] is reported to whoever made the change.
   public synchronized void follow(Consumer<StoreServerConfig> listener) {
     listeners.add(listener);
     listener.accept(effective);
@@ -167,7 +194,7 @@ public final class LiveSettings {
       } else {
         next.put(key, value);
       }
-      if (matchesAny(ONLINE_PREFIXES, key)) {
+      if (takesEffectAtOnce(key)) {
         immediate.put(key, newValue);
       } else {
         afterRestart.add(key);
@@ -185,7 +212,24 @@ public final class LiveSettings {
     }
     changed = next;
     effective = updated;
-    listeners.forEach(each -> each.accept(updated));
+    notifyListeners(updated);
     return afterRestart;
+  }
+
+  private void notifyListeners(StoreServerConfig updated) {
+    CairnException failure = null;
+    for (var listener : listeners) {
+      try {
+        listener.accept(updated);
+      } catch (CairnException failed) {
+        failure = failed;
+      }
+    }
+    if (failure != null) {
+      throw new CairnException(
+          failure.code(),
+          "the change is saved, but may need a restart to take effect: " + failure.getMessage(),
+          failure);
+    }
   }
 }

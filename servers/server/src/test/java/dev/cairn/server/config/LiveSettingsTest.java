@@ -3,9 +3,11 @@ package dev.cairn.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.net.status.StatusReply;
 import dev.cairn.net.status.StatusRoute;
@@ -22,6 +24,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class LiveSettingsTest {
   private static final MemoryPlan MEMORY = new MemoryPlan(4L << 30, 1L << 30, 1L << 30, 1L << 30);
@@ -158,6 +162,72 @@ final class LiveSettingsTest {
         .contains("\"max-flush-interval\":\"30s\"");
     assertThat(route("/config/changed").reading().answer("").text())
         .isEqualTo("{\"log.level\":\"warn\",\"rocksdb.max-open-files\":\"100\"}");
+  }
+
+  private StatusReply setConfig(String key, String value) {
+    return Objects.requireNonNull(route("/config").changing())
+        .answerTidb("{\"%s\":\"%s\"}".formatted(key, value));
+  }
+
+  private String shown(String key) throws IOException {
+    var json = new ObjectMapper().readTree(route("/config").reading().answer("").text());
+    return json.at("/" + key.replace('.', '/')).asText();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "storage.block-cache.capacity, 200MiB",
+    "rocksdb.write-buffer-limit, 48MiB",
+    "rocksdb.max-background-jobs, 5",
+    "rocksdb.writecf.write-buffer-size, 8MiB",
+    "rocksdb.defaultcf.target-file-size-base, 64MiB",
+    "server.graceful-shutdown-timeout, 20s",
+    "coprocessor.region-split-size, 96MiB"
+  })
+  void tidbGetsSuccessForAChangeThatIsShownAtOnce(String key, String value) throws IOException {
+    assertThat(setConfig(key, value).status()).isEqualTo(200);
+    assertThat(shown(key)).isEqualTo(value);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "raftstore.apply-pool-size, 3, 'is saved, and takes effect when the store restarts'",
+    "readpool.unified.max-thread-count, 6, takes effect when the store restarts",
+    "gc.max-write-bytes-per-sec, 1MiB, no effect in Cairn: gc.max-write-bytes-per-sec",
+    "storage.block-cache.capacity, 9GiB, 'is saved as 9GiB, but the store''s memory limits make it'",
+    "rocksdb.lockcf.write-buffer-size, 1GiB, make it 64MiB"
+  })
+  void onlyTidbGetsAnErrorStatusForAChangeThatIsNotInEffect(String key, String value, String text)
+      throws IOException {
+    var reply = setConfig(key, value);
+    assertThat(reply.status()).isEqualTo(409);
+    assertThat(reply.text()).contains(text);
+    assertThat(shown(key)).isNotEqualTo(value);
+    assertThat(post("{\"%s\":\"%s\"}".formatted(key, value)).status()).isEqualTo(200);
+  }
+
+  @Test
+  void theSizesInUseAreShown() throws IOException {
+    assertThat(ByteSize.parse(shown("storage.block-cache.capacity")).bytes())
+        .isEqualTo(MEMORY.blockCache());
+    assertThat(shown("readpool.unified.max-thread-count")).isEqualTo("2");
+    settings.change(one("storage.block-cache.capacity", "40MiB"));
+    assertThat(shown("rocksdb.write-buffer-limit")).isEqualTo("20MiB");
+  }
+
+  @Test
+  void aComponentThatCannotFollowAChangeFailsIt() {
+    var heard = new ArrayList<String>();
+    settings.follow(now -> {
+      if (!now.equals(started)) {
+        throw new CairnException(ErrorCode.DISK_FULL, "no space");
+      }
+    });
+    settings.follow(now -> heard.add(now.log().level()));
+    var reply = setConfig("log.level", "warn");
+    assertThat(reply.status()).isEqualTo(500);
+    assertThat(reply.text()).contains("is saved, but may need a restart", "no space");
+    assertThat(heard).containsExactly("info", "warn");
   }
 
   @Test

@@ -158,6 +158,20 @@ final class OperationsIT {
   }
 
   @Test
+  void setConfigTakesEffectOrWarns() {
+    sql.run("SET CONFIG tikv `storage.block-cache.capacity` = '32MiB'");
+    assertThat(sql.run("SHOW WARNINGS")).isEmpty();
+    assertThat(sql.run("SHOW CONFIG WHERE type = 'tikv' AND name = 'storage.block-cache.capacity'"))
+        .isNotEmpty()
+        .allMatch(row -> row.contains("32MiB"));
+    for (var change :
+        List.of("tikv `gc.batch-keys` = 1", "pd `schedule.max-pending-peer-count` = 8")) {
+      sql.run("SET CONFIG " + change);
+      assertThat(sql.run("SHOW WARNINGS")).isNotEmpty().allMatch(row -> row.contains("no effect"));
+    }
+  }
+
+  @Test
   void aPlacementPolicyThatFitsNoStoreIsRefused() {
     sql.run("CREATE PLACEMENT POLICY east PRIMARY_REGION = 'east' REGIONS = 'east'");
     assertThat(sql.attempt("ALTER TABLE item PLACEMENT POLICY = east").message())

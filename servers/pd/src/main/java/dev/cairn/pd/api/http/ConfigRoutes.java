@@ -4,10 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.config.ConfigDialect;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.config.LogLevels;
 import dev.cairn.net.debug.ProcessLog;
+import dev.cairn.net.http.TidbSetConfig;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.config.PdKeyRules;
 import dev.cairn.pd.config.ReplicationConfig;
@@ -50,10 +53,9 @@ final class ConfigRoutes {
     router.get("/config/cluster-version", _ -> HttpApi.ok(TextNode.valueOf(clusterVersion)));
     router.get("/config/label-property", _ -> HttpApi.ok(labelProperties()));
     router.post(
-        "/config",
-        (ctx, body) -> body.has(LOG_LEVEL) ? setLogLevel(body) : update(body, HttpApi.ttl(ctx)));
-    router.post("/config/schedule", (_, body) -> update(body, null));
-    router.post("/config/replicate", (_, body) -> update(body, null));
+        "/config", (ctx, body) -> body.has(LOG_LEVEL) ? setLogLevel(body) : update(ctx, body));
+    router.post("/config/schedule", (_, body) -> updated(apply(body, null)));
+    router.post("/config/replicate", (_, body) -> updated(apply(body, null)));
     router.post("/config/label-property", (_, body) -> updateLabelProperty(body));
   }
 
@@ -71,6 +73,7 @@ final class ConfigRoutes {
     out.set("schedule", schedule());
     out.set("replication", replication());
     out.set("label-property", labelProperties());
+    ProcessLog.currentLevel().ifPresent(level -> out.putObject("log").put("level", level));
     var overrides = ttlOverrides();
     if (!overrides.isEmpty()) {
       out.set("schedule-for-now", overrides);
@@ -159,10 +162,22 @@ final class ConfigRoutes {
     return changes;
   }
 
-  /// A key's section prefix is optional, as the two sections share no key name.
+  /// TiDB sends no TTL. Older releases of BR do, with the same headers.
+  private JsonResponse update(ServiceRequestContext context, JsonNode body) {
+    var ttl = HttpApi.ttl(context);
+    var withoutEffect = apply(body, ttl);
+    boolean isFromTidb = ttl == null && TidbSetConfig.isSender(context.request().headers()::get);
+    return isFromTidb && !withoutEffect.isEmpty()
+        ? HttpApi.error(
+            HttpStatus.valueOf(TidbSetConfig.WARNING_STATUS), ConfigDialect.warning(withoutEffect))
+        : updated(withoutEffect);
+  }
+
+  /// Returns the keys without effect. A key's section prefix is optional, as the two sections share
+  /// no key name.
   ///
   /// @param ttl the TTL, or null for a permanent change
-  private JsonResponse update(JsonNode body, @Nullable Duration ttl) {
+  private Collection<String> apply(JsonNode body, @Nullable Duration ttl) {
     return driver.withCoordinator(scheduling -> {
       var settings = scheduling.settings();
       var current = settings.scheduleValues();
@@ -174,11 +189,15 @@ final class ConfigRoutes {
       } else {
         settings.update(changes, ttl);
       }
-      return HttpApi.ok(
-          withoutEffect.isEmpty()
-              ? UPDATED
-              : TextNode.valueOf(
-                  UPDATED.asText() + " Warning: " + ConfigDialect.warning(withoutEffect)));
+      return withoutEffect;
     });
+  }
+
+  private static JsonResponse updated(Collection<String> withoutEffect) {
+    return HttpApi.ok(
+        withoutEffect.isEmpty()
+            ? UPDATED
+            : TextNode.valueOf(
+                UPDATED.asText() + " Warning: " + ConfigDialect.warning(withoutEffect)));
   }
 }
