@@ -21,16 +21,18 @@ final class StoreRegistration {
   static kvproto.metapb.Store describe(ServerContext context, HostPort address, HostPort status) {
     var config = context.config();
     var server = config.server();
+    var advertised = advertisedAddress(server.advertiseAddr(), address, "--advertise-addr");
+    var advertisedStatus =
+        advertisedStatusAddress(server.advertiseStatusAddr(), status, advertised);
     var store =
         kvproto.metapb.Store.newBuilder()
-            .setAddress(advertisedAddress(server.advertiseAddr(), address, "--advertise-addr"))
-            .setStatusAddress(
-                advertisedAddress(server.advertiseStatusAddr(), status, "--advertise-status-addr"))
+            .setAddress(advertised.toString())
+            .setStatusAddress(advertisedStatus.toString())
             .setVersion(StoreServer.REPORTED_VERSION)
             .setDeployPath(config.storage().dataDir().toString())
             .setCairnRawFormat(config.storage().rawFormat().code())
             .setCairnMessageLimit(context.memory().messageMax());
-    if (!HostPort.parse(store.getAddress(), "--advertise-addr").isValidTarget()) {
+    if (!advertised.isValidTarget()) {
       log.atWarn()
           .addKeyValue("address", store.getAddress())
           .addKeyValue("rule", HostPort.HOST_SYNTAX)
@@ -44,9 +46,16 @@ final class StoreRegistration {
     return store.build();
   }
 
-  private static String advertisedAddress(String configured, HostPort listening, String flag) {
+  /// A status port that listens on all interfaces is reachable at the host of the gRPC address.
+  static HostPort advertisedStatusAddress(String configured, HostPort listening, HostPort grpc) {
+    var reachable =
+        listening.isWildcard() ? new HostPort(grpc.host(), listening.port()) : listening;
+    return advertisedAddress(configured, reachable, "--advertise-status-addr");
+  }
+
+  private static HostPort advertisedAddress(String configured, HostPort listening, String flag) {
     if (!configured.isEmpty()) {
-      return HostPort.parse(configured, flag).toString();
+      return HostPort.parse(configured, flag);
     }
     if (listening.isWildcard()) {
       throw new CairnException(
@@ -57,7 +66,7 @@ final class StoreRegistration {
               + flag
               + " to a reachable address");
     }
-    return listening.toString();
+    return listening;
   }
 
   static void checkNotRemoved(StoreServerConfig config, PdClient pd, long id) {

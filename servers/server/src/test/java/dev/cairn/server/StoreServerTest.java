@@ -415,6 +415,23 @@ final class StoreServerTest {
   }
 
   @Test
+  void aWildcardStatusAddressIsAdvertisedWithTheHostOfTheGrpcAddress() {
+    var advertised = HostPort.parse("kv-0.kv-peer:20160", "test");
+    assertThat(
+            StoreRegistration.advertisedStatusAddress(
+                "", new HostPort("0.0.0.0", 20180), advertised))
+        .hasToString("kv-0.kv-peer:20180");
+    assertThat(
+            StoreRegistration.advertisedStatusAddress(
+                "", new HostPort("127.0.0.1", 20180), advertised))
+        .hasToString("127.0.0.1:20180");
+    assertThat(
+            StoreRegistration.advertisedStatusAddress(
+                "other:1", new HostPort("0.0.0.0", 20180), advertised))
+        .hasToString("other:1");
+  }
+
+  @Test
   void aWildcardAddressRequiresAnAdvertiseAddress() {
     var everywhere =
         config()

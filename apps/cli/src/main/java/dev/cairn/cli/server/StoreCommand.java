@@ -62,7 +62,8 @@ public final class StoreCommand extends CliCommand {
   @Option(
       names = "--advertise-status-addr",
       paramLabel = "HOST:PORT",
-      description = "Status address advertised to PD. Default: --status-addr.")
+      description =
+          "Status address advertised to PD. Default: --status-addr, with the host of --advertise-addr for 0.0.0.0.")
   private @Nullable String advertiseStatusAddr;
 
   @Option(

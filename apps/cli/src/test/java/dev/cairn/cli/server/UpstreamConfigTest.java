@@ -171,6 +171,14 @@ final class UpstreamConfigTest {
     assertThat(result.err()).contains(message);
   }
 
+  @Test
+  void aWildcardStatusAddressNeedsNoAdvertisedOne() {
+    var result =
+        cairn(
+            "store --addr 0.0.0.0:20160 --advertise-addr kv-0:20160 --status-addr 0.0.0.0:20180 --config-check");
+    assertThat(result.code()).isEqualTo(Exit.OK);
+  }
+
   /// A single store with such a name serves clients that are not written in Java.
   @Test
   void anAdvertisedHostWithAnUnderscoreIsAccepted() {

@@ -10,8 +10,13 @@ final class CrossSectionChecks {
   /// Throws [IllegalArgumentException] or `CairnException` with a message that names the key.
   static void check(StoreServerConfig config) {
     var server = config.server();
-    checkAddress("addr", server.addr(), server.advertiseAddr());
-    checkAddress("status-addr", server.statusAddr(), server.advertiseStatusAddr());
+    var address = checkAddress("addr", server.addr(), server.advertiseAddr());
+    if (address.isWildcard() && server.advertiseAddr().isEmpty()) {
+      throw new IllegalArgumentException(
+          "the store listens on %s, which clients cannot connect to; set %s to a reachable address"
+              .formatted(address, describe("advertise-addr")));
+    }
+    var _ = checkAddress("status-addr", server.statusAddr(), server.advertiseStatusAddr());
     for (var endpoint : config.pd().endpoints()) {
       var _ = HostPort.parseTarget(endpoint, "pd.endpoints (--pd)");
     }
@@ -19,16 +24,13 @@ final class CrossSectionChecks {
     checkCompactionTriggers(config.rocksdb(), config.storage().flowControl());
   }
 
-  private static void checkAddress(String key, String listen, String advertised) {
+  /// Returns the listen address.
+  private static HostPort checkAddress(String key, String listen, String advertised) {
     var address = HostPort.parse(listen, describe(key));
-    var advertiseKey = describe("advertise-" + key);
     if (!advertised.isEmpty()) {
-      var _ = HostPort.parse(advertised, advertiseKey);
-    } else if (address.isWildcard()) {
-      throw new IllegalArgumentException(
-          "the store listens on %s, which clients cannot connect to; set %s to a reachable address"
-              .formatted(address, advertiseKey));
+      var _ = HostPort.parse(advertised, describe("advertise-" + key));
     }
+    return address;
   }
 
   private static String describe(String key) {

@@ -158,8 +158,8 @@ public record StoreServerConfig(
   ///   `addr`; required if that is a wildcard address.
   /// @param statusAddr `host:port` on which to serve HTTP: status, readiness, metrics and
   ///   configuration.
-  /// @param advertiseStatusAddr Status address reported to PD. Empty means `status-addr`; required
-  ///   if that is a wildcard address.
+  /// @param advertiseStatusAddr Status address reported to PD. Empty means `status-addr`; if that
+  ///   is a wildcard address, its port on the advertised gRPC host.
   /// @param labels Location labels such as zone, rack and host, which PD uses to place replicas.
   /// @param grpcConcurrency Number of event loop threads that serve gRPC requests. At least 1.
   ///   Grows with the machine.
