@@ -11,6 +11,7 @@
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-net</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-proto</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-base</artifactId></dependency>
+    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria</artifactId></dependency>

@@ -20,8 +20,11 @@ final class DataDirectory extends LockedDirectory {
   private static final String KIND = "pd";
   private static final int FIRST_VERSION = 2;
 
+  private final Disk disk;
+
   DataDirectory(Disk disk, Path path) {
     super(disk, path, KIND, FIRST_VERSION);
+    this.disk = disk;
   }
 
   Path engineDir() {
@@ -35,6 +38,16 @@ final class DataDirectory extends LockedDirectory {
   /// Holds snapshots that are being sent or received, one subdirectory each.
   Path snapshotDir() {
     return path.resolve("snap");
+  }
+
+  /// Creates the empty directory `member/wal`, by which TiDB Operator's start script recognizes a
+  /// restart. Without it the script waits for a running PD to join, also after all have stopped.
+  /// Call it once the member's identity is durable, as the script then omits `--join`.
+  void markAsMember() throws IOException {
+    var member = path.resolve("member");
+    disk.createDirectories(member.resolve("wal"));
+    disk.syncDirectory(member);
+    disk.syncDirectory(path);
   }
 
   /// Records the cluster id in the marker. Throws if the marker names another cluster than this or

@@ -186,6 +186,7 @@ public final class PdServer implements AutoCloseable {
     var extensions = openExtensions(unwatched, config, local, tls, metrics, onFatal, resources);
     var routes =
         statusRoutes(failure, readiness, leaderServicesRef::get, routeDependencies, metrics)
+            .withFastRoute(upstreamReadyRoute(failure, local.replica()))
             .withSlowRoutes(extraRoutes)
             .withPages(server -> extensions.forEach(each -> each.addMemberRoutes(server)));
     var times = new RpcLatencyMetrics(metrics, env.clock(), tls.access());
@@ -321,6 +322,11 @@ public final class PdServer implements AutoCloseable {
             certificates));
   }
 
+  private static StatusRoute upstreamReadyRoute(
+      CompletableFuture<Void> failure, MetaReplica replica) {
+    return PdReadinessChecks.upstreamRoute(failure::isDone, replica::leader, replica::lag);
+  }
+
   /// False only before startup, or on a leader that lacks heartbeats from most Regions.
   private static boolean knowsRegions(@Nullable PdLeaderServices leaderServices) {
     var driver = driver(leaderServices);
@@ -437,6 +443,7 @@ public final class PdServer implements AutoCloseable {
     var links = admission.links();
     links.openPort(format);
     var identity = admission.admit();
+    directory.markAsMember();
     var dependencies =
         new MetaReplica.Dependencies(env, engine, raftLog, links.transport(), snapshots, onFatal);
     var replica = new MetaReplica(dependencies, identity, timing);

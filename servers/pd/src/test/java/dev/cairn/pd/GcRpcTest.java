@@ -12,6 +12,7 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.testing.OffsetClock;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.net.placement.FeedTotals;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
@@ -362,6 +363,17 @@ final class GcRpcTest {
         .hasToString("{\"service_gc_safe_points\":[],\"gc_safe_point\":0}");
     assertThat(advanceTxn(CLUSTER, 90).getNewTxnSafePoint()).isEqualTo(90);
     assertThat(advanceTxn(OWN, 90).getNewTxnSafePoint()).isEqualTo(10);
+  }
+
+  @Test
+  void upstreamsRouteKeepsTheHoldOfAStandby() throws IOException, InterruptedException {
+    var id = FeedTotals.REPLICATION_PREFIX + "7";
+    serviceV2(UNIFIED, id, 30);
+    assertThat(http("DELETE", "/pd/api/v1/gc/safepoint/" + id, ""))
+        .contains("cairn ctl gc remove-barrier " + id);
+    assertThat(advanceTxn(CLUSTER, 90).getNewTxnSafePoint()).isEqualTo(30);
+    http("POST", "/pd/api/v1/gc/remove-barrier", "{'id': '%s'}".formatted(id));
+    assertThat(advanceTxn(CLUSTER, 90).getNewTxnSafePoint()).isEqualTo(90);
   }
 
   @Test

@@ -50,7 +50,7 @@ final class ReviewedReads {
                   "",
                   "etcdserverpb.KV/Range etcdserverpb.Cluster/MemberList"
                       + " meta_storagepb.MetaStorage/Get"),
-              names("GET /", "livez ready metrics pd/ping"),
+              names("GET /", "livez ready metrics pd/ping pd/api/v2/ready"),
               names(
                   "GET /pd/api/v1/",
                   "ping health version status members leader config/replicate min-resolved-ts"

@@ -1,8 +1,5 @@
 package dev.cairn.pd.api.grpc;
 
-import dev.cairn.base.bytes.Key;
-import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.CairnException;
@@ -12,7 +9,7 @@ import dev.cairn.pd.schedule.driver.SplitJob;
 import dev.cairn.pd.schedule.label.LabelRule;
 import dev.cairn.pd.schedule.label.RegionLabeler;
 import dev.cairn.pd.schedule.operator.ScheduleCommand;
-import java.nio.ByteBuffer;
+import dev.cairn.pd.service.keyspace.KeyspaceRanges;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -39,7 +36,7 @@ record KeyspaceSplitter(
   /// Adds the label rule, blocking on its commit, and starts the splits. Runs `done` once, when
   /// they finish or time out.
   void split(int keyspace, Runnable done) {
-    var ranges = List.of(range('r', keyspace), range('x', keyspace));
+    var ranges = KeyspaceRanges.of(keyspace);
     var label =
         new LabelRule.Label("id", Integer.toString(keyspace), clock.wallMillis(), Duration.ZERO);
     driver.withCoordinator(scheduling -> {
@@ -80,15 +77,5 @@ record KeyspaceSplitter(
 
   private static String ruleId(int keyspace) {
     return RegionLabeler.KEYSPACE_RULE_PREFIX + keyspace;
-  }
-
-  /// A keyspace's key range for raw ('r') or transactional ('x') data.
-  private static KeyRange range(char mode, int keyspace) {
-    return new KeyRange(bound(mode, keyspace), bound(mode, keyspace + 1));
-  }
-
-  private static Key bound(char mode, int keyspace) {
-    byte[] prefix = ByteBuffer.allocate(Integer.BYTES).putInt(mode << 24 | keyspace).array();
-    return Key.of(MemComparable.encode(prefix));
   }
 }

@@ -49,6 +49,15 @@ public record LocalStatusRoutes(
     this(fastRoutes, slowRoutes, _ -> {}, dependencies);
   }
 
+  /// Returns a copy with an additional fast route.
+  public LocalStatusRoutes withFastRoute(StatusRoute route) {
+    return new LocalStatusRoutes(
+        Stream.concat(fastRoutes.stream(), Stream.of(route)).toList(),
+        slowRoutes,
+        pages,
+        dependencies);
+  }
+
   /// Returns a copy with additional slow routes.
   public LocalStatusRoutes withSlowRoutes(List<StatusRoute> more) {
     return new LocalStatusRoutes(

@@ -36,7 +36,7 @@ final class PdPermissions {
   static final PermissionTable CLIENT_PORT =
       PermissionTable.EMPTY
           .with(Permission.PUBLIC, "GET /", "livez", "ready")
-          .with(Permission.CLIENT, "GET /", "ready/*", "metrics", "pd/ping")
+          .with(Permission.CLIENT, "GET /", "ready/*", "metrics", "pd/ping", "pd/api/v2/ready")
           .with(
               Permission.CLIENT,
               GET_API,

@@ -280,7 +280,7 @@ public final class ApiJson {
         : NODES.numberNode(value);
   }
 
-  private static ObjectNode peer(Peer peer) {
+  static ObjectNode peer(Peer peer) {
     var out = NODES.objectNode().put("id", peer.id()).put("store_id", peer.store());
     switch (peer.role()) {
       case VOTER -> out.put("role_name", "Voter");

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.config.ConfigDialect;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.config.LogLevels;
@@ -51,10 +52,27 @@ final class ConfigRoutes {
     router.get("/config/label-property", _ -> HttpApi.ok(labelProperties()));
     router.post(
         "/config",
-        (ctx, body) -> body.has(LOG_LEVEL) ? setLogLevel(body) : update(body, HttpApi.ttl(ctx)));
+        (ctx, body) -> {
+          refuseUnsupported(ctx, body);
+          return body.has(LOG_LEVEL) ? setLogLevel(body) : update(body, HttpApi.ttl(ctx));
+        });
     router.post("/config/schedule", (_, body) -> update(body, null));
     router.post("/config/replicate", (_, body) -> update(body, null));
     router.post("/config/label-property", (_, body) -> updateLabelProperty(body));
+  }
+
+  /// pd-ctl prints "Success!" in place of a warning, so it may not set a key without effect.
+  private static void refuseUnsupported(ServiceRequestContext context, JsonNode body) {
+    FixedConfigRoutes.refuseServerKeys(body);
+    var headers = context.request().headers();
+    if (headers.contains("x-caller-id", "pd-ctl") || headers.contains("component", "pdctl")) {
+      var withoutEffect = new TreeSet<String>();
+      var _ = readChanges(body, Map.of(), withoutEffect);
+      if (!withoutEffect.isEmpty()) {
+        throw new IllegalArgumentException(
+            "not supported: " + ConfigDialect.warning(withoutEffect));
+      }
+    }
   }
 
   /// As upstream, this changes the leader's level. It lasts until the process exits.

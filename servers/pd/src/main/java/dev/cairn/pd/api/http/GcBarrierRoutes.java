@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
 import dev.cairn.base.env.Clock;
+import dev.cairn.net.placement.FeedTotals;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.metadata.recovery.RecoveryHold;
 import dev.cairn.pd.service.keyspace.KeyspaceException;
@@ -23,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /// - `POST /gc/remove-barrier` with `{"id": ...}` removes the cluster scope's barrier and the
 ///   global one of that id, or with a `"keyspace"` name the barrier of that keyspace's scope.
 /// - `GET /gc/safepoint` and `DELETE /gc/safepoint/{service_id}` are upstream's routes. They cover
-///   the cluster scope, and deleting succeeds if there is no such barrier.
+///   the cluster scope, and deleting succeeds if there is no such barrier. It refuses the hold of a
+///   standby.
 record GcBarrierRoutes(GcStateManager states, Clock clock) {
   private static final Logger log = LoggerFactory.getLogger(GcBarrierRoutes.class);
 
@@ -66,6 +68,12 @@ record GcBarrierRoutes(GcStateManager states, Clock clock) {
   }
 
   private JsonResponse deleteService(String id) {
+    if (id.startsWith(FeedTotals.REPLICATION_PREFIX)
+        && contains(states.state(GcScope.CLUSTER).barriers(), id)) {
+      throw new IllegalArgumentException(
+          "'%s' keeps the changes that a standby has not copied yet; if that standby is abandoned, use `cairn ctl gc remove-barrier %s`"
+              .formatted(id, id));
+    }
     if (id.equals(GcStateManager.NATIVE_BR)) {
       removeGlobal(id);
     } else if (contains(states.globalBarriers(), id)

@@ -28,6 +28,7 @@ import dev.cairn.pd.service.resourcegroup.ResourceControl;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -43,6 +44,10 @@ public final class HttpApi {
   private static final int GRPC_UNIMPLEMENTED = 12;
 
   private static final String API_V2 = "/pd/api/v2";
+
+  /// TiDB Operator matches the end of the body: upstream's text, a quote and a newline.
+  private static final String NOT_BOOTSTRAPPED =
+      "no store has started yet: TiKV cluster not bootstrapped, please start TiKV first";
 
   private static final List<String> BOOTSTRAP_REQUIRED_PREFIXES =
       List.of(
@@ -100,10 +105,13 @@ public final class HttpApi {
     new ClusterRoutes(driver, apiJson).register(router);
     new TimestampRoutes(oracle).register(router);
     new StoreRoutes(this, driver, apiJson).register(server);
-    new RegionRoutes(driver, apiJson).register(router);
+    new StoreLabelRoutes(driver, apiJson).register(router);
+    new RegionRoutes(driver, keyspaces, apiJson).register(router);
     new HotspotRoutes(driver).register(router);
     router.getWithBody("/hotspot/regions/history", request -> ok(hotHistory.search(request)));
     new SchedulingRoutes(driver, commandSender).register(router);
+    new SchedulerStatusRoutes(driver, oracle.clock()).register(router);
+    new FixedConfigRoutes(apiJson.clusterVersion()).register(router);
     new ConfigRoutes(driver, apiJson.clusterVersion()).register(router);
     new PlacementRuleRoutes(driver).register(router);
     new RegionLabelRoutes(driver).register(router);
@@ -134,8 +142,12 @@ public final class HttpApi {
               .endOfStream(true)
               .build());
     }
-    return respond(
-        error(HttpStatus.NOT_FOUND, "no such path: " + context.method() + " " + context.path()));
+    var route = context.method() + " " + context.path();
+    var message =
+        UnsupportedPaths.reason(context.path())
+            .map(reason -> route + " is not supported: " + reason)
+            .orElse("no such path: " + route);
+    return respond(error(HttpStatus.NOT_FOUND, message));
   }
 
   /// Registers a read route. It runs off the event loop, where it could delay TSO by building a
@@ -210,8 +222,7 @@ public final class HttpApi {
   private JsonResponse handle(
       ServiceRequestContext context, Function<ServiceRequestContext, JsonResponse> handler) {
     if (requiresBootstrap(context.path()) && !driver.isBootstrapped()) {
-      return error(
-          HttpStatus.INTERNAL_SERVER_ERROR, "cluster not bootstrapped, please start a store first");
+      return error(HttpStatus.INTERNAL_SERVER_ERROR, NOT_BOOTSTRAPPED);
     }
     try {
       return handler.apply(context);
@@ -264,13 +275,20 @@ public final class HttpApi {
       return HttpResponse.of(response.status(), MediaType.PLAIN_TEXT_UTF_8, "");
     }
     try {
+      var bytes = json.writerWithDefaultPrettyPrinter().writeValueAsBytes(body);
       return HttpResponse.of(
           response.status(),
           MediaType.JSON_UTF_8,
-          json.writerWithDefaultPrettyPrinter().writeValueAsBytes(body));
+          response.status().isServerError() ? withNewline(bytes) : bytes);
     } catch (JsonProcessingException e) {
       throw new CairnException(ErrorCode.BUG, "cannot serialize the response as JSON", e);
     }
+  }
+
+  private static byte[] withNewline(byte[] body) {
+    var line = Arrays.copyOf(body, body.length + 1);
+    line[body.length] = '\n';
+    return line;
   }
 
   /// A response status and its optional JSON body.

@@ -47,7 +47,7 @@ record KeyspaceRoutes(KeyspaceManager keyspaces) {
     return String.valueOf(context.pathParam("name"));
   }
 
-  private static int id(ServiceRequestContext context) {
+  static int id(ServiceRequestContext context) {
     return Math.toIntExact(Math.clamp(HttpApi.longPathParam(context, "id"), -1, Integer.MAX_VALUE));
   }
 

@@ -6,9 +6,12 @@ import dev.cairn.pd.schedule.driver.AdminOperatorRequest;
 import dev.cairn.pd.schedule.driver.OperatorRequestResult;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.operator.SplitPolicy;
+import dev.cairn.pd.schedule.rule.PlacementRule;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Parses and executes the body of `POST /operators`, in the format of upstream's tools:
 ///
@@ -18,6 +21,7 @@ import java.util.List;
 /// {"name": "scatter-region", "region_id": 2, "group": "g"}
 /// {"name": "transfer-leader", "region_id": 2, "to_store_id": 3}
 /// {"name": "transfer-peer", "region_id": 2, "from_store_id": 1, "to_store_id": 3}
+/// {"name": "transfer-region", "region_id": 2, "to_store_ids": [3, 4], "peer_roles": [...]}
 /// {"name": "add-peer", "region_id": 2, "store_id": 3}    also add-learner, remove-peer
 /// {"name": "merge-region", "source_region_id": 2, "target_region_id": 4}
 /// ```
@@ -28,6 +32,7 @@ final class OperatorRequestHandler {
           "scatter-region",
           "transfer-leader",
           "transfer-peer",
+          "transfer-region",
           "add-peer",
           "add-learner",
           "remove-peer",
@@ -50,6 +55,8 @@ final class OperatorRequestHandler {
               driver,
               new AdminOperatorRequest.MovePeer(
                   id(body, "from_store_id"), id(body, "to_store_id")));
+      case "transfer-region" ->
+          addOperator(body, driver, new AdminOperatorRequest.MoveRegion(roles(body)));
       case "add-peer" ->
           addOperator(body, driver, new AdminOperatorRequest.AddPeer(id(body, "store_id"), true));
       case "add-learner" ->
@@ -79,6 +86,35 @@ final class OperatorRequestHandler {
       throw new IllegalArgumentException(name + " must be a number");
     }
     return id.asLong();
+  }
+
+  /// Without `peer_roles`, all peers are voters.
+  private static SortedMap<Long, PlacementRule.Role> roles(JsonNode body) {
+    var stores = body.path("to_store_ids");
+    var names = body.path("peer_roles");
+    if (!stores.isArray() || (!names.isEmpty() && names.size() != stores.size())) {
+      throw new IllegalArgumentException(
+          "to_store_ids must list the stores, and peer_roles, if given, one role for each");
+    }
+    var roles = new TreeMap<Long, PlacementRule.Role>();
+    for (int i = 0; i < stores.size(); i++) {
+      var store = stores.path(i);
+      if (!store.canConvertToLong()
+          || roles.put(store.asLong(), role(names.path(i).asText("voter"))) != null) {
+        throw new IllegalArgumentException("to_store_ids must be distinct numbers, not " + stores);
+      }
+    }
+    return roles;
+  }
+
+  private static PlacementRule.Role role(String name) {
+    for (var role : PlacementRule.Role.values()) {
+      if (role.name().equalsIgnoreCase(name)) {
+        return role;
+      }
+    }
+    throw new IllegalArgumentException(
+        "unknown role '" + name + "'; must be one of leader, voter, follower, learner");
   }
 
   private static SplitPolicy policy(JsonNode body) {

@@ -9,10 +9,12 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.driver.SchedulingCoordinator;
 import dev.cairn.pd.schedule.rule.PlacementRule;
+import dev.cairn.pd.schedule.rule.RegionFit;
 import dev.cairn.pd.schedule.rule.RuleBundle;
 import dev.cairn.pd.schedule.rule.RuleGroup;
 import dev.cairn.pd.schedule.rule.RuleJson;
@@ -21,6 +23,7 @@ import dev.cairn.pd.schedule.rule.RuleSet;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -41,6 +44,7 @@ final class PlacementRuleRoutes {
     get(router, "/config/rules", _ -> rules(currentRules().rules()));
     get(router, "/config/rules/group/{group}", ctx -> rules(rulesOfGroup(pathParam(ctx, "group"))));
     get(router, "/config/rules/region/{id}", this::rulesOfRegion);
+    get(router, "/config/rules/region/{id}/detail", this::fitOfRegion);
     get(
         router,
         "/config/rules/key/{key}",
@@ -92,7 +96,19 @@ final class PlacementRuleRoutes {
         router,
         "/config/placement-rule/{group}",
         "Delete group and rules successfully.",
-        (draft, ctx) -> RuleBundle.remove(draft, pathParam(ctx, "group")));
+        this::removeBundles);
+  }
+
+  /// With the parameter `regexp`, the group in the path is a regular expression.
+  private void removeBundles(Draft draft, ServiceRequestContext context) {
+    var group = pathParam(context, "group");
+    if (context.queryParams().contains("regexp")) {
+      RuleBundle.groupNames(currentRules()).stream()
+          .filter(NamePattern.compile(group))
+          .forEach(name -> RuleBundle.remove(draft, name));
+    } else {
+      RuleBundle.remove(draft, group);
+    }
   }
 
   private void get(
@@ -219,6 +235,33 @@ final class PlacementRuleRoutes {
     var found = new LinkedHashSet<>(set.rulesAt(range.start()));
     set.splitKeys(range).forEach(boundary -> found.addAll(set.rulesAt(boundary)));
     return rules(found);
+  }
+
+  /// Which of the Region's peers serve which rule, by the rules at its start key.
+  private JsonResponse fitOfRegion(ServiceRequestContext context) {
+    long id = HttpApi.longPathParam(context, "id");
+    var region = driver.region(id);
+    if (region == null) {
+      return HttpApi.error(HttpStatus.NOT_FOUND, "region " + id + " not found");
+    }
+    var rules = currentRules().rulesAt(region.region().range().start());
+    var fit = RegionFit.of(region, rules, driver::store);
+    var out = NODES.objectNode();
+    var ruleFits = out.putArray("rule-fits");
+    for (var ruleFit : fit.rules()) {
+      var entry = ruleFits.addObject().put("isolation-score", ruleFit.isolation());
+      entry.set("rule", RuleJson.toJson(ruleFit.rule()));
+      entry.set("peers", peers(ruleFit.peers()));
+      entry.set("peers-different-role", peers(ruleFit.peersInOtherRole(region)));
+    }
+    out.set("orphan-peers", peers(fit.orphans()));
+    return HttpApi.ok(out);
+  }
+
+  private static ArrayNode peers(List<Peer> peers) {
+    var out = NODES.arrayNode();
+    peers.forEach(peer -> out.add(ApiJson.peer(peer)));
+    return out;
   }
 
   private static JsonResponse rules(Collection<PlacementRule> rules) {

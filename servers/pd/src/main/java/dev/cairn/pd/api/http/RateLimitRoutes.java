@@ -28,7 +28,9 @@ final class RateLimitRoutes {
         CONFIG + "/rate-limit",
         (_, _) -> {
           throw new IllegalArgumentException(
-              "only gRPC methods can be rate limited; use " + CONFIG + "/grpc-rate-limit");
+              "HTTP rate limits are not supported; limit gRPC methods with "
+                  + CONFIG
+                  + "/grpc-rate-limit");
         });
   }
 
@@ -55,7 +57,10 @@ final class RateLimitRoutes {
     var requested = body.has(ENABLE) ? body.get(ENABLE) : body.get("grpc-rate-limit." + ENABLE);
     if (requested == null || body.size() != 1 || !requested.asText().matches("true|false")) {
       throw new IllegalArgumentException(
-          "the only supported setting is {\"" + ENABLE + "\": \"true\"} or \"false\"");
+          "the audit log and HTTP rate limits are not supported here (see security.audit-log-path);"
+              + " the only supported setting is {\""
+              + ENABLE
+              + "\": \"true\"} or \"false\"");
     }
     limits.setEnabled(Boolean.parseBoolean(requested.asText()));
     return HttpApi.ok(TextNode.valueOf("The service-middleware config is updated."));

@@ -8,8 +8,12 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.service.keyspace.KeyspaceException;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
+import dev.cairn.pd.service.keyspace.KeyspaceRanges;
 import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -17,7 +21,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Routes that look up Regions by id, key, range or store, list unhealthy ones
+/// Routes that look up Regions by id, key, range, store or keyspace, list unhealthy ones
 /// ([RegionHealthClassifier]) or the top ones by a statistic, and report totals. Thread-safe.
 final class RegionRoutes {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -27,10 +31,12 @@ final class RegionRoutes {
   private static final int LIMIT_MAX = 10_240;
 
   private final PlacementDriver driver;
+  private final KeyspaceManager keyspaces;
   private final ApiJson apiJson;
 
-  RegionRoutes(PlacementDriver driver, ApiJson apiJson) {
+  RegionRoutes(PlacementDriver driver, KeyspaceManager keyspaces, ApiJson apiJson) {
     this.driver = driver;
+    this.keyspaces = keyspaces;
     this.apiJson = apiJson;
   }
 
@@ -41,6 +47,7 @@ final class RegionRoutes {
     router.get("/regions/count", _ -> count());
     router.get("/regions/key", this::scan);
     router.get("/regions/store/{id}", this::byStore);
+    router.get("/regions/keyspace/id/{id}", this::byKeyspace);
     router.get("/regions/sibling/{id}", this::siblings);
     router.get("/regions/range-holes", _ -> holes());
     router.get("/regions/replicated", this::replicated);
@@ -139,6 +146,22 @@ final class RegionRoutes {
   private JsonResponse byStore(ServiceRequestContext context) {
     long store = HttpApi.longPathParam(context, "id");
     return regionList(all().stream().filter(info -> info.region().peerOn(store) != null).toList());
+  }
+
+  /// A Region that covers both of the keyspace's ranges is listed once.
+  private JsonResponse byKeyspace(ServiceRequestContext context) {
+    int keyspace = KeyspaceRoutes.id(context);
+    try {
+      var _ = keyspaces.get(keyspace);
+    } catch (KeyspaceException e) {
+      return HttpApi.error(HttpStatus.BAD_REQUEST, String.valueOf(e.getMessage()));
+    }
+    int limit = limit(context);
+    var found = new LinkedHashMap<Long, RegionInfo>();
+    for (var range : KeyspaceRanges.of(keyspace)) {
+      driver.scan(range, limit).forEach(info -> found.putIfAbsent(info.id(), info));
+    }
+    return regionList(found.values().stream().limit(limit).toList());
   }
 
   private JsonResponse siblings(ServiceRequestContext context) {

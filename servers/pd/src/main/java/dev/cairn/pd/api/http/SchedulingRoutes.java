@@ -16,6 +16,8 @@ import dev.cairn.pd.schedule.scheduler.SchedulerType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,11 +35,11 @@ final class SchedulingRoutes {
 
   void register(JsonRouter router) {
     router.get("/operators", this::operators);
+    router.get("/operators/records", this::history);
     router.get("/operators/{id}", this::operator);
     router.post("/operators", (_, body) -> addOperator(body));
     router.delete("/operators/{id}", this::cancel);
 
-    router.get("/schedulers", this::schedulers);
     router.post("/schedulers", (_, body) -> addScheduler(body));
     router.post("/schedulers/{name}", this::pause);
     router.delete("/schedulers/{name}", this::removeScheduler);
@@ -75,6 +77,28 @@ final class SchedulingRoutes {
             context.queryParams().contains("object")
                 ? toJson(status)
                 : TextNode.valueOf("status: " + status.state() + ", operator: " + text(status)));
+  }
+
+  /// The operators that have ended since the Unix time in the parameter `from`.
+  private JsonResponse history(ServiceRequestContext context) {
+    var from = context.queryParams().get("from", "0");
+    if (!from.matches("[0-9]{1,15}")) {
+      throw new IllegalArgumentException("from must be a Unix time in seconds, not '" + from + "'");
+    }
+    long fromMillis = TimeUnit.SECONDS.toMillis(Long.parseLong(from));
+    var out = NODES.arrayNode();
+    for (var ended : driver.withCoordinator(scheduling -> scheduling.operators().history())) {
+      if (ended.endedMillis() >= fromMillis) {
+        out.add(
+            "%s %s (finishAt:%s, duration:%s)"
+                .formatted(
+                    text(ended.status()),
+                    ended.status().state(),
+                    ApiJson.formatTime(ended.endedMillis()),
+                    UnitFormat.duration(ended.elapsed())));
+      }
+    }
+    return HttpApi.ok(out);
   }
 
   private static String text(OperatorStatus status) {
@@ -139,20 +163,6 @@ final class SchedulingRoutes {
     return wasRunning
         ? okMessage("The pending operator is canceled.")
         : HttpApi.error(HttpStatus.NOT_FOUND, "region " + region + " has no operator");
-  }
-
-  private JsonResponse schedulers(ServiceRequestContext context) {
-    boolean pausedOnly = "paused".equals(context.queryParams().get("status"));
-    return HttpApi.ok(
-        driver.withCoordinator(scheduling -> {
-          var schedulers = scheduling.schedulers();
-          var out = NODES.arrayNode();
-          schedulers.names().stream()
-              .sorted()
-              .filter(name -> !pausedOnly || schedulers.isPaused(name))
-              .forEach(out::add);
-          return out;
-        }));
   }
 
   private JsonResponse addScheduler(JsonNode body) {
@@ -223,10 +233,22 @@ final class SchedulingRoutes {
     if (body.has("store_id")) {
       SchedulerRequestHandler.addStore(name, body, driver);
     } else {
-      var changes = ConfigJson.fromJson(body, ConfigText.toMap(settings));
+      var current = ConfigText.toMap(settings);
+      requireKnown(name, body, current.keySet());
+      var changes = ConfigJson.fromJson(body, current);
       driver.withCoordinator(scheduling -> scheduling.schedulers().add(name, changes));
     }
     return okMessage("Config is updated.");
+  }
+
+  private static void requireKnown(String scheduler, JsonNode changes, Set<String> known) {
+    for (var change : changes.properties()) {
+      if (!known.contains(change.getKey())) {
+        throw new IllegalArgumentException(
+            "%s is not supported by %s, whose settings are %s"
+                .formatted(change.getKey(), scheduler, String.join(", ", known)));
+      }
+    }
   }
 
   private static String name(ServiceRequestContext context) {

@@ -71,6 +71,13 @@ final class UnsafeRecoveryRoutes {
   }
 
   private JsonResponse start(JsonNode body) {
+    for (var property : body.properties()) {
+      if (!property.getKey().equals("stores")) {
+        throw new IllegalArgumentException(
+            property.getKey()
+                + " is not supported: a recovery takes only the ids of the failed stores, and runs until it has finished");
+      }
+    }
     var stores = new TreeSet<Long>();
     for (var item : body.path("stores")) {
       if (!item.canConvertToLong()) {

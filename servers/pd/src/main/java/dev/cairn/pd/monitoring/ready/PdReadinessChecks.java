@@ -13,6 +13,8 @@ import dev.cairn.net.ready.MachineChecks;
 import dev.cairn.net.ready.NamedCheck;
 import dev.cairn.net.ready.ReadyCheck;
 import dev.cairn.net.ready.ThreadsCheck;
+import dev.cairn.net.status.StatusReply;
+import dev.cairn.net.status.StatusRoute;
 import dev.cairn.pd.service.tso.TsoClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,12 +22,15 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The readiness checks of a PD member, which docs/reference/readiness.md describes.
 public final class PdReadinessChecks {
   /// A smaller lag is normal.
   private static final int LAG_ENTRIES_MAX = 128;
+
+  private static final Pattern VERBOSE = Pattern.compile("(^|&)verbose(=|&|$)");
 
   private PdReadinessChecks() {}
 
@@ -78,6 +83,23 @@ public final class PdReadinessChecks {
     checks.add(ThreadsCheck.of(dependencies.threads));
     checks.addAll(dependencies.certificates);
     return checks;
+  }
+
+  /// Upstream's `/pd/api/v2/ready`, which TiUP and TiDB Operator ask of each member: 200 if it
+  /// knows a leader and has caught up with it, otherwise 500. It does not wait for the stores'
+  /// heartbeats, because on Kubernetes the stores reach only members that are ready.
+  public static StatusRoute upstreamRoute(
+      BooleanSupplier hasStopped, LongSupplier leader, LongSupplier lag) {
+    return new StatusRoute(
+        "/pd/api/v2/ready",
+        query -> {
+          boolean isReady =
+              !hasStopped.getAsBoolean()
+                  && leader.getAsLong() != 0
+                  && lag.getAsLong() < LAG_ENTRIES_MAX;
+          var body = VERBOSE.matcher(query).find() ? "{\"region_loaded\": " + isReady + "}\n" : "";
+          return new StatusReply(isReady ? 200 : 500, "application/json", body);
+        });
   }
 
   private static Finding service(@Nullable Throwable stopped) {

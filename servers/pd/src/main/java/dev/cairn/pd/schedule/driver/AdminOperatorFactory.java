@@ -56,6 +56,16 @@ final class AdminOperatorFactory {
             "admin-move-peer",
             OperatorStep.movePeer(old, ids.next(), to));
       }
+      case AdminOperatorRequest.MoveRegion(var roles) -> {
+        roles.keySet().stream()
+            .filter(store -> region.region().peerOn(store) == null)
+            .forEach(store -> requireUpStoreWithoutPeer(region, store));
+        var steps = new RegionMovePlanner(region, roles, ids).steps();
+        if (steps.isEmpty()) {
+          throw invalidRequest(region, "has these peers already");
+        }
+        yield Operator.of(region, Operator.Kind.ADMIN, "admin-move-region", steps);
+      }
       case AdminOperatorRequest.Merge _ ->
           throw new IllegalArgumentException("a merge needs two operators");
     };

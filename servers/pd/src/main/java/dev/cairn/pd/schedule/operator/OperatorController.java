@@ -48,10 +48,10 @@ public final class OperatorController {
   private final Map<Operator.Kind, Integer> counts = new EnumMap<>(Operator.Kind.class);
   private final OpInfluence opInfluence = new OpInfluence();
   private final OperatorCounts eventCounts = new OperatorCounts();
-  private final Map<Long, OperatorStatus> ended =
+  private final Map<Long, OperatorRecord> ended =
       new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Long, OperatorStatus> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Long, OperatorRecord> eldest) {
           return size() > ENDED_MAX;
         }
       };
@@ -165,9 +165,16 @@ public final class OperatorController {
   /// The status of the Region's running or most recent operator, or null if it had none recently.
   public @Nullable OperatorStatus status(long regionId) {
     var now = running.get(regionId);
-    return now != null
-        ? new OperatorStatus(now.operator, OperatorStatus.State.RUNNING, "")
-        : ended.get(regionId);
+    if (now != null) {
+      return new OperatorStatus(now.operator, OperatorStatus.State.RUNNING, "");
+    }
+    var last = ended.get(regionId);
+    return last == null ? null : last.status();
+  }
+
+  /// The last ended operator of each Region that had one recently, oldest first.
+  public List<OperatorRecord> history() {
+    return List.copyOf(ended.values());
   }
 
   /// Advances the Region's operator on a heartbeat. Returns the command to send, or null.
@@ -347,7 +354,9 @@ public final class OperatorController {
       cancelRelatedMerge(active.operator);
     }
     ended.remove(id);
-    ended.put(id, new OperatorStatus(active.operator, state, reason));
+    var status = new OperatorStatus(active.operator, state, reason);
+    var elapsed = Duration.ofNanos(clock.monotonicNanos() - active.startedNanos);
+    ended.put(id, new OperatorRecord(status, clock.wallMillis(), elapsed));
     var level =
         switch (state) {
           case RUNNING, SUCCESS, CANCEL, REPLACE -> log.atInfo();
@@ -358,7 +367,7 @@ public final class OperatorController {
         .addKeyValue("operator", active.operator.description())
         .addKeyValue("state", state)
         .addKeyValue("steps_done", active.stepsDone + "/" + active.operator.steps().size())
-        .addKeyValue("ms", (clock.monotonicNanos() - active.startedNanos) / 1_000_000)
+        .addKeyValue("ms", elapsed.toMillis())
         .addKeyValue("reason", reason)
         .log("operator ended");
   }

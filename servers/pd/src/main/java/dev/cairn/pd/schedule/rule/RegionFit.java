@@ -33,6 +33,11 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans) {
     public boolean isFull() {
       return peers.size() == rule.count();
     }
+
+    /// The assigned peers whose role in `region` differs from the rule's.
+    public List<Peer> peersInOtherRole(RegionInfo region) {
+      return peers.stream().filter(peer -> !isInRole(region, peer, rule.role())).toList();
+    }
   }
 
   /// Whether every rule has all its peers in the right role and there are no orphans.
@@ -59,6 +64,15 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans) {
     var orphanPeers = new ArrayList<>(region.region().peers());
     best.forEach(fit -> orphanPeers.removeAll(fit.peers));
     return new RegionFit(best, orphanPeers);
+  }
+
+  private static boolean isInRole(RegionInfo region, Peer peer, PlacementRule.Role role) {
+    return switch (role) {
+      case VOTER -> !peer.isLearner();
+      case LEADER -> region.isLeader(peer);
+      case FOLLOWER -> !peer.isLearner() && !region.isLeader(peer);
+      case LEARNER -> peer.isLearner();
+    };
   }
 
   private static final class FitSearch {
@@ -129,20 +143,11 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans) {
           if (store != null) {
             storeMetas.add(store.meta());
           }
-          wrongRoleCount += isInRole(peer, rule.role()) ? 0 : 1;
+          wrongRoleCount += isInRole(region, peer, rule.role()) ? 0 : 1;
         }
       }
       double isolation = LocationIsolation.score(storeMetas, rule.location().labels());
       return new RuleFit(rule, List.copyOf(chosen), wrongRoleCount, isolation);
-    }
-
-    private boolean isInRole(Peer peer, PlacementRule.Role role) {
-      return switch (role) {
-        case VOTER -> !peer.isLearner();
-        case LEADER -> region.isLeader(peer);
-        case FOLLOWER -> !peer.isLearner() && !region.isLeader(peer);
-        case LEARNER -> peer.isLearner();
-      };
     }
 
     private void offer(List<RuleFit> found) {

@@ -183,7 +183,7 @@ final class BalanceHotRegionScheduler implements SchedulingStrategy {
 
     private boolean improvesBalance(Candidate candidate, long source, long target) {
       boolean byBytes =
-          candidate.bytes > 0
+          candidate.bytes > settings.minHotByteRate()
               && loadOf(bytes, source) - candidate.bytes >= loadOf(bytes, target) + candidate.bytes;
       double before = Math.max(loadOf(keys, source), loadOf(keys, target));
       // Reads and writes move with the same leader, so balancing one must not unbalance the other.

@@ -9,6 +9,7 @@ import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaStore;
 import dev.cairn.pd.schedule.operator.Operator;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,14 @@ public final class SchedulerController {
   private final MetaStore meta;
   private final Clock clock;
   private final TreeMap<String, Scheduler> active = new TreeMap<>();
-  private final Map<String, Long> pausedUntilNanos = new HashMap<>();
+  private final Map<String, Pause> pauses = new HashMap<>();
+  private final Map<String, SchedulerActivity> lastRuns = new HashMap<>();
+
+  /// A scheduler's pause.
+  ///
+  /// @param startMillis when it began, by the wall clock
+  /// @param endNanos when it ends, by the monotonic clock
+  public record Pause(long startMillis, Duration length, long endNanos) {}
 
   /// Loads the enabled schedulers from `meta`.
   public SchedulerController(MetaStore meta, Clock clock) {
@@ -206,7 +214,8 @@ public final class SchedulerController {
         SchedulerType.of(name).isEnabledByDefault() ? batch.put(key, OFF) : batch.delete(key));
     scheduler.settings().reset();
     active.remove(name);
-    pausedUntilNanos.remove(name);
+    pauses.remove(name);
+    lastRuns.remove(name);
     log.atInfo().addKeyValue("scheduler", name).log("scheduler removed");
     return true;
   }
@@ -218,14 +227,41 @@ public final class SchedulerController {
     }
     var names = name.equals("all") ? List.copyOf(active.keySet()) : List.of(name);
     for (String schedulerName : names) {
-      pausedUntilNanos.put(schedulerName, clock.monotonicNanos() + time.toNanos());
+      pauses.put(
+          schedulerName,
+          new Pause(clock.wallMillis(), time, clock.monotonicNanos() + time.toNanos()));
     }
     return true;
   }
 
   public boolean isPaused(String name) {
-    var until = pausedUntilNanos.get(name);
-    return until != null && clock.monotonicNanos() - until < 0;
+    return currentPause(name) != null;
+  }
+
+  /// The scheduler's pause, or null if it is not paused.
+  public @Nullable Pause currentPause(String name) {
+    var pause = pauses.get(name);
+    return pause != null && clock.monotonicNanos() - pause.endNanos() < 0 ? pause : null;
+  }
+
+  /// The names of the default schedulers that have been removed.
+  public List<String> disabledNames() {
+    return Arrays.stream(SchedulerType.values())
+        .filter(type -> type.isEnabledByDefault() && !active.containsKey(type.text()))
+        .map(SchedulerType::text)
+        .toList();
+  }
+
+  /// What the scheduler is doing, as of its last run.
+  public SchedulerActivity activity(String name, boolean isHalted) {
+    if (!active.containsKey(name)) {
+      return SchedulerActivity.DISABLED;
+    } else if (isHalted) {
+      return SchedulerActivity.HALTED;
+    } else if (isPaused(name)) {
+      return SchedulerActivity.PAUSED;
+    }
+    return lastRuns.getOrDefault(name, SchedulerActivity.NOT_RUN);
   }
 
   /// Whether a scheduler forbids transferring leaders to the store.
@@ -244,25 +280,41 @@ public final class SchedulerController {
   public int run(SchedulerClusterView view, Predicate<Operator> start) {
     int started = 0;
     for (Scheduler scheduler : active.values()) {
-      for (int i = 0; i < scheduler.settings().get().batch(); i++) {
-        var operator =
-            isScheduleAllowed(scheduler, view) ? scheduler.strategy().schedule(view) : null;
-        if (operator == null || !start.test(operator)) {
-          break;
-        }
-        started++;
+      if (!isPaused(scheduler.name())) {
+        started += runBatch(scheduler, view, start);
       }
     }
     return started;
   }
 
+  private int runBatch(Scheduler scheduler, SchedulerClusterView view, Predicate<Operator> start) {
+    var first = runOnce(scheduler, view, start);
+    lastRuns.put(scheduler.name(), first);
+    if (first != SchedulerActivity.SCHEDULING) {
+      return 0;
+    }
+    int started = 1;
+    while (started < scheduler.settings().get().batch()
+        && runOnce(scheduler, view, start) == SchedulerActivity.SCHEDULING) {
+      started++;
+    }
+    return started;
+  }
+
   /// Skips hot Region balancing while grant-hot-region is enabled, as they would undo each other.
-  private boolean isScheduleAllowed(Scheduler scheduler, SchedulerClusterView view) {
-    boolean overruled =
-        scheduler.name().equals(SchedulerType.BALANCE_HOT_REGION.text())
-            && active.containsKey(SchedulerType.GRANT_HOT_REGION.text());
-    return !overruled
-        && !isPaused(scheduler.name())
-        && scheduler.kinds().stream().anyMatch(view::hasCapacity);
+  private SchedulerActivity runOnce(
+      Scheduler scheduler, SchedulerClusterView view, Predicate<Operator> start) {
+    if (scheduler.name().equals(SchedulerType.BALANCE_HOT_REGION.text())
+        && active.containsKey(SchedulerType.GRANT_HOT_REGION.text())) {
+      return SchedulerActivity.OVERRULED;
+    }
+    if (scheduler.kinds().stream().noneMatch(view::hasCapacity)) {
+      return SchedulerActivity.AT_SCHEDULE_LIMIT;
+    }
+    var operator = scheduler.strategy().schedule(view);
+    if (operator == null) {
+      return SchedulerActivity.IDLE;
+    }
+    return start.test(operator) ? SchedulerActivity.SCHEDULING : SchedulerActivity.AT_STORE_LIMIT;
   }
 }

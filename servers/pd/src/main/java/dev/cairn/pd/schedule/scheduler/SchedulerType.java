@@ -2,6 +2,7 @@ package dev.cairn.pd.schedule.scheduler;
 
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The available schedulers.
@@ -22,6 +23,16 @@ public enum SchedulerType {
   SHUFFLE_REGION(false);
 
   private static final String SUFFIX = "-scheduler";
+
+  /// Upstream's other schedulers.
+  private static final Set<String> UNSUPPORTED =
+      Set.of(
+          "balance-range-scheduler",
+          "balance-witness-scheduler",
+          "evict-slow-trend-scheduler",
+          "random-merge-scheduler",
+          "split-bucket-scheduler",
+          "transfer-witness-leader-scheduler");
 
   private final boolean enabledByDefault;
 
@@ -67,10 +78,14 @@ public enum SchedulerType {
         return type;
       }
     }
+    var problem =
+        UNSUPPORTED.contains(name)
+            ? name + " is not supported"
+            : "unknown scheduler '" + name + "'";
     throw new IllegalArgumentException(
-        "unknown scheduler '%s'; available schedulers: %s"
+        "%s; available schedulers: %s"
             .formatted(
-                name,
+                problem,
                 Arrays.stream(values())
                     .map(SchedulerType::text)
                     .collect(Collectors.joining(", "))));

@@ -172,13 +172,21 @@ final class PdFixture implements AutoCloseable {
 
   HttpResponse<String> send(String method, String path, String body)
       throws IOException, InterruptedException {
-    var uri = URI.create("http://" + pd.clientAddress() + "/pd/api/v1" + path);
+    return sendTo(method, "/pd/api/v1" + path, body);
+  }
+
+  /// Like [#send], with the whole path and pairs of header names and values.
+  HttpResponse<String> sendTo(String method, String path, String body, String... headers)
+      throws IOException, InterruptedException {
+    var uri = URI.create("http://" + pd.clientAddress() + path);
     var request =
         HttpRequest.newBuilder(uri)
             .version(HttpClient.Version.HTTP_1_1)
-            .method(method, HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    return web.send(request, HttpResponse.BodyHandlers.ofString());
+            .method(method, HttpRequest.BodyPublishers.ofString(body));
+    if (headers.length > 0) {
+      request.headers(headers);
+    }
+    return web.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
   JsonNode get(String path) throws IOException, InterruptedException {

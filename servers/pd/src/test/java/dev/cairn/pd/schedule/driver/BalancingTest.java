@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.schedule.operator.Operator;
 import dev.cairn.pd.schedule.operator.OperatorStep;
+import dev.cairn.pd.schedule.scheduler.SchedulerActivity;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -163,6 +164,37 @@ final class BalancingTest {
     assertThat(cluster.leaders()).containsExactly(2, 2, 2);
     assertThat(cluster.orders).containsOnlyKeys("TransferLeader");
     cluster.assertConverged();
+  }
+
+  @Test
+  void hotRegionsBelowTheMinimumRateStay() {
+    var scheduler = "balance-hot-region-scheduler";
+    var cluster = new MultiRegionCluster(3, 6, 10);
+    cluster.addScheduler(scheduler, Map.of("min-hot-byte-rate", "5000000"));
+    cluster.run(Duration.ofSeconds(1));
+    cluster.regions().forEach(info -> cluster.write(info, 60_000_000));
+    cluster.run(Duration.ofMinutes(10));
+    assertThat(cluster.leaders()).containsExactly(6, 0, 0);
+    cluster.addScheduler(scheduler, Map.of("min-hot-byte-rate", "500000"));
+    assertThat(cluster.run(Duration.ofMinutes(10)).leaders()).containsExactly(2, 2, 2);
+  }
+
+  @Test
+  void aSchedulerReportsWhatItsLastRunDid() {
+    var cluster = new MultiRegionCluster(3, 60, 10).configure(Map.of("leader-schedule-limit", "0"));
+    assertThat(leaderBalancing(cluster)).isEqualTo(SchedulerActivity.NOT_RUN);
+    cluster.run(Duration.ofSeconds(5));
+    assertThat(leaderBalancing(cluster)).isEqualTo(SchedulerActivity.AT_SCHEDULE_LIMIT);
+    cluster.configure(Map.of("leader-schedule-limit", "4")).driver().tick();
+    assertThat(leaderBalancing(cluster)).isEqualTo(SchedulerActivity.SCHEDULING);
+    assertThat(leaderBalancing(cluster.run(A_WHILE))).isEqualTo(SchedulerActivity.IDLE);
+  }
+
+  private static SchedulerActivity leaderBalancing(MultiRegionCluster cluster) {
+    return cluster
+        .driver()
+        .withCoordinator(scheduling ->
+            scheduling.schedulers().activity("balance-leader-scheduler", /* isHalted= */ false));
   }
 
   @Test
