@@ -53,10 +53,28 @@ final class ConfigRoutes {
     router.get("/config/cluster-version", _ -> HttpApi.ok(TextNode.valueOf(clusterVersion)));
     router.get("/config/label-property", _ -> HttpApi.ok(labelProperties()));
     router.post(
-        "/config", (ctx, body) -> body.has(LOG_LEVEL) ? setLogLevel(body) : update(ctx, body));
+        "/config",
+        (ctx, body) -> {
+          refuseUnsupported(ctx, body);
+          return body.has(LOG_LEVEL) ? setLogLevel(body) : update(ctx, body);
+        });
     router.post("/config/schedule", (_, body) -> updated(apply(body, null)));
     router.post("/config/replicate", (_, body) -> updated(apply(body, null)));
     router.post("/config/label-property", (_, body) -> updateLabelProperty(body));
+  }
+
+  /// pd-ctl prints "Success!" in place of a warning, so it may not set a key without effect.
+  private static void refuseUnsupported(ServiceRequestContext context, JsonNode body) {
+    FixedConfigRoutes.refuseServerKeys(body);
+    var headers = context.request().headers();
+    if (headers.contains("x-caller-id", "pd-ctl") || headers.contains("component", "pdctl")) {
+      var withoutEffect = new TreeSet<String>();
+      var _ = readChanges(body, Map.of(), withoutEffect);
+      if (!withoutEffect.isEmpty()) {
+        throw new IllegalArgumentException(
+            "not supported: " + ConfigDialect.warning(withoutEffect));
+      }
+    }
   }
 
   /// As upstream, this changes the leader's level. It lasts until the process exits.
