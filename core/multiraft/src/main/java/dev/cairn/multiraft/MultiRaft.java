@@ -90,7 +90,8 @@ public final class MultiRaft<C, R> implements AutoCloseable {
           round.end();
           pacer.endRound();
         };
-    return new PollerThread<>(loop, new Poller<>(loop, delay, endOfRound), round::add, pacer);
+    return new PollerThread<>(
+        loop, new Poller<>(loop, delay, metrics, endOfRound), round::add, pacer);
   }
 
   /// Submits the log writes of a poller's round as one batch, then wakes the apply workers. The log
@@ -209,7 +210,11 @@ public final class MultiRaft<C, R> implements AutoCloseable {
   }
 
   private boolean tryPost(GroupActor<C, R> actor, GroupInput<C, R> input) {
-    return actor.mailbox().tryPost(input, config.mailboxCapacity());
+    boolean queued = actor.mailbox().tryPost(input, config.mailboxCapacity());
+    if (!queued && !actor.mailbox().isClosed()) {
+      metrics.onMailboxFull();
+    }
+    return queued;
   }
 
   /// Sends an event that must not be dropped, if the group is open.
@@ -238,7 +243,7 @@ public final class MultiRaft<C, R> implements AutoCloseable {
     }
   }
 
-  /// The latency metrics of the write path.
+  /// The metrics of the groups.
   public RaftstoreMetrics metrics() {
     return metrics;
   }

@@ -127,6 +127,11 @@ public final class TxnScheduler {
     return pessimisticLocks;
   }
 
+  /// The number of commands in progress, except those that wait for a lock.
+  public int pendingCommands() {
+    return latches.commandCount();
+  }
+
   /// The current lock waits.
   public List<WaiterManager.Edge> lockWaits() {
     return waiterManager.edges();

@@ -96,7 +96,7 @@ final class PdLeaderServices implements LeadershipListener {
   /// Non-null while this member is the leader; read by other threads.
   private volatile @Nullable PlacementDriver currentDriver;
 
-  private volatile @Nullable TsoClock tsoClock;
+  private volatile @Nullable TsoAllocator tsoAllocator;
   private volatile @Nullable GcStateManager gcStates;
   private volatile @Nullable LogBackupTasks logBackupTasks;
   private volatile @Nullable BackupSchedules backupSchedules;
@@ -228,7 +228,13 @@ final class PdLeaderServices implements LeadershipListener {
 
   /// The clock that timestamps follow, or null unless this member is the leader. Any thread.
   @Nullable TsoClock tsoClock() {
-    return tsoClock;
+    var allocator = tsoAllocator;
+    return allocator == null ? null : allocator.clock();
+  }
+
+  /// The allocator of timestamps, or null unless this member is the leader. Any thread.
+  @Nullable TsoAllocator tsoAllocator() {
+    return tsoAllocator;
   }
 
   /// The state of every GC scope; empty unless this member is the leader. Any thread.
@@ -339,7 +345,7 @@ final class PdLeaderServices implements LeadershipListener {
     GcHorizon.inheritTime(meta, window);
     var oracle = new TsoAllocator(meta, dependencies.env().clock(), window, meta::hasLease);
     oracle.updateBoundIfNeeded();
-    tsoClock = oracle.clock();
+    tsoAllocator = oracle;
     dependencies.port().serveTimestamps(oracle, threads, dependencies.onFatal());
     log.atInfo().addKeyValue("term", leaderTerm.term()).log("PD leader is serving timestamps");
     return oracle;
@@ -647,7 +653,7 @@ final class PdLeaderServices implements LeadershipListener {
     dependencies.port().serveAsFollower();
     dependencies.extensions().forEach(PdExtension::stopTerm);
     currentDriver = null;
-    tsoClock = null;
+    tsoAllocator = null;
     gcStates = null;
     logBackupTasks = null;
     backupSchedules = null;

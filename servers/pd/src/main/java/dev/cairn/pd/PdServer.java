@@ -53,6 +53,7 @@ import dev.cairn.pd.monitoring.metrics.BackupScheduleMetrics;
 import dev.cairn.pd.monitoring.metrics.FaultToleranceMetrics;
 import dev.cairn.pd.monitoring.metrics.GcMetrics;
 import dev.cairn.pd.monitoring.metrics.LogBackupMetrics;
+import dev.cairn.pd.monitoring.metrics.MemberMetrics;
 import dev.cairn.pd.monitoring.metrics.PdMetrics;
 import dev.cairn.pd.monitoring.metrics.ResourceGroupMetrics;
 import dev.cairn.pd.monitoring.metrics.StandbyMetrics;
@@ -62,6 +63,7 @@ import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.backupschedule.BackupSchedules;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcState;
+import dev.cairn.pd.service.tso.TsoAllocator;
 import dev.cairn.pd.service.tso.TsoClock;
 import dev.cairn.pd.tolerance.FaultToleranceMonitor;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -183,6 +185,7 @@ public final class PdServer implements AutoCloseable {
     var listenAddress = new HostPort(listen.socketHost(), listen.port());
     var routeDependencies = routeDependencies(env, config, slowQueryPool, tls);
     var metrics = new PrometheusRegistry();
+    MemberMetrics.register(metrics, local.replica().metrics());
     var extensions = openExtensions(unwatched, config, local, tls, metrics, onFatal, resources);
     var routes =
         statusRoutes(failure, readiness, leaderServicesRef::get, routeDependencies, metrics)
@@ -349,6 +352,10 @@ public final class PdServer implements AutoCloseable {
     return leaderServices == null ? null : leaderServices.tsoClock();
   }
 
+  private static @Nullable TsoAllocator tsoAllocator(@Nullable PdLeaderServices leaderServices) {
+    return leaderServices == null ? null : leaderServices.tsoAllocator();
+  }
+
   private static @Nullable PlacementDriver driver(@Nullable PdLeaderServices leaderServices) {
     return leaderServices == null ? null : leaderServices.driver();
   }
@@ -374,7 +381,7 @@ public final class PdServer implements AutoCloseable {
         metrics, () -> gcStates(leaderServices.get()), () -> driver(leaderServices.get()));
     StandbyMetrics.register(
         metrics, () -> gcStates(leaderServices.get()), () -> tsoClock(leaderServices.get()));
-    TsoMetrics.register(metrics, () -> tsoClock(leaderServices.get()));
+    TsoMetrics.register(metrics, () -> tsoAllocator(leaderServices.get()));
     LogBackupMetrics.register(
         metrics, () -> tsoClock(leaderServices.get()), () -> logBackupTasks(leaderServices.get()));
     BackupScheduleMetrics.register(metrics, () -> backupSchedules(leaderServices.get()));

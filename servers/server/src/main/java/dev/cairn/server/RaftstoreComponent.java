@@ -84,6 +84,7 @@ final class RaftstoreComponent implements AutoCloseable {
       var _ = new GcSafePointSource(pd).advance(store).exceptionally(_ -> GcSafePoints.NONE).join();
       abortRequestsOnDiskHang(store, dependencies.inFlight());
       StoreMetrics.register(context.metrics(), store.health(), store.semiSync());
+      StoreMetrics.register(context.metrics(), transport);
       store.corruption().setFileRanges(CorruptFileRepair.damagedRanges(storage.dataFiles()));
       store.start();
       startRepair(context, storage, store, opened);

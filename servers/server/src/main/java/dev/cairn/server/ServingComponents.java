@@ -13,6 +13,7 @@ import dev.cairn.server.extension.StoreExtension;
 import dev.cairn.server.extension.Teardown;
 import dev.cairn.server.grpc.InFlightRequests;
 import dev.cairn.server.grpc.RunningStoreCheck;
+import dev.cairn.server.pd.PdClientMetrics;
 import dev.cairn.server.pd.StoreAddressCache;
 import dev.cairn.server.pd.StorePdClient;
 import dev.cairn.store.Store;
@@ -20,6 +21,7 @@ import dev.cairn.store.lifecycle.Bootstrap;
 import dev.cairn.store.region.EngineProbe;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -126,8 +128,11 @@ final class ServingComponents {
   }
 
   private StorePdClient pdGateway() {
+    var metrics = new PdClientMetrics(context.metrics());
+    handles.cluster().pd().setCallListener(metrics);
     return new StorePdClient(
         handles.cluster().pd(),
+        metrics,
         StoreRegistration.describe(context, grpc.address(), handles.statusAddress()),
         context.env(),
         handles.pdContact(),
@@ -160,11 +165,18 @@ final class ServingComponents {
   private void registerMetrics(TransactionComponent txn, MemoryQuota quota) {
     var metrics = context.metrics();
     RuntimeMetrics.register(metrics);
-    StoreMetrics.registerCores(metrics);
+    StoreMetrics.registerQuotas(metrics);
+    new ThreadMetrics(store.id()).register(metrics);
+    new EngineMetrics(this::engineStatistics).register(metrics);
     store.metrics().register(metrics);
-    StoreMetrics.register(metrics, store, storage.engine(), storage.raftLog(), quota);
+    StoreMetrics.register(metrics, store, storage.raftLog(), quota);
     StoreMetrics.register(metrics, context.env().disk());
     StoreMetrics.register(metrics, txn.transactions());
+  }
+
+  /// Reading them takes RocksDB's mutex, and a scrape must not wait for a hung disk.
+  private Map<String, Long> engineStatistics() {
+    return store.health().dataDisk().hung() ? Map.of() : storage.engine().statistics();
   }
 
   /// Bootstraps the store if it is new, registers it with PD and returns its id.

@@ -2,8 +2,9 @@ package dev.cairn.server;
 
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.SystemLimits;
-import dev.cairn.engine.Engine;
+import dev.cairn.base.env.SystemMemory;
 import dev.cairn.engine.raftlog.RaftLog;
+import dev.cairn.multiraft.transport.grpc.GrpcTransport;
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.gc.GcRunner;
 import dev.cairn.server.admission.MemoryQuota;
@@ -22,8 +23,7 @@ final class StoreMetrics {
 
   private StoreMetrics() {}
 
-  static void register(
-      PrometheusRegistry registry, Store store, Engine engine, RaftLog log, MemoryQuota quota) {
+  static void register(PrometheusRegistry registry, Store store, RaftLog log, MemoryQuota quota) {
     GaugeWithCallback.builder()
         .name("tikv_raftstore_region_count")
         .help("Number of Regions and of leaders on this store")
@@ -44,14 +44,19 @@ final class StoreMetrics {
         })
         .register(registry);
     GaugeWithCallback.builder()
-        .name("cairn_engine_statistics")
-        .help("RocksDB statistics by name")
-        .labelNames("name")
+        .name("tikv_raftstore_leader_missing")
+        .help("Regions whose peer on this store knows no leader")
+        .callback(gauge -> gauge.call(store.condition().leaderless().size()))
+        .register(registry);
+    GaugeWithCallback.builder()
+        .name("tikv_store_size_bytes")
+        .help("Capacity, available space and used space of the store, as reported to PD")
+        .labelNames("type")
         .callback(gauge -> {
-          // They take RocksDB's mutex, and a scrape must not wait for a hung disk.
-          if (!store.health().dataDisk().hung()) {
-            engine.statistics().forEach((name, value) -> gauge.call((double) value, name));
-          }
+          var space = store.space();
+          gauge.call((double) space.total(), "capacity");
+          gauge.call((double) space.available(), "available");
+          gauge.call((double) space.used(), "used");
         })
         .register(registry);
     CounterWithCallback.builder()
@@ -116,6 +121,25 @@ final class StoreMetrics {
         .help("Number of transactions waiting for a lock on this store")
         .callback(gauge -> gauge.call(transactions.lockWaits().size()))
         .register(registry);
+    // The name, misspelled and with a counter's suffix, is TiKV's.
+    GaugeWithCallback.builder()
+        .name("tikv_scheduler_contex_total")
+        .help("Transactional commands that hold latches or wait for them")
+        .callback(gauge -> gauge.call(transactions.pendingCommands()))
+        .register(registry);
+  }
+
+  static void register(PrometheusRegistry registry, GrpcTransport transport) {
+    CounterWithCallback.builder()
+        .name("tikv_server_report_failure_msg_total")
+        .help("Raft messages dropped because the other store was unreachable")
+        .labelNames("type", "store_id")
+        .callback(counter ->
+            transport
+                .unreachableCounts()
+                .forEach((store, count) ->
+                    counter.call((double) count, "unreachable", store.toString())))
+        .register(registry);
   }
 
   static void register(PrometheusRegistry registry, TtlChecker worker) {
@@ -142,10 +166,22 @@ final class StoreMetrics {
         .help("Safe point of this store's current or last GC round")
         .callback(gauge -> gauge.call((double) worker.safePoint()))
         .register(registry);
+    // Really a counter, but the counter type would add a suffix that TiKV's name lacks.
+    GaugeWithCallback.builder()
+        .name("tikv_gcworker_gc_tasks_vec")
+        .help("Regions visited by GC since the start, once for each advance of the safe point")
+        .labelNames("task")
+        .callback(gauge -> gauge.call((double) worker.regionsVisited(), "gc"))
+        .register(registry);
   }
 
-  /// Under TiKV's name, which TiDB's `CALIBRATE RESOURCE` reads.
-  static void registerCores(PrometheusRegistry registry) {
+  static void registerQuotas(PrometheusRegistry registry) {
+    GaugeWithCallback.builder()
+        .name("tikv_server_memory_quota_bytes")
+        .help("Memory of the machine, or the limit of the container")
+        .callback(gauge -> gauge.call((double) SystemMemory.read().totalBytes()))
+        .register(registry);
+    // TiDB's CALIBRATE RESOURCE reads this one.
     GaugeWithCallback.builder()
         .name("tikv_server_cpu_cores_quota")
         .help("Processor cores that the store may use")

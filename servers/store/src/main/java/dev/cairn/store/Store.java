@@ -495,7 +495,12 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     return services.disk().localUsage();
   }
 
-  /// The latency metrics of the write path.
+  /// The disk space as last measured, which is also what PD is told.
+  public StoreHeartbeatReporter.Space space() {
+    return ticker.space();
+  }
+
+  /// The metrics of the Raft groups.
   public RaftstoreMetrics metrics() {
     return multiRaft.metrics();
   }

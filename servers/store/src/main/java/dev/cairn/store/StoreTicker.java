@@ -156,6 +156,11 @@ final class StoreTicker implements AutoCloseable {
     }
   }
 
+  /// The space last measured. Any thread.
+  StoreHeartbeatReporter.Space space() {
+    return deps.heartbeats.space();
+  }
+
   /// Sends PD a store heartbeat with the peer reports for unsafe recovery, after a short delay.
   void schedulePeerReport(Supplier<List<PeerReport>> peers) {
     loop.execute(() -> {

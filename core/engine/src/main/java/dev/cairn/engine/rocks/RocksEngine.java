@@ -57,7 +57,7 @@ public final class RocksEngine implements Engine {
   private final ColumnFamilyHandles families;
   private final NativeOptions settings;
   private final RocksErrorMapper errors;
-  private final FlushListener flushListener;
+  private final RocksEventListener flushListener;
   private final BlockCache cache;
   private final boolean ownsCache;
 
@@ -138,7 +138,7 @@ public final class RocksEngine implements Engine {
       boolean ownsCache,
       RocksErrorMapper errors,
       Consumer<NativeOptions> adjust) {
-    var flushListener = new FlushListener();
+    var flushListener = new RocksEventListener();
     var settings = new NativeOptions(options, cache, flushListener);
     adjust.accept(settings);
     var handles = new ArrayList<ColumnFamilyHandle>();
@@ -457,6 +457,7 @@ public final class RocksEngine implements Engine {
     checkOpen();
     var statistics = RocksStatistics.of(db, families, cache, errors);
     statistics.put("wasted_scan_comparisons", slowScans.wasted());
+    statistics.putAll(flushListener.counts());
     return statistics;
   }
 
@@ -548,5 +549,5 @@ public final class RocksEngine implements Engine {
       ColumnFamilyHandles families,
       NativeOptions settings,
       RocksErrorMapper errors,
-      FlushListener flushListener) {}
+      RocksEventListener flushListener) {}
 }

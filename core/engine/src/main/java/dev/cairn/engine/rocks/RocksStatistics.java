@@ -1,5 +1,6 @@
 package dev.cairn.engine.rocks;
 
+import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.ColumnFamily;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,7 +33,11 @@ final class RocksStatistics {
       statistics.put("running_compactions", db.getLongProperty("rocksdb.num-running-compactions"));
       statistics.put("background_errors", db.getLongProperty("rocksdb.background-errors"));
       statistics.put("snapshots", db.getLongProperty("rocksdb.num-snapshots"));
+      statistics.put("write_stall_micros", writeStallMicros(db));
       for (ColumnFamily family : ColumnFamily.values()) {
+        statistics.put(
+            "memtable_bytes." + family.familyName(),
+            db.getLongProperty(families.of(family), "rocksdb.cur-size-all-mem-tables"));
         statistics.put(
             "estimated_keys." + family.familyName(),
             db.getLongProperty(families.of(family), "rocksdb.estimate-num-keys"));
@@ -53,5 +58,11 @@ final class RocksStatistics {
       throw failures.of("read statistics", e);
     }
     return statistics;
+  }
+
+  /// The total time for which RocksDB has delayed or stopped writes.
+  private static long writeStallMicros(RocksDB db) throws RocksDBException {
+    var micros = db.getMapProperty("rocksdb.dbstats").get("db.user_write_stall_micros");
+    return Long.parseLong(Invariant.present(micros, "RocksDB's write stall time"));
   }
 }

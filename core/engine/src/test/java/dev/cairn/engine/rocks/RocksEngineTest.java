@@ -42,6 +42,29 @@ final class RocksEngineTest {
   }
 
   @Test
+  void flushesAndCompactionsAreCounted() {
+    try (var engine = RocksEngine.open(directory, RocksOptions.withoutWal())) {
+      assertThat(engine.statistics())
+          .containsEntry("flushes.default", 0L)
+          .containsEntry("compactions.default", 0L)
+          .containsEntry("write_stall_micros", 0L);
+      fill(engine);
+      engine.flush();
+      try (WriteBatch batch = engine.batch()) {
+        batch.deleteRange(DEFAULT, KeyRange.ALL);
+        engine.write(batch);
+      }
+      engine.reclaim();
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> {
+            assertThat(engine.statistics().get("flushes.default")).isEqualTo(2);
+            assertThat(engine.statistics().get("compactions.default")).isPositive();
+          });
+    }
+  }
+
+  @Test
   void reclaimFreesTheSpaceOfDeletedData() {
     try (var engine = RocksEngine.open(directory, RocksOptions.withoutWal())) {
       fill(engine);

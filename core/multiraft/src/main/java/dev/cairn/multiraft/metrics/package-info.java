@@ -1,4 +1,4 @@
-/// Latency metrics for the Raft write path.
+/// The metrics of a store's Raft groups.
 @NullMarked
 package dev.cairn.multiraft.metrics;
 

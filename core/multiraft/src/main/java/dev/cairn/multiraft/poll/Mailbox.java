@@ -44,6 +44,10 @@ public final class Mailbox<M> {
     poller.remove(this);
   }
 
+  public boolean isClosed() {
+    return closed;
+  }
+
   /// Suspends ticks. Call on the actor's thread.
   public void pauseTicks() {
     paused = true;

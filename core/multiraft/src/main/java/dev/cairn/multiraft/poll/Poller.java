@@ -1,6 +1,7 @@
 package dev.cairn.multiraft.poll;
 
 import dev.cairn.base.env.Loop;
+import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -27,13 +28,15 @@ public final class Poller<M> {
 
   private final Loop loop;
   private final SchedulingDelay delay;
+  private final RaftstoreMetrics metrics;
   private final Runnable endOfRound;
   private final MpscUnboundedArrayQueue<Mailbox<M>> ready = new MpscUnboundedArrayQueue<>(CHUNK);
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final Set<Mailbox<M>> mailboxes = new LinkedHashSet<>();
 
   /// Runs on `loop`; calls `endOfRound` there after each round.
-  public Poller(Loop loop, SchedulingDelay delay, Runnable endOfRound) {
+  public Poller(Loop loop, SchedulingDelay delay, RaftstoreMetrics metrics, Runnable endOfRound) {
+    this.metrics = metrics;
     this.delay = delay;
     this.loop = loop;
     this.endOfRound = endOfRound;
@@ -45,12 +48,14 @@ public final class Poller<M> {
   }
 
   private void tickAll(Duration interval) {
+    long startNanos = metrics.startTimer();
     for (var mailbox : new ArrayList<>(mailboxes)) {
       mailbox.tick();
     }
     // Reschedule only now, so that an actor delayed by others still gets a full interval.
     startTicking(interval);
     endOfRound.run();
+    metrics.onTickRound(startNanos);
   }
 
   /// Creates a mailbox for `actor`. Messages are delivered at once; ticks start with [#add].
@@ -90,7 +95,7 @@ public final class Poller<M> {
   }
 
   private void runRound() {
-    delay.onStarted();
+    long startNanos = delay.onStarted();
     scheduled.set(false);
     int limit = ready.size() + LATE_ACTORS_MAX;
     for (int i = 0; i < limit; i++) {
@@ -107,6 +112,7 @@ public final class Poller<M> {
       }
     }
     endOfRound.run();
+    metrics.onReadyRound(startNanos);
     if (!ready.isEmpty()) {
       schedule();
     }

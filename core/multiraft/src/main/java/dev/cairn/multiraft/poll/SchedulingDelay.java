@@ -25,9 +25,12 @@ public final class SchedulingDelay {
     scheduledNanos = clock.monotonicNanos();
   }
 
-  void onStarted() {
-    long sample = Math.min(clock.monotonicNanos() - scheduledNanos, SAMPLE_NANOS_MAX);
+  /// Returns the current time.
+  long onStarted() {
+    long now = clock.monotonicNanos();
+    long sample = Math.min(now - scheduledNanos, SAMPLE_NANOS_MAX);
     meanNanos += (sample - meanNanos) / ROUNDS;
+    return now;
   }
 
   public long meanNanos() {

@@ -101,7 +101,10 @@ final class FakeFollower {
     var logic = fake(Logic.class, results);
     var poller =
         new Poller<GroupInput<String, String>>(
-            new ManualLoop(), new SchedulingDelay(env.clock()), () -> {});
+            new ManualLoop(),
+            new SchedulingDelay(env.clock()),
+            new RaftstoreMetrics(env.clock()),
+            () -> {});
     return new GroupActor<>(start, config, (from, _) -> from, services, poller, (_, _) -> logic);
   }
 }

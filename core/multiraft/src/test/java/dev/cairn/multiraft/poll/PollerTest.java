@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.testing.ManualLoop;
+import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,11 @@ final class PollerTest {
   private final ManualLoop loop = new ManualLoop();
   private final List<String> events = new ArrayList<>();
   private final Poller<String> poller =
-      new Poller<>(loop, new SchedulingDelay(loop.clock()), () -> events.add("end of round"));
+      new Poller<>(
+          loop,
+          new SchedulingDelay(loop.clock()),
+          new RaftstoreMetrics(loop.clock()),
+          () -> events.add("end of round"));
 
   /// An actor that records its calls.
   private final class RecordingActor implements Actor<String> {
@@ -239,7 +244,10 @@ final class PollerTest {
     var all = new CountDownLatch(threads * each);
     var disorder = new LinkedBlockingQueue<String>();
     try (var real = SystemEnv.create().loops().open("poller", failures::add)) {
-      var busy = new Poller<int[]>(real, new SchedulingDelay(SystemEnv.create().clock()), () -> {});
+      var clock = SystemEnv.create().clock();
+      var busy =
+          new Poller<int[]>(
+              real, new SchedulingDelay(clock), new RaftstoreMetrics(clock), () -> {});
       var boxes = new ArrayList<Mailbox<int[]>>();
       for (int i = 0; i < actors; i++) {
         boxes.add(join(busy, new OrderCheckingActor(threads, all, disorder)));

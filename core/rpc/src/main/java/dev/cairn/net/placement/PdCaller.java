@@ -45,6 +45,7 @@ final class PdCaller {
   private final PdClientConfig config;
   private final PdLeaderDiscovery discovery;
   private final Set<PendingCall<?, ?>> inFlight = new LinkedHashSet<>();
+  private volatile PdCallListener listener = (method, nanos) -> {};
   private volatile boolean closed;
   private boolean isCheckScheduled;
 
@@ -75,6 +76,10 @@ final class PdCaller {
       pending.future.completeExceptionally(closedError());
     }
     return pending.future;
+  }
+
+  void setListener(PdCallListener listener) {
+    this.listener = listener;
   }
 
   /// Fails the calls in progress and all later ones. Close the loop afterwards.
@@ -160,6 +165,7 @@ final class PdCaller {
     private final CompletableFuture<R> future = new CompletableFuture<>();
     private final PdRetries retries;
     private final Deadline deadline;
+    private final long startNanos = clock.monotonicNanos();
     private final Backoff backoff =
         Backoff.gradual(config.backoffFirst(), config.backoffMax(), random);
     private String lastFailure = "no response yet";
@@ -254,6 +260,7 @@ final class PdCaller {
     }
 
     private void complete(R response) {
+      listener.onResponse(call.name(), clock.monotonicNanos() - startNanos);
       ResponseHeader header = call.header().apply(response);
       if (header.hasError() && header.getError().getType() != ErrorType.OK) {
         fail(new PdRefusedException(call.name(), header.getError()));

@@ -165,6 +165,11 @@ public final class PdClient implements AutoCloseable {
     return discovery.deniesAccess();
   }
 
+  /// Replaces the observer of this client's calls.
+  public void setCallListener(PdCallListener listener) {
+    caller.setListener(listener);
+  }
+
   /// Sends the leader a call for which this class has no method. It must be safe to repeat.
   public <Q, R> CompletableFuture<R> call(PdCall<Q, R> call) {
     return caller.call(call);

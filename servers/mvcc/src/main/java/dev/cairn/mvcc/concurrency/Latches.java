@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 /// atomically, so latches cannot deadlock. Thread-safe.
 public final class Latches {
   private final Map<Key, Deque<Ticket>> queues = new HashMap<>();
+  private int tickets;
 
   /// A command's position in the latch queues.
   public static final class Ticket {
@@ -45,6 +46,7 @@ public final class Latches {
         queue.addLast(ticket);
         ticket.pendingLatches += queue.size() > 1 ? 1 : 0;
       }
+      tickets++;
       free = ticket.pendingLatches == 0;
     }
     if (free) {
@@ -68,7 +70,13 @@ public final class Latches {
           next.add(first);
         }
       }
+      tickets--;
     }
     return next;
+  }
+
+  /// The number of commands that hold latches or wait for them.
+  public synchronized int commandCount() {
+    return tickets;
   }
 }

@@ -58,6 +58,7 @@ public final class GcRunner implements AutoCloseable {
   private final ArrayDeque<GcCursor> pending = new ArrayDeque<>();
   private final AtomicLong reclaimed = new AtomicLong();
   private final AtomicLong scanned = new AtomicLong();
+  private final AtomicLong regionsVisited = new AtomicLong();
   private volatile GcSafePoints safePoints = GcSafePoints.NONE;
   private int recordsSincePause;
   private int writesInFlight;
@@ -99,6 +100,11 @@ public final class GcRunner implements AutoCloseable {
     return scanned.get();
   }
 
+  /// The number of Regions in all rounds since the start.
+  public long regionsVisited() {
+    return regionsVisited.get();
+  }
+
   /// The cluster-wide safe point of the current or last round.
   public long safePoint() {
     return safePoints.clusterWide();
@@ -119,7 +125,9 @@ public final class GcRunner implements AutoCloseable {
     var merged = safePoints.merge(fetched);
     if (!merged.equals(safePoints)) {
       safePoints = merged;
-      dependencies.leaderViews().get().forEach(view -> pending.add(GcCursor.of(view)));
+      var views = dependencies.leaderViews().get();
+      views.forEach(view -> pending.add(GcCursor.of(view)));
+      regionsVisited.addAndGet(views.size());
     }
     runNextBatch();
   }

@@ -16,8 +16,11 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// Repairs a store that has corrupt data files.
 ///
@@ -35,6 +38,8 @@ public final class CorruptFileRepair implements AutoCloseable {
   private final Store store;
   private final Scrubber scrubber;
   private final Loop loop;
+  private Set<String> corruptNames = Set.of();
+  private final AtomicLong corruptionsFound = new AtomicLong();
   private long steps;
   private volatile int removedCount;
 
@@ -75,6 +80,7 @@ public final class CorruptFileRepair implements AutoCloseable {
   private void step() {
     files.verifySuspects();
     scrubber.step();
+    countNewCorruptions();
     publish();
     if (steps++ % STEPS_PER_REPAIR == 0) {
       store.corruption().checkStalledPeers();
@@ -82,6 +88,12 @@ public final class CorruptFileRepair implements AutoCloseable {
       removedCount = files.removedCount();
     }
     loop.schedule(STEP, this::step);
+  }
+
+  private void countNewCorruptions() {
+    var names = files.corrupt().stream().map(DataFile::name).collect(Collectors.toSet());
+    corruptionsFound.addAndGet(names.stream().filter(name -> !corruptNames.contains(name)).count());
+    corruptNames = names;
   }
 
   private void publish() {
@@ -109,6 +121,12 @@ public final class CorruptFileRepair implements AutoCloseable {
           gauge.call(files.corrupt().size(), "in_use");
           gauge.call(removedCount, "removed");
         })
+        .register(registry);
+    CounterWithCallback.builder()
+        .name("tikv_critical_error_total")
+        .help("Corrupt data files found since the start")
+        .labelNames("type")
+        .callback(counter -> counter.call((double) corruptionsFound.get(), "sst_corruption"))
         .register(registry);
     CounterWithCallback.builder()
         .name("cairn_scrubbed_bytes_total")

@@ -12,6 +12,7 @@ import dev.cairn.server.trace.CompletedRequest;
 import dev.cairn.server.trace.ContendedKeys;
 import io.grpc.Status;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
+import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
@@ -37,6 +38,8 @@ public final class GrpcMetrics {
   private final CompletedRequest.Listener listener;
   private final Histogram durations;
   private final Histogram stages;
+  private final Counter statusFailures;
+  private final CommandMetrics commands;
   private final KeyErrorMetrics errors;
   private final RequestFailures failures;
   private final ContendedKeys contendedKeys;
@@ -69,6 +72,14 @@ public final class GrpcMetrics {
             .classicOnly()
             .classicExponentialUpperBounds(FIRST_BUCKET_SECONDS, 2, BUCKETS)
             .register(registry);
+    this.statusFailures =
+        Counter.builder()
+            .name("tikv_grpc_msg_fail_total")
+            .help("Requests that ended with a gRPC error or were cancelled, without a response")
+            .labelNames("type")
+            .withoutExemplars()
+            .register(registry);
+    this.commands = new CommandMetrics(registry, durations);
     this.errors = new KeyErrorMetrics(registry);
   }
 
@@ -100,26 +111,34 @@ public final class GrpcMetrics {
 
   Timer timer(String type, Rpc<?, ?, ?> rpc, Message emptyResponse) {
     kindsByType.put(type, rpc.kind());
+    statusFailures.initLabelValues(type);
     failures.nameRoute(
         rpc.method().getService().getFullName() + "/" + rpc.method().getName(), type);
-    return new Timer(type, durations.labelValues(type), new FailureReader(emptyResponse), this);
+    return new Timer(
+        type, rpc.kind(), durations.labelValues(type), new FailureReader(emptyResponse), this);
   }
 
   /// Measures one request type. Thread-safe.
   record Timer(
-      String type, DistributionDataPoint seconds, FailureReader reader, GrpcMetrics metrics) {
+      String type,
+      Rpc.Kind kind,
+      DistributionDataPoint seconds,
+      FailureReader reader,
+      GrpcMetrics metrics) {
     Stages start() {
       return new Stages(metrics.clock);
     }
 
     void countFailure(Status.Code code) {
       metrics.failures.count(type, code);
+      metrics.statusFailures.labelValues(type).inc();
     }
 
     void countIfFailed(Context context, Message response) {
       var failure = reader.read(response);
       if (failure != null) {
         metrics.failures.count(type, failure.kind(), failure.reason());
+        metrics.commands.onFailure(type, kind, failure.reason());
         if (!failure.key().isEmpty()) {
           metrics.contendedKeys.record(failure.key(), context.getRegionId());
         }

@@ -62,6 +62,7 @@ public final class StorePdClient implements PdGateway {
   private static final long BATCH_OVERHEAD_BYTES = 2L << 20;
 
   private final PdClient pd;
+  private final PdClientMetrics metrics;
   private final Store self;
   private final PutStoreRetrier registration;
   private final PdHeartbeatStatus heartbeatStatus;
@@ -82,6 +83,7 @@ public final class StorePdClient implements PdGateway {
   /// notified of each accepted heartbeat.
   public StorePdClient(
       PdClient pd,
+      PdClientMetrics metrics,
       Store self,
       Env env,
       PdHeartbeatStatus heartbeatStatus,
@@ -95,6 +97,7 @@ public final class StorePdClient implements PdGateway {
     this.clock = env.clock();
     this.startedNanos = clock.monotonicNanos();
     this.pd = pd;
+    this.metrics = metrics;
     this.heartbeatStatus = heartbeatStatus;
     this.format = format;
     this.self = self.toBuilder().setStartTimestamp(env.clock().wallMillis() / 1000).build();
@@ -275,6 +278,7 @@ public final class StorePdClient implements PdGateway {
     }
     report.pending().forEach(peer -> request.addPendingPeers(RegionCodec.toProto(peer)));
     stream.report(request.build());
+    metrics.onRegionHeartbeat();
   }
 
   @Override
@@ -310,6 +314,7 @@ public final class StorePdClient implements PdGateway {
               public void order(RegionHeartbeatResponse command) {
                 var decoded = decode(command);
                 if (decoded != null) {
+                  metrics.onCommand(decoded);
                   listener.onCommand(decoded);
                 }
               }

@@ -70,6 +70,11 @@ public final class StoreHeartbeatReporter {
     space = measured;
   }
 
+  /// The space last measured. Any thread.
+  public Space space() {
+    return space;
+  }
+
   public void onSample(DiskState disk) {
     boolean changed =
         level(disk.score()) != level(slowScore)

@@ -97,10 +97,18 @@ public final class StalePeerChecker {
   @Nullable Region tombstoneIfStale(Optional<Region> pdRegion) {
     var region = peer.region();
     var localEpoch = peer.isInitialized() ? region.epoch() : newestSeenEpoch;
-    return pdRegion.isPresent()
-            && !pdRegion.get().epoch().isOlderThan(localEpoch)
-            && pdRegion.get().peer(group.self().id()) == null
-        ? new Region(region.id(), region.range(), pdRegion.get().epoch(), pdRegion.get().peers())
-        : null;
+    var metrics = services.multiRaft().metrics();
+    if (pdRegion.isEmpty()) {
+      metrics.onPeerValidated("region not found");
+      return null;
+    }
+    var known = pdRegion.get();
+    if (known.epoch().isOlderThan(localEpoch)) {
+      metrics.onPeerValidated("region epoch error");
+      return null;
+    }
+    boolean isStale = known.peer(group.self().id()) == null;
+    metrics.onPeerValidated(isStale ? "peer stale" : "peer valid");
+    return isStale ? new Region(region.id(), region.range(), known.epoch(), known.peers()) : null;
   }
 }

@@ -104,7 +104,20 @@ public final class RaftLogCompactor {
       });
     }
     if (group.isLeader()) {
-      proposeCompact(group.status(), oversized, force);
+      var status = group.status();
+      recordLag(status);
+      proposeCompact(status, oversized, force);
+    }
+  }
+
+  /// A new leader or a new peer has a match index of 0, which says nothing about the lag.
+  private void recordLag(Status status) {
+    long replicated = status.lastIndex();
+    for (var peer : status.peers()) {
+      replicated = Math.min(replicated, peer.match());
+    }
+    if (replicated > 0) {
+      local.services().multiRaft().metrics().onLogLag(status.lastIndex() - replicated);
     }
   }
 

@@ -6,6 +6,7 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.peer.LocalPeer;
 import dev.cairn.store.peer.PeerConfig;
@@ -43,7 +44,7 @@ public final class SplitCheckWorker {
     boolean accepted =
         background.test(() -> {
           queued.decrementAndGet();
-          peer.send(check(region, minParts));
+          peer.send(check(region, minParts, peer.services().multiRaft().metrics()));
         });
     if (!accepted) {
       queued.decrementAndGet();
@@ -51,9 +52,10 @@ public final class SplitCheckWorker {
     return accepted;
   }
 
-  private SplitMessage check(Region region, int minParts) {
+  private SplitMessage check(Region region, int minParts, RaftstoreMetrics metrics) {
     try {
       var size = RegionSize.measure(engine, region.range());
+      metrics.onRegionMeasured(size.bytes());
       var splitKeys = splitKeys(region.range(), size, minParts);
       var buckets = RegionSize.buckets(engine, region.range(), size, config.bucketBytes());
       return new SplitMessage.Checked(region.epoch().version(), size, splitKeys, buckets);

@@ -1,6 +1,7 @@
 package dev.cairn.it.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -68,7 +69,8 @@ public final class Prometheus implements AutoCloseable {
         .formatted(alerts.toAbsolutePath(), targets(cluster.pds()), targets(cluster.stores()));
   }
 
-  private static String targets(List<Member> members) {
+  /// The status addresses, separated by commas.
+  public static String targets(List<Member> members) {
     return String.join(", ", members.stream().map(Member::statusAddress).toList());
   }
 
@@ -78,9 +80,11 @@ public final class Prometheus implements AutoCloseable {
         .path("result");
   }
 
-  /// The loaded rules.
+  /// The loaded rules of all groups.
   public JsonNode rules() {
-    return callApi("rules").path("groups").path(0).path("rules");
+    var rules = JsonNodeFactory.instance.arrayNode();
+    callApi("rules").path("groups").forEach(group -> group.path("rules").forEach(rules::add));
+    return rules;
   }
 
   /// Throws [IllegalStateException] if the API returns an error.

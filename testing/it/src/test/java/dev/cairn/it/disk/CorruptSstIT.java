@@ -150,6 +150,7 @@ final class CorruptSstIT {
     assertThat(peerOnVictim(UNAFFECTED)).isEqualTo(unaffectedPeer);
     assertThat(victim.metric("cairn_corrupt_files{state=\"in_use\"}")).isZero();
     assertThat(victim.metric("cairn_corrupt_files{state=\"removed\"}")).isPositive();
+    assertThat(victim.metric("tikv_critical_error_total{type=\"sst_corruption\"}")).isPositive();
   }
 
   private void awaitEqualReplicas(String region) {

@@ -33,6 +33,7 @@ import kvproto.pdpb.UpdateServiceGCSafePointRequest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Tests health checks, the HTTP API, metrics and keepalive pings.
@@ -45,6 +46,45 @@ final class StatusIT {
   /// Matches a metric and its label selector in an expression.
   private static final Pattern METRIC =
       Pattern.compile("\\b(?:up\\b|(?:etcd|pd|tikv|cairn|jvm|process)_\\w+(?:\\{[^}]*})?)");
+
+  /// What TiKV's and PD's stock rules and dashboards select, and a healthy cluster has.
+  private static final String STOCK_QUERIES =
+"""
+tikv_store_size_bytes{type="available"} < ignoring (type) tikv_store_size_bytes{type="capacity"}
+tikv_store_size_bytes{type="used"} > 0
+tikv_engine_size_bytes{db="kv", type="default"} > 0
+tikv_engine_block_cache_size_bytes{db="kv", cf="all"} > 0
+tikv_engine_event_total{db="kv", cf="write", type="compaction"}
+tikv_server_memory_quota_bytes > 0
+tikv_critical_error_total{type="sst_corruption"} == 0
+tikv_channel_full_total{type="normal"} == 0
+tikv_server_report_failure_msg_total{type="unreachable", store_id!=""}
+tikv_raftstore_leader_missing == 0
+tikv_raftstore_log_lag_count > 0
+tikv_raftstore_region_size_count > 0
+tikv_raftstore_raft_process_duration_secs_count{type="ready"} > 0
+tikv_raftstore_raft_process_duration_secs_count{type="tick"} > 0
+tikv_scheduler_contex_total == 0
+tikv_scheduler_command_duration_seconds_count{type="raw_put"} > 0
+tikv_storage_command_total{type="raw_put"} > 0
+tikv_grpc_msg_fail_total{type="kv_get"} == 0
+tikv_coprocessor_request_wait_seconds_count{req="select", type="all"} > 0
+tikv_coprocessor_request_error{reason="other"} > 0
+tikv_gcworker_gc_tasks_vec{task="gc"}
+tikv_pd_request_duration_seconds_count{type="store_heartbeat"} > 0
+tikv_pd_heartbeat_message_total{type="send"} > 0
+tikv_thread_cpu_seconds_total{name=~"raftstore_.*"} > 0
+tikv_thread_cpu_seconds_total{name=~"apply_[0-9]+"} > 0
+tikv_thread_cpu_seconds_total{name=~"grpc.*"} > 0
+pd_cluster_status{type="store_unhealth_count"} == 0
+pd_cluster_status{type="store_slow_count"}
+pd_tso_events{type="save"} > 0
+pd_tso_events{type="system_time_slow"}
+pd_service_maxprocs > 0
+pd_service_memory_quota_bytes > 0
+service_member_role{service="PD"} == 1
+etcd_disk_wal_fsync_duration_seconds_count > 0
+""";
 
   /// Idle except for pings. They are opened first, so that other tests can shorten the wait.
   private static final List<ManagedChannel> PINGING = new ArrayList<>();
@@ -162,6 +202,7 @@ final class StatusIT {
               return !prometheus.query(query).isEmpty();
             });
       }
+      assertMigrationGuideHolds(prometheus);
       RealCluster.awaiting("no alert fires in a healthy cluster")
           .untilAsserted(() -> {
             // With so few writes, a single slow one would set the 99th percentile.
@@ -178,6 +219,31 @@ final class StatusIT {
                 });
           });
     }
+  }
+
+  /// [StockAlertsIT] also compares the guide with the stock files.
+  private static void assertMigrationGuideHolds(Prometheus prometheus) throws IOException {
+    var guide = MigrationGuide.read();
+    var queries = new ArrayList<>(STOCK_QUERIES.lines().toList());
+    queries.addAll(guide.replacingQueries());
+    if (OS.LINUX.isCurrentOs()) {
+      queries.add("tikv_thread_cpu_seconds_total{name=~'rocksdb.*'}");
+    }
+    RealCluster.awaiting("a result for each query")
+        .untilAsserted(() -> {
+          MonitoredTraffic.send(CLUSTER.cluster());
+          queries.removeIf(query -> !prometheus.query(query).isEmpty());
+          assertThat(queries).isEmpty();
+        });
+    assertThat(guide.missingMetrics())
+        .isNotEmpty()
+        .allSatisfy(name ->
+            assertThat(prometheus.query("{__name__=~'" + name + "(_bucket)?'}"))
+                .as(name)
+                .isEmpty());
+    assertThat(guide.replacingRules())
+        .isNotEmpty()
+        .isSubsetOf(prometheus.rules().findValuesAsText("name"));
   }
 
   /// The standby's metric exists only while a replication holds back GC. This one is ahead of the

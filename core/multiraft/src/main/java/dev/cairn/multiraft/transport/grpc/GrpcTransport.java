@@ -10,6 +10,8 @@ import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.net.channel.ChannelPool;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -69,6 +71,13 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /// Sets the listener for unreachable and removed stores. Call it before the first message.
   public void attach(TransportListener listener) {
     inbound = listener;
+  }
+
+  /// For each destination store, the number of messages dropped because it was unreachable.
+  public Map<Long, Long> unreachableCounts() {
+    var counts = new HashMap<Long, Long>();
+    links.forEach((store, link) -> counts.put(store, link.unreachableCount()));
+    return counts;
   }
 
   private void checkIdleLinks() {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import kvproto.raft_serverpb.Done;
@@ -55,6 +56,7 @@ final class StoreLink {
   private final SendQueue queue = new SendQueue();
   private final AtomicBoolean flushScheduled = new AtomicBoolean();
   private final AtomicInteger draining = new AtomicInteger();
+  private final AtomicLong unreachable = new AtomicLong();
 
   private enum State {
     IDLE,
@@ -124,7 +126,13 @@ final class StoreLink {
     flush();
   }
 
+  /// The number of messages that were dropped and reported as unreachable.
+  long unreachableCount() {
+    return unreachable.get();
+  }
+
   private void reportUnreachable(GroupMessage message) {
+    unreachable.incrementAndGet();
     inbound.onUnreachable(message.group(), message.to().id());
   }
 

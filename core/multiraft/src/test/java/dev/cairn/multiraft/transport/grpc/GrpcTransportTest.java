@@ -115,6 +115,7 @@ final class GrpcTransportTest {
   void anUnregisteredStoreGetsMessagesOnceItRegisters() throws IOException, InterruptedException {
     sendStoreAlive();
     assertThat(events.unreachable).hasValue(1);
+    assertThat(transport.unreachableCounts()).containsEntry(OTHER, 1L);
     var arrived = new LinkedBlockingQueue<BatchRaftMessage>();
     var server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

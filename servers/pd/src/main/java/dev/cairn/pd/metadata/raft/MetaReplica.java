@@ -11,6 +11,7 @@ import dev.cairn.multiraft.MultiRaft;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.GroupEvent;
 import dev.cairn.multiraft.group.Lease;
+import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.Transport;
@@ -155,6 +156,11 @@ public final class MetaReplica implements AutoCloseable {
   /// How many entries this member knows it has yet to apply.
   public long lag() {
     return multiRaft.applyLag(identity.group());
+  }
+
+  /// The metrics of the Raft group.
+  public RaftstoreMetrics metrics() {
+    return multiRaft.metrics();
   }
 
   /// Transfers the leadership if another member can take over, and meanwhile stops the leader

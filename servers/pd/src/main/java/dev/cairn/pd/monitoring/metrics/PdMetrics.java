@@ -32,8 +32,15 @@ public final class PdMetrics {
         .callback(gauge -> gauge.call(leaderDriver.get() == null ? 0 : 1))
         .register(registry);
     GaugeWithCallback.builder()
+        .name("service_member_role")
+        .help("1 if this PD is the leader, otherwise 0")
+        .labelNames("service")
+        .callback(gauge -> gauge.call(leaderDriver.get() == null ? 0 : 1, "PD"))
+        .register(registry);
+    GaugeWithCallback.builder()
         .name("pd_cluster_status")
-        .help("Store counts by state, Region and leader counts, and storage size in bytes")
+        .help(
+            "Store counts by state and by problem, Region and leader counts, and storage size in bytes")
         .labelNames("type")
         .callback(metrics::collectCluster)
         .register(registry);
@@ -76,9 +83,12 @@ public final class PdMetrics {
           "store_" + condition.label().toLowerCase(Locale.ROOT) + "_count");
     }
     stores = stores.stream().filter(PdMetrics::isNotTombstone).toList();
-    gauge.call(
-        (double) stores.stream().filter(store -> store.stats().isLowOnSpace()).count(),
-        "store_low_space_count");
+    double lowSpaceRatio =
+        driver.withCoordinator(scheduling -> scheduling.settings().schedule().lowSpaceRatio());
+    for (var problem : StoreProblem.values()) {
+      long count = stores.stream().filter(store -> problem.affects(store, lowSpaceRatio)).count();
+      gauge.call((double) count, problem.label());
+    }
     gauge.call(sum(stores, store -> store.stats().usedSize()), "storage_size");
     gauge.call(sum(stores, store -> store.stats().capacity()), "storage_capacity");
     gauge.call(sum(stores, store -> driver.storeTotals(store.id()).leaders()), "leader_count");

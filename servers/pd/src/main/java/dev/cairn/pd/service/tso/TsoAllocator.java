@@ -46,6 +46,8 @@ public final class TsoAllocator {
   private long physical;
   private long nextLogical;
   private long bound;
+  private long boundsSaved;
+  private long slowClockChecks;
   private CompletableFuture<Void> boundUpdate = CompletableFuture.completedFuture(null);
 
   /// Creates an allocator that starts above all earlier timestamps. `window` is how far ahead the
@@ -170,6 +172,11 @@ public final class TsoAllocator {
   /// Advances the bound before it is reached, so that allocations do not block. Call several times
   /// per window.
   public synchronized void updateBoundIfNeeded() {
+    // Read twice, because a pause of this thread during one reading looks like a skew.
+    var skew = clock.skew();
+    if (skew.isPositive() && clock.skew().isPositive()) {
+      slowClockChecks++;
+    }
     long now = clock.wallMillis();
     // While the physical part waits for the clock, every advance is saved. Otherwise time would
     // stand still under leaders that each last less than half a window.
@@ -208,5 +215,16 @@ public final class TsoAllocator {
 
   private synchronized void onBoundSaved(long newBound) {
     bound = newBound;
+    boundsSaved++;
+  }
+
+  /// How often this allocator has saved its bound.
+  public synchronized long boundsSaved() {
+    return boundsSaved;
+  }
+
+  /// How often [#updateBoundIfNeeded] has found the wall clock behind the timestamps' clock.
+  public synchronized long slowClockChecks() {
+    return slowClockChecks;
   }
 }

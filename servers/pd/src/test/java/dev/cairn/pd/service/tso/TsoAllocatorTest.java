@@ -83,6 +83,24 @@ final class TsoAllocatorTest {
   }
 
   @Test
+  void savesAndChecksWithASlowWallClockAreCounted() {
+    var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
+    oracle.updateBoundIfNeeded();
+    clock.advance(WINDOW);
+    oracle.updateBoundIfNeeded();
+    assertThat(oracle.boundsSaved()).isEqualTo(2);
+
+    // The successor starts at the bound, ahead of a wall clock that is correct.
+    var successor = new TsoAllocator(meta, clock, WINDOW, () -> leads);
+    successor.updateBoundIfNeeded();
+    assertThat(successor.slowClockChecks()).isZero();
+
+    clock.advanceMonotonic(Duration.ofSeconds(1));
+    successor.updateBoundIfNeeded();
+    assertThat(successor.slowClockChecks()).isEqualTo(1);
+  }
+
+  @Test
   void aWindowCostsOneWrite() {
     var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
     for (int i = 0; i < 3_000; i++) {

@@ -28,8 +28,9 @@ public record CoprocessorExtension(StoreContext context) implements StoreExtensi
   @Override
   public List<Rpc.Bound<?, ?>> rpcs(RawRpcs raw, TxnRpcs txn) {
     long bytesMax = context.memory().coprocessorRequest();
-    return List.of(
-        ROW.bind(new CoprocessorRun.Services(txn.reads(), context.env().random(), bytesMax)));
+    var metrics = new CoprocessorMetrics(context.metrics());
+    var random = context.env().random();
+    return List.of(ROW.bind(new CoprocessorRun.Services(txn.reads(), random, bytesMax, metrics)));
   }
 
   private static Work work(Response query) {

@@ -60,7 +60,11 @@ final class CoprocessorRun {
   private boolean wasSuspended;
 
   /// @param requestBytesMax the memory that one request may hold
-  record Services(TxnReadContext reads, RandomSource random, long requestBytesMax) {}
+  record Services(
+      TxnReadContext reads,
+      RandomSource random,
+      long requestBytesMax,
+      CoprocessorMetrics metrics) {}
 
   private record Opened(MvccSource source, Task task) {}
 
@@ -152,6 +156,9 @@ final class CoprocessorRun {
   /// Returns the response, or null if the request needs another slice.
   private @Nullable Response runSlice() {
     long start = executor.clock().monotonicNanos();
+    if (opened == null) {
+      services.metrics().onStarted(query, start);
+    }
     var running = opened == null ? open() : opened;
     for (long now = start; now - start < SLICE_NANOS; ) {
       checkStop(now);

@@ -1,0 +1,54 @@
+package dev.cairn.engine.rocks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.cairn.engine.ColumnFamily;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.rocksdb.AbstractEventListener;
+import org.rocksdb.CompactionJobInfo;
+import org.rocksdb.FlushJobInfo;
+import org.rocksdb.RocksDB;
+
+/// Counts flushes and compactions, and forwards the flushes, on RocksDB's threads. An atomic flush
+/// is reported once per column family, after all of them are durable.
+///
+/// It does not listen for background errors: the Java binding (11.8.1) throws on reasons that it
+/// does not know. RocksDB remembers those errors and fails the next write with them.
+final class RocksEventListener extends AbstractEventListener {
+  private static final String FLUSHES = "flushes.";
+  private static final String COMPACTIONS = "compactions.";
+
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final Map<String, Long> counts = new ConcurrentHashMap<>();
+
+  RocksEventListener() {
+    super(EnabledEventCallback.ON_FLUSH_COMPLETED, EnabledEventCallback.ON_COMPACTION_COMPLETED);
+    for (var family : ColumnFamily.values()) {
+      counts.put(FLUSHES + family.familyName(), 0L);
+      counts.put(COMPACTIONS + family.familyName(), 0L);
+    }
+  }
+
+  void add(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  @Override
+  public void onFlushCompleted(RocksDB db, FlushJobInfo info) {
+    counts.merge(FLUSHES + info.getColumnFamilyName(), 1L, Long::sum);
+    listeners.forEach(Runnable::run);
+  }
+
+  @Override
+  public void onCompactionCompleted(RocksDB db, CompactionJobInfo info) {
+    counts.merge(COMPACTIONS + new String(info.columnFamilyName(), UTF_8), 1L, Long::sum);
+  }
+
+  /// The events since the start, as statistics such as `flushes.write`.
+  Map<String, Long> counts() {
+    return Map.copyOf(counts);
+  }
+}

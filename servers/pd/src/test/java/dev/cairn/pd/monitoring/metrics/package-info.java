@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.pd.monitoring.metrics;
+
+import org.jspecify.annotations.NullMarked;

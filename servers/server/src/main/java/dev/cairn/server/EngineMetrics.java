@@ -1,0 +1,85 @@
+package dev.cairn.server;
+
+import dev.cairn.engine.ColumnFamily;
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/// Exports the engine's statistics, all by their own names and some also by TiKV's.
+final class EngineMetrics {
+  /// TiKV's name for the RocksDB instance that holds the data.
+  private static final String DB = "kv";
+
+  private final Supplier<Map<String, Long>> statistics;
+
+  /// @param statistics empty while they cannot be read
+  EngineMetrics(Supplier<Map<String, Long>> statistics) {
+    this.statistics = statistics;
+  }
+
+  void register(PrometheusRegistry registry) {
+    GaugeWithCallback.builder()
+        .name("cairn_engine_statistics")
+        .help("RocksDB statistics by name")
+        .labelNames("name")
+        .callback(
+            gauge -> statistics.get().forEach((name, value) -> gauge.call((double) value, name)))
+        .register(registry);
+    GaugeWithCallback.builder()
+        .name("tikv_engine_size_bytes")
+        .help("Size of each column family's SST files, blob files and memtables")
+        .labelNames("db", "type")
+        .callback(this::collectSizes)
+        .register(registry);
+    GaugeWithCallback.builder()
+        .name("tikv_engine_block_cache_size_bytes")
+        .help("Memory used in the block cache, including the memtables charged to it")
+        .labelNames("db", "cf")
+        .callback(this::collectBlockCache)
+        .register(registry);
+    CounterWithCallback.builder()
+        .name("tikv_engine_event_total")
+        .help("Flushes and compactions of each column family")
+        .labelNames("db", "cf", "type")
+        .callback(this::collectEvents)
+        .register(registry);
+  }
+
+  private void collectSizes(GaugeWithCallback.Callback gauge) {
+    var values = statistics.get();
+    if (values.isEmpty()) {
+      return;
+    }
+    for (var family : ColumnFamily.values()) {
+      var name = family.familyName();
+      long bytes =
+          values.getOrDefault("sst_bytes." + name, 0L)
+              + values.getOrDefault("memtable_bytes." + name, 0L);
+      if (family == ColumnFamily.DEFAULT) {
+        bytes += values.getOrDefault("blob_bytes", 0L);
+      }
+      gauge.call((double) bytes, DB, name);
+    }
+  }
+
+  private void collectBlockCache(GaugeWithCallback.Callback gauge) {
+    var bytes = statistics.get().get("block_cache_bytes");
+    if (bytes != null) {
+      gauge.call((double) bytes, DB, "all");
+    }
+  }
+
+  private void collectEvents(CounterWithCallback.Callback counter) {
+    var values = statistics.get();
+    if (values.isEmpty()) {
+      return;
+    }
+    for (var family : ColumnFamily.values()) {
+      var name = family.familyName();
+      counter.call((double) values.getOrDefault("flushes." + name, 0L), DB, name, "flush");
+      counter.call((double) values.getOrDefault("compactions." + name, 0L), DB, name, "compaction");
+    }
+  }
+}
