@@ -4,12 +4,17 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.full.BackupTotals;
+import dev.cairn.backup.restore.BrCatalog;
+import dev.cairn.backup.restore.BrMeta;
 import dev.cairn.base.tso.Timestamps;
 import java.util.List;
 import java.util.Locale;
 
 /// Describes a full backup as text or JSON.
 final class BackupReport {
+  /// The name of the format that `cairn backup full` writes.
+  static final String CAIRN_FORMAT = "cairn";
+
   private static final double KIB = 1024;
   private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
 
@@ -18,12 +23,34 @@ final class BackupReport {
   static List<String> lines(FullManifest manifest) {
     var totals = BackupTotals.of(manifest.segments());
     return List.of(
-        "backup ts:  %s (%s)"
-            .formatted(Long.toUnsignedString(manifest.backupTs()), time(manifest.backupTs())),
-        "contents:   %s transactional keys, %s raw pairs, %s keyspaces"
-            .formatted(totals.transactionalKeys(), totals.rawPairs(), manifest.keyspaces().size()),
-        "size:       %s of data, stored as %s in %s files"
-            .formatted(size(totals.dataBytes()), size(totals.storedBytes()), totals.files()));
+        timeLine(manifest.backupTs()),
+        contentsLine(totals) + ", " + manifest.keyspaces().size() + " keyspaces",
+        sizeLine(totals));
+  }
+
+  static List<String> lines(BrMeta meta) {
+    var totals = meta.totals();
+    return List.of(
+        "format:     " + BrCatalog.formatOf(meta),
+        timeLine(meta.backupTs()),
+        contentsLine(totals),
+        sizeLine(totals));
+  }
+
+  private static String timeLine(long backupTs) {
+    return backupTs == 0
+        ? "backup ts:  none"
+        : "backup ts:  %s (%s)".formatted(Long.toUnsignedString(backupTs), time(backupTs));
+  }
+
+  private static String contentsLine(BackupTotals totals) {
+    return "contents:   %s transactional keys, %s raw pairs"
+        .formatted(totals.transactionalKeys(), totals.rawPairs());
+  }
+
+  private static String sizeLine(BackupTotals totals) {
+    return "size:       %s of data, stored as %s in %s files"
+        .formatted(size(totals.dataBytes()), size(totals.storedBytes()), totals.files());
   }
 
   static ObjectNode json(String location, FullManifest manifest) {
@@ -43,7 +70,7 @@ final class BackupReport {
         .put("storage", location)
         .put("cluster_id", Long.toUnsignedString(clusterId))
         .put("backup_ts", backupTs)
-        .put("backup_time", time(backupTs))
+        .put("backup_time", backupTs == 0 ? null : time(backupTs))
         .put("segments", totals.segments())
         .put("files", totals.files())
         .put("transactional_keys", totals.transactionalKeys())

@@ -2,6 +2,8 @@ package dev.cairn.cli.backup;
 
 import dev.cairn.backup.cluster.LogIndexReader;
 import dev.cairn.backup.cluster.RestoreJob;
+import dev.cairn.backup.restore.BackupSource;
+import dev.cairn.backup.restore.BrSource;
 import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.backup.restore.RestoreSource;
 import dev.cairn.backup.restore.RestoreWindow;
@@ -33,7 +35,8 @@ import picocli.CommandLine.Option;
     description = {
       "Restores a full backup, or the state at a point in time.",
       "",
-      "The target must be empty: the whole cluster, or the keys under --prefix. Keep clients away"
+      "The target must be empty: the whole cluster, the ranges of a backup of BR, or the keys under"
+          + " --prefix. Keep clients away"
           + " from it until the restore has finished. A backup that is incomplete or damaged"
           + " leaves no keys, and the result is verified. Repeat an interrupted command to continue it.",
       ""
@@ -58,7 +61,9 @@ public final class RestoreCommand extends CommandGroup {
   private RestoreCommand() {}
 
   /// `cairn restore full`.
-  @Command(name = "full", description = "Restores a full backup.")
+  @Command(
+      name = "full",
+      description = "Restores a full backup of Cairn, or a raw or transactional backup of BR.")
   static final class Full extends CliCommand {
     @Option(
         names = "--storage",
@@ -69,13 +74,26 @@ public final class RestoreCommand extends CommandGroup {
 
     @Mixin private final RestoreFlags flags = new RestoreFlags();
 
+    @Mixin private final BrFlags br = new BrFlags();
+
     @Override
     public Integer call() {
       var env = SystemEnv.create();
-      try (var storage = flags.open(url, env)) {
-        var source = RestoreSource.full(storage);
-        return flags.restore(console(), env, url, ZoneId.systemDefault(), _ -> source);
+      if (br.isBrBackup(flags.config(url), env)) {
+        return br.withBackup(
+            flags.config(url),
+            env,
+            console(),
+            (meta, files, scratch, format) ->
+                restore(env, BrSource.open(meta, files, scratch, format)));
       }
+      try (var storage = flags.open(url, env)) {
+        return restore(env, RestoreSource.full(storage));
+      }
+    }
+
+    private int restore(Env env, BackupSource source) {
+      return flags.restore(console(), env, url, ZoneId.systemDefault(), _ -> source);
     }
   }
 

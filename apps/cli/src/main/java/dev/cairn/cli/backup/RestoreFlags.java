@@ -3,7 +3,7 @@ package dev.cairn.cli.backup;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.backup.cluster.RestoreJob;
 import dev.cairn.backup.cluster.RestoreTask;
-import dev.cairn.backup.restore.RestoreSource;
+import dev.cairn.backup.restore.BackupSource;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
@@ -107,7 +107,7 @@ final class RestoreFlags {
       Env env,
       String url,
       ZoneId zone,
-      Function<RestoreJob, RestoreSource> openSource) {
+      Function<RestoreJob, BackupSource> openSource) {
     var options = options();
     long startNanos = env.clock().monotonicNanos();
     RestoreJob.Result result;
@@ -137,10 +137,10 @@ final class RestoreFlags {
     var text =
         String.format(
             Locale.ROOT,
-            "Restored and verified %,d keys (%,.1f MiB) as of %s in %.1f s",
+            "Restored and verified %,d keys (%,.1f MiB)%s in %.1f s",
             result.keys(),
             result.bytes() / (double) (1 << 20),
-            time.describe(),
+            time.tso() == 0 ? "" : " as of " + time.describe(),
             seconds);
     return result.resumed()
         ? text

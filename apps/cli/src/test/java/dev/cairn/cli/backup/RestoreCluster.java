@@ -5,11 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.cairn.backup.br.BrCipher;
+import dev.cairn.backup.br.BrFiles;
 import dev.cairn.backup.cluster.ProgressListener;
 import dev.cairn.backup.cluster.RestoreJob;
+import dev.cairn.backup.restore.BackupSource;
+import dev.cairn.backup.restore.BrMeta;
+import dev.cairn.backup.restore.BrSource;
 import dev.cairn.backup.restore.RestoreSource;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
+import dev.cairn.backup.storage.StreamingStorage;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.config.ConfigSource;
@@ -56,6 +62,7 @@ final class RestoreCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Env env = SystemEnv.create();
+  private final Path dir;
   private final RawFormat format;
   private final PdServer pd;
   private final StoreServer store;
@@ -67,6 +74,7 @@ final class RestoreCluster implements AutoCloseable {
 
   /// The servers' clocks are `ahead` of the clock of the commands.
   RestoreCluster(Path dir, RawFormat format, Duration ahead, ConfigSource.Flag... settings) {
+    this.dir = dir;
     this.format = format;
     var clock = new ShiftedClock(env.clock(), ahead);
     var serverEnv = new Env(clock, env.random(), env.disk(), env.loops());
@@ -133,12 +141,19 @@ final class RestoreCluster implements AutoCloseable {
           public void advance(long units, long movedBytes) {}
         };
 
-    try (var storage = Storages.open(new StorageConfig(backup.toString(), ""), env);
+    try (var storage = Storages.openForeign(new StorageConfig(backup.toString(), ""), env);
         var http = JsonHttpClient.local(TIMEOUT)) {
       var admin = new HttpPdAdmin(new PdHttpClient(List.of(pd.clientAddress()), http));
-      return new RestoreJob(connection, admin, env, options, progress)
-          .run(RestoreSource.full(storage));
+      return new RestoreJob(connection, admin, env, options, progress).run(source(storage));
     }
+  }
+
+  private BackupSource source(StreamingStorage storage) {
+    if (storage.read(BrMeta.NAME) == null) {
+      return RestoreSource.full(storage);
+    }
+    var files = new BrFiles(storage, BrCipher.PLAINTEXT, env.disk());
+    return BrSource.open(BrMeta.read(storage, files.cipher()), files, dir, null);
   }
 
   /// Makes the unfinished restore look as if it was killed before it recorded any part.

@@ -1,6 +1,6 @@
 package dev.cairn.backup.cluster;
 
-import dev.cairn.backup.restore.RestoreSource;
+import dev.cairn.backup.restore.BackupSource;
 import dev.cairn.backup.storage.UnusableDataException;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +26,7 @@ import java.util.function.Predicate;
 import kvproto.cairnpb.RestoreDescribeResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Restores a [RestoreSource] into a cluster. Blocking.
+/// Restores a [BackupSource] into a cluster. Blocking.
 ///
 /// Before it changes the cluster, it makes every check that needs no data file's content. A large
 /// source is then read once: each file is verified as it is loaded, and a bad one undoes the load.
@@ -137,7 +138,7 @@ public final class RestoreJob {
   }
 
   /// Starts or continues the restore of `source`.
-  public Result run(RestoreSource source) {
+  public Result run(BackupSource source) {
     return new Run(source).complete();
   }
 
@@ -145,8 +146,8 @@ public final class RestoreJob {
   private final class Run {
     private final LongSupplier nowSeconds;
     private final long startSeconds;
-    private final RestoreSource source;
-    private final List<RestoreSource.Part> parts;
+    private final BackupSource source;
+    private final List<BackupSource.Part> parts;
     private final long bytes;
     private final RestoreKeys keys;
     private final RestoreDescribeResponse stores;
@@ -158,19 +159,19 @@ public final class RestoreJob {
     private final List<String> warnings;
     private boolean isReloaded;
 
-    Run(RestoreSource source) {
-      var manifest = source.manifest();
+    Run(BackupSource source) {
+      var format = source.rawFormat();
       this.source = source;
       parts = source.parts();
       bytes = RestoreLoader.size(parts);
-      keys = new RestoreKeys(manifest.rawFormat(), options.prefix());
-      stores = checkStores(manifest.rawFormat(), bytes > options.checkFirstBytes());
+      keys = new RestoreKeys(format, options.prefix(), source.extent());
+      stores = checkStores(source, bytes > options.checkFirstBytes());
       warnings = new ArrayList<>(source.warnings());
-      nowSeconds = expiryTime(manifest.rawFormat(), warnings);
+      nowSeconds = expiryTime(format, warnings);
       startSeconds = nowSeconds.getAsLong();
       var earlier = journal.task();
       isResumed = earlier != null;
-      task = identify(source, Math.max(source.timestamp(), manifest.finishedTs()), earlier);
+      task = identify(source, earlier);
       keyspaces = new RestoreKeyspaces(admin, source.definitions().keyspaces());
       survey = newSurvey();
       var input =
@@ -210,8 +211,7 @@ public final class RestoreJob {
         requireEmpty(ranges, nowSeconds);
         advanceTimestamp(task.commitTs());
         if (options.prefix().isEmpty()) {
-          var breaks = new BreakClient(cluster.pd(), journal.retries());
-          var _ = PdClient.await(breaks.startHistory(HistoryBreak.Cause.RESTORE, KeyRange.ALL));
+          startHistory(ranges);
         }
         journal.begin(task);
       }
@@ -223,6 +223,13 @@ public final class RestoreJob {
             verified.orElseGet(() -> verify(ranges, isResumed && options.overwrite()).value());
         journal.markVerified(task, checksum);
         var definitions = finish();
+        if (loader.expiredPairs() > 0) {
+          warnings.add(
+              String.format(
+                  Locale.ROOT,
+                  "%,d raw pairs had expired or were deleted, and were left out",
+                  loader.expiredPairs()));
+        }
         return new Result(
             task,
             survey.keyCount(),
@@ -236,14 +243,27 @@ public final class RestoreJob {
       } catch (UnusableDataException unusable) {
         throw checksFirst
             ? unfinishedError(unusable.getMessage(), unusable)
-            : undo(loader, isResumed ? parts : loader.started(), task, unusable, nowSeconds);
+            : undo(
+                loader, isResumed ? parts : loader.started(), ranges, task, unusable, nowSeconds);
       } catch (CairnException failed) {
         throw unfinishedError(failed.getMessage(), failed);
       }
     }
 
+    /// Records the break in history, unless only a range of raw keys is restored: the rest of the
+    /// cluster may then have change feeds, which must go on.
+    private void startHistory(List<KeyRange> ranges) {
+      if (!source.coversTransactions() && !ranges.contains(KeyRange.ALL)) {
+        return;
+      }
+      var breaks = new BreakClient(cluster.pd(), journal.retries());
+      for (var range : ranges) {
+        var _ = PdClient.await(breaks.startHistory(HistoryBreak.Cause.RESTORE, range));
+      }
+    }
+
     /// Reads all parts, and throws if clients have written to the target.
-    private void checkSourceAndTarget(Set<RestoreSource.Part> unfinished) {
+    private void checkSourceAndTarget(Set<BackupSource.Part> unfinished) {
       var check = new ResumeCheck(target, task.commitTs(), newSurvey(), nowSeconds);
       loader.check(
           parts,
@@ -268,7 +288,7 @@ public final class RestoreJob {
       return RestoreSurvey.checksumTime(now + (now - startSeconds) + EXPIRY_MARGIN.toSeconds());
     }
 
-    private void load(List<RestoreSource.Part> remaining, boolean isChecked) {
+    private void load(List<BackupSource.Part> remaining, boolean isChecked) {
       if (remaining.size() == parts.size()) {
         var bounds = isChecked ? survey.splitKeys() : RestoreSplitter.boundsOf(parts);
         new RestoreSplitter(cluster.pd(), progress).split(bounds, warnings::add);
@@ -284,7 +304,7 @@ public final class RestoreJob {
       keyspaces.undefined(survey.heads()).forEach(id -> warnings.add(undefinedKeyspace(id)));
     }
 
-    private void write(List<RestoreSource.Part> some) {
+    private void write(List<BackupSource.Part> some) {
       long ingestBytes = bytes > INGESTED_BYTES_MIN ? stores.getIngestBytes() : 0;
       loader.write(some, ingestBytes, part -> journal.finishPart(task, part));
     }
@@ -325,10 +345,13 @@ public final class RestoreJob {
       int restored = 0;
       if (options.prefix().isEmpty()) {
         restored = finisher.restore(definitions);
-        finisher.discardHistory(task.commitTs());
+        if (source.coversTransactions()) {
+          finisher.discardHistory(task.commitTs());
+        }
       } else {
         finisher.skip(definitions.items(), "they would apply outside the --prefix");
       }
+
       journal.finish(task);
       progress.advance(1, 0);
       return definitions.isRecorded() ? OptionalInt.of(restored) : OptionalInt.empty();
@@ -346,14 +369,17 @@ public final class RestoreJob {
   /// Deletes what was loaded, and returns the error to report.
   private CairnException undo(
       RestoreLoader loader,
-      List<RestoreSource.Part> parts,
+      List<BackupSource.Part> parts,
+      List<KeyRange> ranges,
       RestoreTask task,
       UnusableDataException cause,
       LongSupplier nowSeconds) {
     try {
       journal.forgetParts(task);
       loader.undo(parts);
-      target.requireEmpty(KeyRange.ALL, nowSeconds.getAsLong(), "a client may have written it");
+      for (var range : ranges) {
+        target.requireEmpty(range, nowSeconds.getAsLong(), "a client may have written it");
+      }
       journal.finish(task);
       return new UnusableDataException(cause.getMessage() + "; nothing was restored", cause);
     } catch (CairnException failed) {
@@ -377,26 +403,29 @@ public final class RestoreJob {
   }
 
   /// Checks the raw format and returns the limits of the stores.
-  private RestoreDescribeResponse checkStores(RawFormat format, boolean isLarge) {
+  private RestoreDescribeResponse checkStores(BackupSource source, boolean isLarge) {
+    var format = source.rawFormat();
     var stores = isLarge ? target.describeForIngest() : target.describe();
     if (!stores.getRawFormat().equals(format.name())) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "the backup has raw format %s, but the target has %s; its storage.api-version and storage.enable-ttl must match those of the cluster that was backed up"
-              .formatted(format, stores.getRawFormat()));
+          "the backup has raw format %s, but the target has %s; %s"
+              .formatted(format, stores.getRawFormat(), source.formatAdvice()));
     }
     return stores;
   }
 
-  /// Returns the restore to continue, or a new one whose commit ts is after `newestTs`.
-  private RestoreTask identify(RestoreSource source, long newestTs, @Nullable RestoreTask earlier) {
+  /// Returns the restore to continue, or a new one whose commit ts is after the source's.
+  private RestoreTask identify(BackupSource source, @Nullable RestoreTask earlier) {
+    var origin = source.origin();
     var task =
         new RestoreTask(
-            source.manifest().clusterId(),
-            source.manifest().backupTs(),
+            origin.clusterId(),
+            origin.backupTs(),
             source.timestamp(),
             HexFormat.of().formatHex(options.prefix().bytes()),
-            Math.max(timestamp(), newestTs + 1));
+            Math.max(timestamp(), origin.newestTs() + 1),
+            origin.digest());
     if (earlier != null && !earlier.isSameRestore(task)) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,

@@ -3,7 +3,7 @@ package dev.cairn.backup.cluster;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
-import dev.cairn.backup.restore.RestoreSource;
+import dev.cairn.backup.restore.BackupSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.routing.PrefixRange;
@@ -70,7 +70,7 @@ record RestoreJournal(PdClient pd, PdRetries retries) {
   }
 
   /// The parts that are not completely written.
-  List<RestoreSource.Part> unfinished(List<RestoreSource.Part> parts) {
+  List<BackupSource.Part> unfinished(List<BackupSource.Part> parts) {
     var finished = new HashSet<ByteString>();
     var request =
         RangeRequest.newBuilder()
@@ -88,7 +88,7 @@ record RestoreJournal(PdClient pd, PdRetries retries) {
   }
 
   /// Records a written part. Throws if `task` is no longer the cluster's restore.
-  void finishPart(RestoreTask task, RestoreSource.Part part) {
+  void finishPart(RestoreTask task, BackupSource.Part part) {
     if (!runIf(isCurrent(task), put(key(part), ByteString.EMPTY))) {
       throw replaced();
     }
@@ -138,7 +138,7 @@ record RestoreJournal(PdClient pd, PdRetries retries) {
     return call(KVGrpc.getDeleteRangeMethod(), deletion(ROOT)).getDeleted() > 0;
   }
 
-  private static ByteString key(RestoreSource.Part part) {
+  private static ByteString key(BackupSource.Part part) {
     var hex = HexFormat.of();
     var range = part.range();
     var bounds = hex.formatHex(range.start().bytes()) + "-" + hex.formatHex(range.end().bytes());

@@ -18,7 +18,8 @@ import java.util.List;
 /// and the keyspace id, or the mode byte alone for the modes that have no keyspace.
 ///
 /// @param prefix empty to keep the keys
-record RestoreKeys(RawFormat format, Key prefix) {
+/// @param extent the ranges that were backed up
+record RestoreKeys(RawFormat format, Key prefix, List<KeyRange> extent) {
   static final int KEYSPACE_HEAD_BYTES = 4;
   private static final int GROUP_BYTES = 8;
 
@@ -68,7 +69,7 @@ record RestoreKeys(RawFormat format, Key prefix) {
   /// Disjoint ranges that hold every key that can be written for a backup with these heads.
   List<KeyRange> targetRanges(Collection<Key> heads) {
     if (prefix.isEmpty()) {
-      return List.of(KeyRange.ALL);
+      return extent;
     }
     var raw = new KeyRange(prefix, end(prefix.bytes(), prefix.length()));
     return switch (format) {

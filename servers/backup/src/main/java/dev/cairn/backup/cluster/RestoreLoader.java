@@ -1,6 +1,6 @@
 package dev.cairn.backup.cluster;
 
-import dev.cairn.backup.restore.RestoreSource;
+import dev.cairn.backup.restore.BackupSource;
 import dev.cairn.backup.storage.UnusableDataException;
 import java.util.HashSet;
 import java.util.List;
@@ -8,6 +8,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -25,15 +26,16 @@ final class RestoreLoader {
   private final RestoreTarget target;
   private final RestoreSurvey survey;
   private final ProgressListener progress;
-  private final Set<RestoreSource.Part> checked = new HashSet<>();
-  private final Queue<RestoreSource.Part> started = new ConcurrentLinkedQueue<>();
+  private final Set<BackupSource.Part> checked = new HashSet<>();
+  private final Queue<BackupSource.Part> started = new ConcurrentLinkedQueue<>();
+  private final LongAdder expired = new LongAdder();
   private volatile @Nullable UnusableDataException unusable;
 
   /// What to restore.
   ///
   /// @param concurrency how many parts are read at a time
   record Input(
-      RestoreSource source,
+      BackupSource source,
       RestoreKeys keys,
       long commitTs,
       int concurrency,
@@ -52,7 +54,7 @@ final class RestoreLoader {
   ///
   /// @param onPairs gets the pairs in chunks, on several threads
   void check(
-      List<RestoreSource.Part> parts, BiConsumer<RestoreSource.Part, List<RestorePair>> onPairs) {
+      List<BackupSource.Part> parts, BiConsumer<BackupSource.Part, List<RestorePair>> onPairs) {
     forEachPart(
         "check",
         parts,
@@ -70,7 +72,7 @@ final class RestoreLoader {
   ///
   /// @param ingestBytes the size of a request that stores ingest as files; 0 if they cannot
   void write(
-      List<RestoreSource.Part> parts, long ingestBytes, Consumer<RestoreSource.Part> onWritten) {
+      List<BackupSource.Part> parts, long ingestBytes, Consumer<BackupSource.Part> onWritten) {
     int inFlight = ingestBytes == 0 ? 2 * input.concurrency() : input.concurrency() + 1;
     long batchBytes =
         Math.max(
@@ -92,7 +94,7 @@ final class RestoreLoader {
   }
 
   private boolean tryWrite(
-      RestoreSource.Part part, long batchBytes, Semaphore slots, PartMeter meter) {
+      BackupSource.Part part, long batchBytes, Semaphore slots, PartMeter meter) {
     started.add(part);
     try (var writes = new RestoreTasks(slots)) {
       var batcher =
@@ -125,12 +127,12 @@ final class RestoreLoader {
   }
 
   /// The parts of which [#write] may have written anything.
-  List<RestoreSource.Part> started() {
+  List<BackupSource.Part> started() {
     return List.copyOf(started);
   }
 
   /// Deletes parts key by key, so that other data in the target stays.
-  void undo(List<RestoreSource.Part> parts) {
+  void undo(List<BackupSource.Part> parts) {
     forEachPart(
         "undo",
         parts,
@@ -150,7 +152,7 @@ final class RestoreLoader {
         });
   }
 
-  private boolean tryRead(RestoreSource.Part part, Consumer<List<RestorePair>> sink) {
+  private boolean tryRead(BackupSource.Part part, Consumer<List<RestorePair>> sink) {
     try {
       read(part, sink);
       return true;
@@ -160,19 +162,29 @@ final class RestoreLoader {
     }
   }
 
-  private void read(RestoreSource.Part part, Consumer<List<RestorePair>> sink) {
+  private void read(BackupSource.Part part, Consumer<List<RestorePair>> sink) {
     input
         .source()
         .read(
             part,
-            records ->
-                sink.accept(RestorePair.of(records, input.keys(), input.nowSeconds().getAsLong())));
+            records -> {
+              var pairs = RestorePair.of(records, input.keys(), input.nowSeconds().getAsLong());
+              if (!checked.contains(part)) {
+                expired.add(records.size() - pairs.size());
+              }
+              sink.accept(pairs);
+            });
+  }
+
+  /// How many raw pairs were not live when they were first read.
+  long expiredPairs() {
+    return expired.sum();
   }
 
   private void forEachPart(
       String phase,
-      List<RestoreSource.Part> parts,
-      BiConsumer<RestoreSource.Part, PartMeter> action) {
+      List<BackupSource.Part> parts,
+      BiConsumer<BackupSource.Part, PartMeter> action) {
     if (parts.isEmpty()) {
       return;
     }
@@ -187,15 +199,15 @@ final class RestoreLoader {
         });
   }
 
-  static long size(List<RestoreSource.Part> parts) {
-    return parts.stream().mapToLong(RestoreSource.Part::dataBytes).sum();
+  static long size(List<BackupSource.Part> parts) {
+    return parts.stream().mapToLong(BackupSource.Part::dataBytes).sum();
   }
 
   /// Reports exactly a part's `dataBytes`, although its live pairs may be smaller or larger.
   private final class PartMeter {
     private long unitsLeft;
 
-    PartMeter(RestoreSource.Part part) {
+    PartMeter(BackupSource.Part part) {
       unitsLeft = part.dataBytes();
     }
 

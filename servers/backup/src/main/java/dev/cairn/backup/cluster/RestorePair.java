@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param rawFamily null for a transactional key
 @SuppressWarnings("ArrayRecordComponent") // values are only copied, never compared
 record RestorePair(Key key, byte[] value, @Nullable ColumnFamily rawFamily) {
-  /// Maps the records of a `RestoreSource`, without raw pairs that have expired by `nowSeconds`.
+  /// Maps the records of a `BackupSource`, without raw pairs that have expired by `nowSeconds`.
   static List<RestorePair> of(List<BackupRecord> records, RestoreKeys keys, long nowSeconds) {
     var pairs = new ArrayList<RestorePair>(records.size());
     for (var record : records) {

@@ -1,7 +1,7 @@
 package dev.cairn.backup.cluster;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.backup.restore.RestoreSource;
+import dev.cairn.backup.restore.BackupSource;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.RegionBounds;
@@ -20,7 +20,7 @@ record RestoreSplitter(PdClient pd, ProgressListener progress) {
   private static final long REGION_BYTES_MIN = 48 << 20;
 
   /// Ascending bounds that give each part, or each run of small ones, a Region.
-  static List<Key> boundsOf(List<RestoreSource.Part> parts) {
+  static List<Key> boundsOf(List<BackupSource.Part> parts) {
     var bounds = new ArrayList<Key>();
     long bytes = 0;
     for (var part : parts) {

@@ -1,5 +1,6 @@
 package dev.cairn.backup.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.cairn.base.bytes.Printable;
 import java.util.HexFormat;
 
@@ -11,17 +12,31 @@ import java.util.HexFormat;
 /// @param restoredTs the point in time that is restored
 /// @param prefix in hexadecimal; empty for none
 /// @param commitTs the timestamp at which transactional keys are written
+/// @param digest see `BackupSource.Origin`. JSON omits a 0, as earlier releases do not know the
+///   key.
 public record RestoreTask(
-    long clusterId, long backupTs, long restoredTs, String prefix, long commitTs) {
+    long clusterId,
+    long backupTs,
+    long restoredTs,
+    String prefix,
+    long commitTs,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) long digest) {
   /// Whether `other` writes the same keys and values.
   boolean isSameRestore(RestoreTask other) {
     return equals(
-        new RestoreTask(other.clusterId, other.backupTs, other.restoredTs, other.prefix, commitTs));
+        new RestoreTask(
+            other.clusterId,
+            other.backupTs,
+            other.restoredTs,
+            other.prefix,
+            commitTs,
+            other.digest));
   }
 
   /// Names the restore in messages.
   public String describe() {
-    var backup = "backup " + backupTs + " of cluster " + Long.toUnsignedString(clusterId);
+    var name = backupTs == 0 ? "raw backup " + Long.toHexString(digest) : "backup " + backupTs;
+    var backup = name + " of cluster " + Long.toUnsignedString(clusterId);
     return (restoredTs == backupTs ? backup : backup + " to TSO " + restoredTs)
         + (prefix.isEmpty()
             ? ""

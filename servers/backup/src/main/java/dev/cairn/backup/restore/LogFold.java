@@ -27,7 +27,7 @@ final class LogFold {
   private final FullBackupReader full;
   private final FoldRules rules;
   private final WinnerTable winners;
-  private final List<RestoreSource.Part> parts = new ArrayList<>();
+  private final List<BackupSource.Part> parts = new ArrayList<>();
 
   /// The start keys of the segments that are absorbed.
   private final Set<Key> absorbed = new HashSet<>();
@@ -152,7 +152,7 @@ final class LogFold {
       absorbed.add(range.start());
     }
     if (!absorbed.contains(range.start())) {
-      parts.add(new RestoreSource.Part(range, bytes));
+      parts.add(new BackupSource.Part(range, bytes));
       return;
     }
     full.read(
@@ -165,7 +165,7 @@ final class LogFold {
     winners.flush();
     var splitter = new PartSplitter(partBytes);
     scanLive(range, splitter);
-    splitter.split(range).forEach(part -> parts.add(new RestoreSource.Part(part, liveBytes(part))));
+    splitter.split(range).forEach(part -> parts.add(new BackupSource.Part(part, liveBytes(part))));
   }
 
   private long liveBytes(KeyRange range) {
@@ -184,7 +184,7 @@ final class LogFold {
         });
   }
 
-  List<RestoreSource.Part> parts() {
+  List<BackupSource.Part> parts() {
     return List.copyOf(parts);
   }
 

@@ -7,6 +7,7 @@ import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.Engine;
+import dev.cairn.engine.replicated.RawFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -15,11 +16,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The live data of a backup at one timestamp, in parts that can be restored in parallel.
+/// Cairn's full backup, alone or continued by its log up to one timestamp. Its parts cover the key
+/// space.
 ///
-/// Thread-safe. Calls block, and throw `StorageException` if a file is missing or invalid. The
-/// caller keeps the storages and the scratch engine open while it reads, and closes them.
-public final class RestoreSource {
+/// The caller keeps the storages and the scratch engine open while it reads, and closes them.
+public final class RestoreSource implements BackupSource {
   /// The size of the parts into which a segment is split when the log adds much to it.
   private static final long PART_BYTES = 64 << 20;
 
@@ -29,11 +30,6 @@ public final class RestoreSource {
   private final List<Part> parts;
   private final Set<KeyRange> ranges;
   private final RestoredDefinitions definitions;
-
-  /// A range to restore. Its bounds were Region bounds or follow `RegionBounds`.
-  ///
-  /// @param dataBytes at least the bytes of its keys and values; exact without a log backup
-  public record Part(KeyRange range, long dataBytes) {}
 
   private RestoreSource(
       FullBackupReader full,
@@ -118,6 +114,19 @@ public final class RestoreSource {
     return segment.files().stream().mapToLong(FileRef::dataBytes).sum();
   }
 
+  @Override
+  public Origin origin() {
+    var manifest = manifest();
+    return new Origin(
+        manifest.clusterId(), manifest.backupTs(), Math.max(timestamp, manifest.finishedTs()), 0);
+  }
+
+  @Override
+  public RawFormat rawFormat() {
+    return manifest().rawFormat();
+  }
+
+  @Override
   public RestoredDefinitions definitions() {
     return definitions;
   }
@@ -126,18 +135,17 @@ public final class RestoreSource {
     return full.manifest();
   }
 
-  /// Throws if a file of the full backup is missing; the log's have been read already. Returns
-  /// false if that is unknown, because the storage cannot be listed.
+  @Override
   public boolean checkFilesExist() {
     return full.checkFilesExist();
   }
 
-  /// The timestamp of the state; no version in it is later.
+  @Override
   public long timestamp() {
     return timestamp;
   }
 
-  /// How the data may differ from the state at the [#timestamp].
+  @Override
   public List<String> warnings() {
     return fold == null
         ? List.of()
@@ -149,14 +157,12 @@ public final class RestoreSource {
     return fold == null ? null : fold.possibleLoss();
   }
 
-  /// Disjoint parts in key order that cover the key space.
+  @Override
   public List<Part> parts() {
     return parts;
   }
 
-  /// Passes the live versions and raw pairs of one of the [#parts] to `sink`, in bounded chunks
-  /// that it may keep. Each key occurs once, in no particular order. Expired raw pairs are
-  /// included.
+  @Override
   public void read(Part part, Consumer<List<BackupRecord>> sink) {
     if (!ranges.contains(part.range())) {
       throw new IllegalArgumentException(part.range() + " is not a part of this backup");

@@ -46,9 +46,9 @@ final class RestoreSourceTest {
     assertThat(source.timestamp()).isEqualTo(100);
     assertThat(source.parts())
         .containsExactly(
-            new RestoreSource.Part(range("", "m"), 10), new RestoreSource.Part(range("m", ""), 10));
+            new BackupSource.Part(range("", "m"), 10), new BackupSource.Part(range("m", ""), 10));
     assertThat(readAll(source)).containsExactly("a@50=1", "z/default=2");
-    assertThatThrownBy(() -> source.read(new RestoreSource.Part(KeyRange.ALL, 0), _ -> {}))
+    assertThatThrownBy(() -> source.read(new BackupSource.Part(KeyRange.ALL, 0), _ -> {}))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
