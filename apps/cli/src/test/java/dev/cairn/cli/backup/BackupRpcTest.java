@@ -4,6 +4,10 @@ import static dev.cairn.cli.backup.FullBackupFixture.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.full.ProgressFile;
@@ -36,6 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /// `backup.Backup/backup`, as `cairn backup full` and BR call it.
 @Tag("full")
@@ -191,7 +196,7 @@ final class BackupRpcTest {
     incremental.getContextBuilder().addResolvedLocks(txn.startTs());
     assertThat(pairs(sendAsBr(incremental))).isEqualTo(1);
 
-    // BR gives up, and prints the message, only for an error in a response that has these words.
+    // BR gives up only for an error in a response that has these words.
     var gcs = StorageBackend.newBuilder().setGcs(GCS.getDefaultInstance());
     assertThat(sendAsBr(brRequest().setStorageBackend(gcs)).getError().getMsg())
         .contains("gcs://", "context canceled");
@@ -203,6 +208,26 @@ final class BackupRpcTest {
     assertThat(sendAsBr(brRequest().setCipherInfo(cipher)).getError().getMsg())
         .contains("32 bytes", "context canceled");
     assertThat(sendAsBr(brRequest().setClusterId(7)).getError().hasClusterIdError()).isTrue();
+  }
+
+  /// BR 8 replaces the message by "context canceled".
+  @Test
+  void theStoreLogsWhyBrMustGiveUp() {
+    var logger = (Logger) LoggerFactory.getLogger("dev.cairn.server.feature.backup");
+    var lines = new ListAppender<ILoggingEvent>();
+    lines.start();
+    logger.addAppender(lines);
+    logger.setLevel(Level.WARN);
+    try {
+      var gcs = StorageBackend.newBuilder().setGcs(GCS.getDefaultInstance());
+      assertThat(sendAsBr(brRequest().setStorageBackend(gcs)).hasError()).isTrue();
+    } finally {
+      logger.setLevel(null);
+      logger.detachAppender(lines);
+    }
+
+    assertThat(lines.list)
+        .anySatisfy(line -> assertThat(line.getKeyValuePairs().toString()).contains("gcs://"));
   }
 
   @Tag("soak")

@@ -12,6 +12,8 @@ import dev.cairn.server.error.ErrorMapper;
 import io.grpc.stub.StreamObserver;
 import kvproto.backup.BackupResponse;
 import kvproto.kvrpcpb.KeyError;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Sends the results of a backup job as BR expects them. It reports no progress, because BR takes
 /// every response without an error for a finished range. Like [BackupResponder], it applies no flow
@@ -20,11 +22,16 @@ import kvproto.kvrpcpb.KeyError;
 /// @param written the API version of the files
 record BrResponder(StreamObserver<BackupResponse> out, RawFormat written)
     implements BackupListener {
+  private static final Logger log = LoggerFactory.getLogger(BrResponder.class);
+
   /// BR retries without end unless the error is in a response and has these words.
   private static final String GIVE_UP = " (context canceled)";
 
-  /// A response that makes BR stop and show `message`.
+  /// A response that makes BR stop. It logs `message`, since only recent versions of BR show it.
   static BackupResponse failure(String message) {
+    log.atWarn()
+        .addKeyValue("reason", message)
+        .log("backup for BR failed; BR stops, and may report only \"context canceled\"");
     var response = BackupResponse.newBuilder();
     response.getErrorBuilder().setMsg(message + GIVE_UP);
     return response.build();
