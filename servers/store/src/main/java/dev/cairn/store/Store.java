@@ -324,6 +324,11 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   }
 
   @Override
+  public long entryBytesMax() {
+    return services.entryBytesMax();
+  }
+
+  @Override
   public boolean ingestsFiles() {
     return services.pd().formatLevel().includes(FormatLevel.LEVEL_3);
   }

@@ -18,6 +18,11 @@ public interface ReplicatedKv {
     return false;
   }
 
+  /// The maximum size of a log entry, which also limits each pair of an ingest.
+  default long entryBytesMax() {
+    return Long.MAX_VALUE;
+  }
+
   /// Writes many pairs, like [#write], but as sorted files that bypass the Raft log and the
   /// memtables. Of two with the same key, the later one wins. The column families become visible
   /// one after another, `write` last. Without [#ingestsFiles] it is an ordinary write.

@@ -208,6 +208,11 @@ public final class RangeDeletionGuard implements ReplicatedKv {
   }
 
   @Override
+  public long entryBytesMax() {
+    return kv.entryBytesMax();
+  }
+
+  @Override
   public boolean ingestsFiles() {
     return kv.ingestsFiles();
   }

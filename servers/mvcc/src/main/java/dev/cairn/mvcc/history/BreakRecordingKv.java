@@ -140,6 +140,11 @@ public record BreakRecordingKv(ReplicatedKv kv, BreakRecorder recorder, PairClas
   }
 
   @Override
+  public long entryBytesMax() {
+    return kv.entryBytesMax();
+  }
+
+  @Override
   public boolean ingestsFiles() {
     return kv.ingestsFiles();
   }

@@ -62,6 +62,12 @@ public final class StartupGate
   }
 
   @Override
+  public long entryBytesMax() {
+    var current = target;
+    return current == null ? Long.MAX_VALUE : current.store.entryBytesMax();
+  }
+
+  @Override
   public boolean ingestsFiles() {
     var current = target;
     return current != null && current.store.ingestsFiles();

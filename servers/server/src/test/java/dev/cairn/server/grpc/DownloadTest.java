@@ -42,6 +42,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Restores files as BR does. The store has one Region, from `b` to `y`.
 final class DownloadTest {
@@ -235,6 +236,55 @@ final class DownloadTest {
     assertThat(restore(APIVersion.V1, records)).isEmpty();
 
     assertThat(scan(20)).containsExactly("c=" + LONG);
+  }
+
+  @Test
+  void aLongValueThatCameBeforeItsRecordIsMovedToItsCommitTs() {
+    start(RawFormat.V1);
+    assertThat(restore(APIVersion.V1, file("default", version("c", 15), raw(LONG)))).isEmpty();
+    var records = file("write", version("c", 20), put(15, null));
+
+    assertThat(restore(APIVersion.V1, records)).isEmpty();
+    assertThat(store.kv.stored(Key.of(version("c", 15)))).isNull();
+    assertThat(restore(APIVersion.V1, withNewUuid(records))).isEmpty();
+
+    assertThat(scan(20)).containsExactly("c=" + LONG);
+  }
+
+  /// `br restore txn` downloads and ingests each file on its own, and all at the same time.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theTwoFilesOfARangeCanBeIngestedInEitherOrder(boolean isWriteFirst) throws IOException {
+    start(RawFormat.V1);
+    var values = named("1_2_default.sst", file("default", version("c", 15), raw(LONG)));
+    var records = named("1_2_write.sst", file("write", version("c", 20), put(15, null)));
+    var otherRange = named("1_3_write.sst", file("write", version("d", 20), put(15, "other")));
+    var ingests = List.of(download(APIVersion.V1, values), download(APIVersion.V1, records));
+    var _ = download(APIVersion.V1, otherRange);
+
+    for (var ingest : isWriteFirst ? ingests.reversed() : ingests) {
+      assertThat(calls.multiIngest(ingest)).hasToString("");
+      assertThat(store.kv.stored(Key.of(version("c", 15)))).isNull();
+    }
+
+    assertThat(scan(20)).containsExactly("c=" + LONG);
+  }
+
+  private DownloadRequest.Builder named(String name, DownloadRequest.Builder request)
+      throws IOException {
+    Files.move(directory.resolve(request.getName()), directory.resolve(name));
+    return request.setName(name).setStorageCacheId("restore");
+  }
+
+  @Test
+  void aFileWithAPairThatIsTooLargeIsNotIngestedAtAll() {
+    start(RawFormat.V1);
+    byte[] tooLarge = new byte[Math.toIntExact(ScriptedKv.ENTRY_BYTES_MAX)];
+
+    var error = restore(APIVersion.V1, file("default", raw("c"), raw("1"), raw("d"), tooLarge));
+
+    assertThat(stored("c")).isNull();
+    assertThat(error).contains("raft-entry-max-size");
   }
 
   @Test

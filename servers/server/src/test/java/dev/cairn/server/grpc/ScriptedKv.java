@@ -206,6 +206,11 @@ final class ScriptedKv implements ReplicatedKv {
         : null;
   }
 
+  @Override
+  public long entryBytesMax() {
+    return ENTRY_BYTES_MAX;
+  }
+
   private static List<byte[]> keys(WriteCommand command) {
     return switch (command) {
       case WriteCommand.CompareAndSwap swap -> List.of(swap.key());

@@ -82,6 +82,27 @@ record Download(
     return request.getName();
   }
 
+  /// The name of the other file of a transactional range, if the backup has one; null if this name
+  /// is not that of a `write` or `default` file.
+  @Nullable String partnerName() {
+    var name = name();
+    int family = name.lastIndexOf('_') + 1;
+    return switch (name.substring(family)) {
+      case "write.sst" -> name.substring(0, family) + "default.sst";
+      case "default.sst" -> name.substring(0, family) + "write.sst";
+      default -> null;
+    };
+  }
+
+  /// Whether both belong to one restore, and select and rewrite keys in the same way.
+  boolean hasSameSelection(Download other) {
+    var theirs = other.request;
+    return request.getStorageCacheId().equals(theirs.getStorageCacheId())
+        && request.getStorageBackend().equals(theirs.getStorageBackend())
+        && request.getSst().getRange().equals(theirs.getSst().getRange())
+        && request.getRewriteRule().equals(theirs.getRewriteRule());
+  }
+
   /// The request has credentials and a key.
   @Override
   public String toString() {

@@ -2,6 +2,7 @@ package dev.cairn.server.feature.importer.download;
 
 import com.google.protobuf.UnsafeByteOperations;
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
@@ -94,9 +95,24 @@ final class DownloadIngest {
         if (!view.region().range().contains(key)) {
           return new RegionError.KeyNotInRegion(key, view.region());
         }
+        checkSize(change);
         totalBytes += sizeOf(change);
       }
       return checkTimestamp(changes.commitTsMax());
+    }
+  }
+
+  /// An ordinary write must fit into a log entry, and so must each pair of an ingest.
+  private void checkSize(List<Mutation> change) {
+    long limit = store.kv().entryBytesMax();
+    long size = sizeOf(change);
+    if (size > limit && store.kv().ingestsFiles() && BulkWrites.areAllPuts(change)) {
+      size = change.stream().mapToLong(DownloadIngest::pairBytes).max().orElseThrow();
+    }
+    if (size > limit) {
+      throw new RefusedException(
+          "the key %s and its value take %d bytes, but raftstore.raft-entry-max-size allows %d"
+              .formatted(Printable.marked(keyOf(change.getFirst())), size, limit));
     }
   }
 
@@ -180,7 +196,7 @@ final class DownloadIngest {
     long bytes = 0;
     int keys = 0;
     for (var change : pending) {
-      if (change.getFirst() instanceof Mutation.Delete) {
+      if (!BulkWrites.areAllPuts(change)) {
         // Only an ordinary write can delete.
         bytesMax = BulkWrites.WRITE_BYTES_MAX;
       }
@@ -237,9 +253,13 @@ final class DownloadIngest {
   private static long sizeOf(List<Mutation> change) {
     long bytes = 0;
     for (var mutation : change) {
-      bytes += BulkWrites.PAIR_OVERHEAD_BYTES + (long) keyOf(mutation).length;
-      bytes += mutation instanceof Mutation.Put put ? put.value().length : 0;
+      bytes += BulkWrites.PAIR_OVERHEAD_BYTES + pairBytes(mutation);
     }
     return bytes;
+  }
+
+  private static long pairBytes(Mutation mutation) {
+    long valueBytes = mutation instanceof Mutation.Put put ? put.value().length : 0;
+    return keyOf(mutation).length + valueBytes;
   }
 }

@@ -54,6 +54,18 @@ final class PendingDownloads {
     return entry == null ? null : entry.download();
   }
 
+  /// The newest download of the other file of the same transactional range, for the same keys.
+  synchronized @Nullable Download partnerOf(Download download) {
+    var name = download.partnerName();
+    for (var entry : oldestFirst.sequencedValues().reversed()) {
+      var other = entry.download();
+      if (other.name().equals(name) && other.hasSameSelection(download)) {
+        return other;
+      }
+    }
+    return null;
+  }
+
   synchronized void remove(SSTMeta meta) {
     oldestFirst.remove(Id.of(meta));
   }

@@ -145,7 +145,7 @@ final class RestoredChanges {
       long startTs = pair.file().keys().startTs(record);
       byte[] value = values.remove(startTs);
       if (value == null) {
-        value = region.reads().get(ColumnFamily.DEFAULT, StoredKeys.version(key, startTs));
+        value = takeStoredValue(StoredKeys.version(key, startTs), pair.key(), changes);
       }
       if (value == null) {
         throw refusal(
@@ -158,6 +158,22 @@ final class RestoredChanges {
     var imported =
         WriteRecord.of(record.kind(), commitTs, record.shortValue()).withSource(record.source());
     changes.add(new Mutation.Put(ColumnFamily.WRITE, pair.key(), imported.encode()));
+  }
+
+  /// Reads a long value that an earlier ingest has stored, and adds the deletion of the original,
+  /// which GC would never find. If the version exists already, its record may refer to either key.
+  private byte @Nullable [] takeStoredValue(
+      byte[] atStartTs, byte[] atCommitTs, List<Mutation> changes) {
+    var reads = region.reads();
+    byte[] value = reads.get(ColumnFamily.DEFAULT, atStartTs);
+    if (value == null) {
+      return reads.get(ColumnFamily.DEFAULT, atCommitTs);
+    }
+    if (!Arrays.equals(atStartTs, atCommitTs)
+        && reads.get(ColumnFamily.WRITE, atCommitTs) == null) {
+      changes.add(new Mutation.Delete(ColumnFamily.DEFAULT, atStartTs));
+    }
+    return value;
   }
 
   private static RefusedException refusal(MergedPairs.Pair pair, String reason) {

@@ -166,16 +166,34 @@ public final class SstDownloader {
   }
 
   private IngestResponse ingest(Context region, List<FileLayout> layouts, CallWaiter call) {
+    var partner = partner(layouts);
+    var merged = partner == null ? layouts : List.of(layouts.getFirst(), partner);
     try {
-      var error = new DownloadIngest(ingestDependencies, region, layouts, call).run();
+      var error = new DownloadIngest(ingestDependencies, region, merged, call).run();
       if (error != null) {
         return ingestError(error);
       }
-      layouts.forEach(layout -> pending.remove(layout.file().request().getSst()));
+      // The partner's own ingest needs this download in turn.
+      if (partner == null) {
+        layouts.forEach(layout -> pending.remove(layout.file().request().getSst()));
+      }
+
       return IngestResponse.getDefaultInstance();
     } catch (CairnException e) {
       return ingestError(String.valueOf(e.getMessage()));
     }
+  }
+
+  /// `br restore txn`, which sets `is_raw_kv`, ingests the `write` and the `default` file of a
+  /// range separately and in any order. A record must be written with its value, so each takes the
+  /// other.
+  private @Nullable FileLayout partner(List<FileLayout> layouts) {
+    var first = layouts.getFirst();
+    if (layouts.size() > 1 || !first.file().request().getIsRawKv()) {
+      return null;
+    }
+    var partner = pending.partnerOf(first.file());
+    return partner == null ? null : new FileLayout(partner, first.label(), first.rules());
   }
 
   private static IngestResponse ingestError(RegionError error) {
