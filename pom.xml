@@ -314,6 +314,7 @@
         <unit.tags>soak | seeded</unit.tags>
         <it.tags>soak | seeded</it.tags>
         <it.soak>true</it.soak>
+        <s3proxy.phase>process-test-resources</s3proxy.phase>
         <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
         <test.seed>${maven.build.timestamp}</test.seed>
       </properties>

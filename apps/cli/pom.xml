@@ -48,6 +48,14 @@
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>
   <profiles>
+    <!-- The launcher's build has no test jars, but resolves every scope to copy the libraries. -->
+    <profile>
+      <id>test-jars</id>
+      <activation><property><name>!quick</name></property></activation>
+      <dependencies>
+        <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
     <!-- Lists the libraries that the profile below copies, for ThirdPartyPageTest. -->
     <profile>
       <id>licences</id>

@@ -67,7 +67,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Shares the launcher of that server with the integration tests. -->
+      <!-- Shares the launcher of that server with the tests of other modules. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

@@ -45,8 +45,8 @@ final class BrFlags {
     int run(BrMeta meta, BrFiles files, Path scratch, @Nullable RawFormat format);
   }
 
-  /// Whether the location has a backup of BR, finished or not, and none of Cairn. Throws if the
-  /// options are those for the other kind.
+  /// Whether the location has no backup of Cairn, and either has one of BR, finished or not, or can
+  /// have no other. Throws if the options are those for the other kind.
   boolean isBrBackup(StorageConfig config, Env env) {
     boolean hasBrOptions = !crypter.cipher().isPlaintext() || format != null;
     boolean isBr;
@@ -57,7 +57,10 @@ final class BrFlags {
             "--crypter.* and --source-format are for BR's backups, but this one is Cairn's; its key goes in --key-file");
         return false;
       }
-      isBr = storage.read(BrMeta.LOCK_NAME) != null || storage.read(BrMeta.NAME) != null;
+      isBr =
+          config.hasForeignPrefix()
+              || storage.read(BrMeta.LOCK_NAME) != null
+              || storage.read(BrMeta.NAME) != null;
     } catch (StorageException e) {
       // Without the right to list, S3 refuses the read of an object that does not exist.
       isBr = hasManifest(config, env);

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
     name = "list",
     description = {
       "Lists the full backups of Cairn and BR in a location and up to two directories below it. Needs no cluster.",
-      "Exits with 1 if one is unreadable or lacks a file."
+      "Exits with 1 if one is unreadable or lacks a file. For a backup of BR in a directory below the location, that is only a warning."
     })
 final class ListBackupsCommand extends CliCommand {
   @Mixin private final LocationFlags storage = new LocationFlags();
@@ -53,35 +53,49 @@ final class ListBackupsCommand extends CliCommand {
       }
       say(PdHttpClient.pretty(report));
     } else if (entries.isEmpty()) {
-      say("no full backups in " + root.redactedUrl());
+      say("no full backups in " + root.location());
     } else {
       print(entries);
     }
-    var errors =
-        entries.stream()
-            .map(found -> found.entry().error())
-            .filter(error -> !error.isEmpty())
-            .toList();
-    errors.forEach(error -> note("cairn: " + error));
-    return errors.isEmpty() ? Exit.OK : Exit.FAILED;
+    return reportErrors(entries);
+  }
+
+  /// The backups of a TiKV beside Cairn's must not fail a script that checks Cairn's.
+  private int reportErrors(List<Found> entries) {
+    int code = Exit.OK;
+    for (var found : entries) {
+      var entry = found.entry();
+      if (entry.error().isEmpty()) {
+        continue;
+      }
+      if (found.format().equals(BackupReport.CAIRN_FORMAT) || entry.path().isEmpty()) {
+        note("cairn: " + entry.error());
+        code = Exit.FAILED;
+      } else {
+        note("warning: " + entry.error());
+      }
+    }
+    return code;
   }
 
   private List<Found> list(StorageConfig root, Env env) {
     var all = new ArrayList<Found>();
-    for (var entry : BackupCatalog.list(path -> Storages.open(root.resolve(path), env))) {
-      all.add(new Found(entry, BackupReport.CAIRN_FORMAT));
+    if (!root.hasForeignPrefix()) {
+      for (var entry : BackupCatalog.list(path -> Storages.open(root.resolve(path), env))) {
+        all.add(new Found(entry, BackupReport.CAIRN_FORMAT));
+      }
     }
     all.addAll(BrCatalog.list(path -> BrStorages.open(root.resolve(path), env), crypter.cipher()));
     all.sort(Comparator.comparing(found -> found.entry().path()));
     return all;
   }
 
-  private static ObjectNode json(StorageConfig location, BackupCatalog.Entry entry) {
+  private static ObjectNode json(StorageConfig storage, BackupCatalog.Entry entry) {
     var node =
         entry.state() == BackupCatalog.State.UNREADABLE
-            ? JsonNodeFactory.instance.objectNode().put("storage", location.redactedUrl())
+            ? JsonNodeFactory.instance.objectNode().put("storage", storage.location())
             : BackupReport.json(
-                location.redactedUrl(), entry.clusterId(), entry.backupTs(), entry.totals());
+                storage.location(), entry.clusterId(), entry.backupTs(), entry.totals());
     if (!entry.error().isEmpty()) {
       node.put("error", entry.error());
     }

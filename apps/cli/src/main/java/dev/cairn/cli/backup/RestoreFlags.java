@@ -116,8 +116,7 @@ final class RestoreFlags {
         var progress = new ProgressBar(console);
         // A wrong address fails here, within --timeout, instead of being retried.
         var recorded =
-            new RecordedJob(
-                connection.pd(), "restore", storage.config(url).redactedUrl(), progress)) {
+            new RecordedJob(connection.pd(), "restore", storage.config(url).location(), progress)) {
       var admin = new HttpPdAdmin(new PdHttpClient(cluster.pd(), http));
       var job = new RestoreJob(connection, admin, env, options, recorded);
       result = job.run(openSource.apply(job));

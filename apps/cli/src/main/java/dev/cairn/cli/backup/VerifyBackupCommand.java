@@ -56,7 +56,7 @@ final class VerifyBackupCommand extends CliCommand {
     }
     var report =
         BackupReport.json(
-                location.config().redactedUrl(), meta.clusterId(), meta.backupTs(), meta.totals())
+                location.config().location(), meta.clusterId(), meta.backupTs(), meta.totals())
             .put("format", BrCatalog.formatOf(meta));
     var lines = new ArrayList<>(BackupReport.lines(meta));
     var rawFormat = result.rawFormat();
@@ -87,7 +87,7 @@ final class VerifyBackupCommand extends CliCommand {
           "warning: the backup has no definitions.meta. Unless release 0.2 wrote it, that file is lost; a restore creates no resource groups, quotas or rules");
     }
     var report =
-        BackupReport.json(config.redactedUrl(), manifest).put("format", BackupReport.CAIRN_FORMAT);
+        BackupReport.json(config.location(), manifest).put("format", BackupReport.CAIRN_FORMAT);
     return print(report, BackupReport.lines(manifest), problems);
   }
 
@@ -98,11 +98,11 @@ final class VerifyBackupCommand extends CliCommand {
       problems.forEach(report.putArray("problems")::add);
       say(PdHttpClient.pretty(report));
     } else if (problems.isEmpty()) {
-      say("the backup in " + config.redactedUrl() + " is intact");
+      say("the backup in " + config.location() + " is intact");
       lines.forEach(this::say);
     } else {
       problems.forEach(this::say);
-      note("cairn: the backup in " + config.redactedUrl() + " is damaged");
+      note("cairn: the backup in " + config.location() + " is damaged");
     }
     return problems.isEmpty() ? Exit.OK : Exit.FAILED;
   }

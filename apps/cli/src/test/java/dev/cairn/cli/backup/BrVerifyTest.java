@@ -5,7 +5,11 @@ import static dev.cairn.cli.backup.BrBackupBuilder.ttlPair;
 import static dev.cairn.cli.backup.BrBackupBuilder.wire;
 import static dev.cairn.cli.backup.FullBackupFixture.offline;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.backup.br.BrStorages;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.mvcc.record.WriteRecord;
 import java.io.IOException;
@@ -203,5 +207,24 @@ final class BrVerifyTest {
         .doesNotContain("log");
     Files.delete(Path.of(raw, "1/0.sst"));
     assertThat(offline(Exit.FAILED, "backup", "list", "--storage", raw)).contains("damaged");
+  }
+
+  @Test
+  void aListingOnlyWarnsOfBrBackupsBelowItsLocation() throws IOException {
+    var _ = BrBackupBuilder.txn(dir.resolve("secret"), BACKUP_TS).encryptedWith(KEY).finish();
+    Files.delete(Path.of(raw("raw").finish(), "1/0.sst"));
+    assertThat(offline(Exit.OK, "backup", "list", "--storage", dir.toString()))
+        .containsPattern("secret +unreadable")
+        .containsPattern("raw +damaged")
+        .containsPattern("warning: .*--crypter.key-file");
+  }
+
+  @Test
+  void aMisplacedSecretIsNotTakenForAnS3Prefix() {
+    var url = "s3://bucket/br&Secret_Access_Key=hidden?endpoint=http://127.0.0.1:1";
+    assertThatThrownBy(
+            () -> BrStorages.open(new StorageConfig(url, ""), SystemEnv.create()).close())
+        .hasMessageContaining("parameters must follow")
+        .hasMessageNotContaining("hidden");
   }
 }

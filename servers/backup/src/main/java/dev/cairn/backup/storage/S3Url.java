@@ -5,6 +5,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -53,7 +54,9 @@ record S3Url(
     return parse(
         url,
         path -> {
-          if (PARAMETERS.stream().anyMatch(name -> path.contains(name + "="))) {
+          // BR also accepts these spellings of a parameter.
+          var normalized = path.toLowerCase(Locale.ROOT).replace('_', '-');
+          if (PARAMETERS.stream().anyMatch(name -> normalized.contains(name + "="))) {
             throw invalid("parameters must follow a '?'");
           }
           return anyPrefix(unescape("the prefix", path));

@@ -14,6 +14,31 @@ public record StorageConfig(String url, String keyFile) {
     return isLocal() ? url : url.replaceFirst("(?s)[?&#=].*", "").replaceFirst("(?s)://.*@", "://");
   }
 
+  /// The URL without its query. Unlike [#redactedUrl], it keeps any character of an S3 prefix, so
+  /// it throws [StorageException] if an S3 URL is invalid.
+  public String location() {
+    if (!url.startsWith(S3Url.SCHEME)) {
+      return redactedUrl();
+    }
+    var _ = S3Url.parseWithAnyPrefix(url);
+    return url.substring(0, url.length() - query().length());
+  }
+
+  /// Whether it has an S3 prefix that only the backups of other programs may have. Throws
+  /// [StorageException] if an S3 URL is invalid.
+  public boolean hasForeignPrefix() {
+    if (!url.startsWith(S3Url.SCHEME)) {
+      return false;
+    }
+    var _ = S3Url.parseWithAnyPrefix(url);
+    try {
+      var _ = S3Url.parse(url);
+      return false;
+    } catch (StorageException _) {
+      return true;
+    }
+  }
+
   /// A copy whose paths do not depend on the working directory.
   public StorageConfig toAbsolute() {
     var path = localPath();

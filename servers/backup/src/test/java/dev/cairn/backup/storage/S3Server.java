@@ -15,7 +15,8 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /// S3Proxy in a child process, on a free loopback port, with one bucket in memory. It checks
-/// request signatures. The build fetches it in the full tier and for tests selected by name.
+/// request signatures. The build fetches it in the full and soak tiers and for tests selected by
+/// name.
 public final class S3Server implements AutoCloseable {
   public static final String BUCKET = "backups";
   public static final String ACCESS_KEY = "test-access-key";
