@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.config.ConfigDialect;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.unsaferecovery.RecoveryPlanFormatter;
@@ -14,6 +15,7 @@ import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryController;
 import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryProgress;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -71,12 +73,9 @@ final class UnsafeRecoveryRoutes {
   }
 
   private JsonResponse start(JsonNode body) {
-    for (var property : body.properties()) {
-      if (!property.getKey().equals("stores")) {
-        throw new IllegalArgumentException(
-            property.getKey()
-                + " is not supported: a recovery takes only the ids of the failed stores, and runs until it has finished");
-      }
+    if (body.path("auto-detect").asBoolean() && !body.has("stores")) {
+      throw new IllegalArgumentException(
+          "auto-detect is not supported; give the ids of the failed stores");
     }
     var stores = new TreeSet<Long>();
     for (var item : body.path("stores")) {
@@ -90,7 +89,10 @@ final class UnsafeRecoveryRoutes {
       recovery.start(stores);
       return stores;
     });
-    return HttpApi.ok(TextNode.valueOf("Request has been accepted."));
+    var ignored =
+        body.propertyStream().map(Map.Entry::getKey).filter(key -> !key.equals("stores")).toList();
+    var warning = ignored.isEmpty() ? "" : " Warning: " + ConfigDialect.warning(ignored);
+    return HttpApi.ok(TextNode.valueOf("Request has been accepted." + warning));
   }
 
   private static void validate(UnsafeRecoveryController recovery, Set<Long> stores) {

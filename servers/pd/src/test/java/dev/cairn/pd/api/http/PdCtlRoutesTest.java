@@ -200,7 +200,6 @@ final class PdCtlRoutesTest {
           /scheduler-config/balance-hot-region-scheduler/config | {"read-priorities": ["key"]}
           /service-middleware/config | {"audit.enable-audit": "true"}
           /service-middleware/config/rate-limit | {"type": "label", "label": "GetRegions"}
-          /admin/unsafe/remove-failed-stores | {"stores": [3], "timeout": 30}
           /admin/unsafe/remove-failed-stores | {"auto-detect": true}
           """)
   void anUnsupportedChangeSaysSo(String path, String body)

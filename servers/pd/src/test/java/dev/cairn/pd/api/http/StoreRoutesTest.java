@@ -144,6 +144,10 @@ final class StoreRoutesTest {
     assertResponse(400, "store 1 may be alive", send("GET", unsafe + "/plan?stores=1", ""));
     assertResponse(400, "store 9 not found", send("POST", unsafe, "{\"stores\": [9]}"));
     assertResponse(400, "no stores specified", send("POST", unsafe, "{}"));
+    assertResponse(
+        400,
+        "store 9 not found",
+        send("POST", unsafe, "{\"stores\": [9], \"timeout\": 600, \"auto-detect\": false}"));
     assertResponse(400, "ids like 4,5, not '4,x'", send("GET", unsafe + "/plan?stores=4,x", ""));
     assertResponse(200, "No on-going recovery.", send("GET", unsafe + "/show", ""));
     assertResponse(200, "\"count\" : 0", send("GET", "/regions/check/no-quorum", ""));
