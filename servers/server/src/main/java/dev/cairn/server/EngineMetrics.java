@@ -4,6 +4,7 @@ import dev.cairn.engine.ColumnFamily;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -45,6 +46,23 @@ final class EngineMetrics {
         .labelNames("db", "cf", "type")
         .callback(this::collectEvents)
         .register(registry);
+    // Really a counter, but the counter type would add a suffix that TiKV's name lacks.
+    GaugeWithCallback.builder()
+        .name("tikv_engine_flow_bytes")
+        .help("Bytes (bytes_written) and keys (keys_written) of all write batches since the start")
+        .labelNames("db", "type")
+        .callback(this::collectFlow)
+        .register(registry);
+  }
+
+  private void collectFlow(GaugeWithCallback.Callback gauge) {
+    var values = statistics.get();
+    for (var type : List.of("bytes_written", "keys_written")) {
+      var total = values.get(type);
+      if (total != null) {
+        gauge.call((double) total, DB, type);
+      }
+    }
   }
 
   private void collectSizes(GaugeWithCallback.Callback gauge) {

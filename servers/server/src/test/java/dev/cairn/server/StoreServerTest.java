@@ -294,7 +294,8 @@ final class StoreServerTest {
     var goAgent = "Go-http-client/1.1";
     assertThat(postConfig(server, cache, "User-Agent", goAgent)).isEqualTo(200);
     assertThat(http(server, "/metrics"))
-        .contains("cairn_engine_statistics{name=\"block_cache_capacity_bytes\"} 1.6777216E7");
+        .contains("cairn_engine_statistics{name=\"block_cache_capacity_bytes\"} 1.6777216E7")
+        .containsPattern("tikv_engine_flow_bytes\\{db=\"kv\",type=\"bytes_written\"} [1-9]");
     assertThat(postConfig(server, pool, "User-Agent", goAgent)).as("TiDB").isEqualTo(409);
     assertThat(postConfig(server, pool, "User-Agent", goAgent, "Content-Type", "application/json"))
         .isEqualTo(200);

@@ -2,6 +2,7 @@ package dev.cairn.engine.rocks;
 
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.ColumnFamily;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.rocksdb.RocksDB;
@@ -35,7 +36,10 @@ final class RocksStatistics {
       statistics.put("running_compactions", db.getLongProperty("rocksdb.num-running-compactions"));
       statistics.put("background_errors", db.getLongProperty("rocksdb.background-errors"));
       statistics.put("snapshots", db.getLongProperty("rocksdb.num-snapshots"));
-      statistics.put("write_stall_micros", writeStallMicros(db));
+      var totals = db.getMapProperty("rocksdb.dbstats");
+      statistics.put("write_stall_micros", total(totals, "db.user_write_stall_micros"));
+      statistics.put("bytes_written", total(totals, "db.user_bytes_written"));
+      statistics.put("keys_written", total(totals, "db.user_keys_written"));
       for (ColumnFamily family : ColumnFamily.values()) {
         statistics.put(
             "memtable_bytes." + family.familyName(),
@@ -62,9 +66,9 @@ final class RocksStatistics {
     return statistics;
   }
 
-  /// The total time for which RocksDB has delayed or stopped writes.
-  private static long writeStallMicros(RocksDB db) throws RocksDBException {
-    var micros = db.getMapProperty("rocksdb.dbstats").get("db.user_write_stall_micros");
-    return Long.parseLong(Invariant.present(micros, "RocksDB's write stall time"));
+  /// One of the sums that RocksDB keeps even without its optional statistics, which slow reads
+  /// down.
+  private static long total(Map<String, String> totals, String name) {
+    return Long.parseLong(Invariant.present(totals.get(name), "a sum in rocksdb.dbstats"));
   }
 }

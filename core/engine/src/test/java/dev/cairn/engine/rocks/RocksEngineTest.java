@@ -42,7 +42,7 @@ final class RocksEngineTest {
   }
 
   @Test
-  void flushesAndCompactionsAreCounted() {
+  void writesFlushesAndCompactionsAreCounted() {
     try (var engine = RocksEngine.open(directory, RocksOptions.withoutWal())) {
       assertThat(engine.statistics())
           .containsEntry("flushes.default", 0L)
@@ -61,6 +61,19 @@ final class RocksEngineTest {
             assertThat(engine.statistics().get("flushes.default")).isEqualTo(2);
             assertThat(engine.statistics().get("compactions.default")).isPositive();
           });
+      var before = engine.statistics();
+      try (WriteBatch batch = engine.batch()) {
+        batch.put(DEFAULT, new byte[1], new byte[1000]);
+        engine.write(batch);
+      }
+      assertThat(engine.statistics())
+          .hasEntrySatisfying(
+              "keys_written", keys -> assertThat(keys - 1).isEqualTo(before.get("keys_written")))
+          .hasEntrySatisfying(
+              "bytes_written",
+              bytes ->
+                  assertThat(bytes - before.getOrDefault("bytes_written", 0L))
+                      .isBetween(1001L, 1100L));
     }
   }
 
