@@ -12,6 +12,11 @@
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-sim</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-examples</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <!-- For the client in benchmarks.br, which needs no other library than those above. -->
+    <dependency>
+      <groupId>dev.cairn</groupId><artifactId>cairn-benchmarks</artifactId><version>${project.version}</version><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- Only so that it is built before SpringBootIT. -->
     <dependency>
       <groupId>dev.cairn</groupId><artifactId>cairn-spring-boot-starter</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>

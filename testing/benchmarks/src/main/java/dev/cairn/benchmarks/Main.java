@@ -17,6 +17,7 @@ import dev.cairn.benchmarks.regions.ManyRegionsBenchmark;
 import dev.cairn.benchmarks.regions.MergeBenchmark;
 import dev.cairn.benchmarks.regions.SplitBenchmark;
 import dev.cairn.benchmarks.sql.SqlBenchmark;
+import dev.cairn.benchmarks.throughput.BrBenchmark;
 import dev.cairn.benchmarks.throughput.BulkBenchmark;
 import dev.cairn.benchmarks.throughput.LargeBenchmark;
 import dev.cairn.benchmarks.throughput.OverloadBenchmark;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Option;
       RawBenchmark.class,
       SustainedBenchmark.class,
       BulkBenchmark.class,
+      BrBenchmark.class,
       PauseBenchmark.class,
       ScanBenchmark.class,
       LargeBenchmark.class,

@@ -16,7 +16,7 @@ abstract class Comparison extends Benchmark {
   @Mixin final Settings settings;
 
   @Option(names = "--rounds", converter = Positive.class, description = "Number of rounds.")
-  private int rounds = 3;
+  private int rounds;
 
   @Option(
       names = "--baseline",
@@ -25,7 +25,12 @@ abstract class Comparison extends Benchmark {
   private @Nullable String baseline;
 
   Comparison(Settings settings) {
+    this(settings, /* rounds= */ 3);
+  }
+
+  Comparison(Settings settings, int rounds) {
     this.settings = settings;
+    this.rounds = rounds;
   }
 
   /// A build of Cairn's servers, and its name in the results.

@@ -24,6 +24,7 @@ public final class CairnProcess extends ChildProcess {
           "/org/apache/maven/",
           "/org/assertj/",
           "/org/awaitility/",
+          "/benchmarks/target/",
           "/milo-sdk-server/");
 
   private final List<String> arguments;

@@ -29,6 +29,7 @@ final class LibraryBoundaryTest {
                   "client",
                   "tools",
                   "cli",
+                  "benchmarks.br",
                   "benchmarks.limits")),
           new Library(
               resideInAnyPackage("kvproto..", "com.google.protobuf.."),

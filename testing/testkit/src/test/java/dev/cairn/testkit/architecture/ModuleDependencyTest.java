@@ -154,6 +154,17 @@ final class ModuleDependencyTest {
   }
 
   @Test
+  void theClientThatFollowsBrSharesNoCodeWithTheStores() {
+    ArchitectureClasses.checkProduct(
+        noClasses()
+            .that()
+            .resideInAPackage("dev.cairn.benchmarks.br..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("dev.cairn.backup..", "dev.cairn.server..", "dev.cairn.engine.."));
+  }
+
+  @Test
   void aForbiddenDependencyAndAnUnknownModuleAreReported() {
     assertThat(
             ArchitectureClasses.violations(rule(ArchitectureClasses.fixture("modules")), "modules"))
