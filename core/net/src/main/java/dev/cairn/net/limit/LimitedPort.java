@@ -110,6 +110,11 @@ public final class LimitedPort implements AutoCloseable {
     }
   }
 
+  /// Has the event loops close all connections, which must be registered.
+  public void abortAll() {
+    connections.keySet().forEach(LimitedPort::abort);
+  }
+
   /// Notes a request that needs no lasting place, such as a probe.
   public void touch(@Nullable Channel channel) {
     var connection = channel == null ? null : connections.get(channel);

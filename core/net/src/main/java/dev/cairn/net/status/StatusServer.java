@@ -119,6 +119,8 @@ public final class StatusServer implements AutoCloseable {
   @Override
   public void close() {
     var _ = serverChannel.close().awaitUninterruptibly();
+    // An event loop that is stopped while it runs tasks leaves its channels open.
+    connections.abortAll();
     eventLoops.close();
     connections.close();
   }

@@ -1,5 +1,6 @@
 package dev.cairn.net.status;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,6 +47,24 @@ final class StatusServerTest {
     assertThat(response.statusCode()).isEqualTo(200);
     assertThat(response.body()).isEmpty();
     assertThat(server.address().port()).isPositive();
+  }
+
+  /// Whether a stopping event loop closes its channels depends on a race.
+  @Test
+  void closingEndsIdleConnections() throws IOException {
+    for (int round = 0; round < 30; round++) {
+      StatusServer server = start(StatusRoutes.status());
+      try (var socket = new Socket(InetAddress.getLoopbackAddress(), server.address().port())) {
+        socket.setSoTimeout(60_000);
+        socket.getOutputStream().write("GET /status HTTP/1.1\r\n\r\n".getBytes(UTF_8));
+        assertThat(socket.getInputStream().read()).isEqualTo('H');
+
+        open.remove(server);
+        server.close();
+
+        assertThat(socket.getInputStream().readAllBytes()).asString(UTF_8).contains("200");
+      }
+    }
   }
 
   @Test
