@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.cairn.base.bytes.Crc64;
 import dev.cairn.coprocessor.Coprocessor;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.RawFormat;
@@ -26,6 +27,9 @@ import kvproto.coprocessor.VersionedKeyRange;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.IsolationLevel;
 import kvproto.tikvpb.TikvGrpc;
+import kvproto.tipb.ChecksumRequest;
+import kvproto.tipb.ChecksumResponse;
+import kvproto.tipb.ChecksumRewriteRule;
 import kvproto.tipb.ColumnInfo;
 import kvproto.tipb.DAGRequest;
 import kvproto.tipb.EncodeType;
@@ -279,5 +283,30 @@ final class CoprocessorTest {
         .startsWith(keyspace + TABLE);
     var other = range("x\0\0\2" + TABLE, "x\0\0\3");
     assertThat(send(request.addRanges(other)).getOtherError()).contains("several keyspaces");
+  }
+
+  @Test
+  void aChecksumCoversTheKeyspacePrefixWhichItsRuleCanReplace() throws Exception {
+    store.close();
+    store = GrpcTestServer.withExtensions(RawFormat.V2);
+    var context = contextBuilder().setApiVersion(APIVersion.V2).build();
+    txn = new TxnRequestSender(store.client(), context);
+    txn.put(10, "value", "x\0\0\1old/key", "x\0\0\2new/key");
+    var request = query(20).setContext(context).setTp(Coprocessor.CHECKSUM);
+    var crc = new Crc64();
+    crc.update(ByteString.copyFromUtf8("x\0\0\1old/keyvalue").toByteArray());
+
+    request.clearData().setRanges(0, range("x\0\0\1", "x\0\0\2"));
+    var original = ChecksumResponse.parseFrom(send(request).getData());
+    assertThat(original.getChecksum()).isEqualTo(crc.value());
+
+    var rule =
+        ChecksumRewriteRule.newBuilder()
+            .setOldPrefix(ByteString.copyFromUtf8("x\0\0\1old/"))
+            .setNewPrefix(ByteString.copyFromUtf8("x\0\0\2new/"));
+    request
+        .setData(ChecksumRequest.newBuilder().setRule(rule).build().toByteString())
+        .setRanges(0, range("x\0\0\2", "x\0\0\3"));
+    assertThat(ChecksumResponse.parseFrom(send(request).getData())).isEqualTo(original);
   }
 }

@@ -3,6 +3,7 @@ package dev.cairn.server.feature.coprocessor;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.coprocessor.Coprocessor;
 import dev.cairn.coprocessor.mvcc.KeyspacePrefix;
 import dev.cairn.coprocessor.task.TaskInput;
 import dev.cairn.server.handler.KeyPrefix;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A valid Coprocessor request.
 ///
-/// @param ranges without the keyspace's prefix
+/// @param keyspace the prefix that is hidden from the task
+/// @param ranges without that prefix
 /// @param storedSpan the smallest range of stored keys that contains all ranges
 record CoprocessorQuery(
     Request request,
@@ -75,6 +77,12 @@ record CoprocessorQuery(
       ranges.add(keyspace.strip(new KeyRange(key(range.getStart()), key(range.getEnd()))));
     }
     var span = keyspace.toStored(span(ranges));
+    if (request.getTp() == Coprocessor.CHECKSUM) {
+      // As in TiKV, the sum covers whole keys. BR compares it with the sums of its files, and its
+      // rewrite rule includes the keyspaces.
+      ranges.replaceAll(keyspace::add);
+      return new CoprocessorQuery(request, KeyspacePrefix.NONE, ranges, span, arrivedNanos);
+    }
     return new CoprocessorQuery(request, keyspace, ranges, span, arrivedNanos);
   }
 
