@@ -177,7 +177,7 @@ final class BrConnection implements AutoCloseable {
         var failure = method + " " + uri + ": " + response.statusCode() + " " + response.body();
         throw response.statusCode() >= 500 ? new RetryException(failure) : new BrException(failure);
       } catch (IOException e) {
-        throw new BrException(method + " " + uri + " has no response", e);
+        throw new RetryException(method + " " + uri, e);
       }
     });
   }

@@ -2,11 +2,13 @@ package dev.cairn.benchmarks.br;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.net.placement.PdCall;
+import dev.cairn.net.placement.PdRefusedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import kvproto.kvrpcpb.SplitRegionRequest;
+import kvproto.pdpb.ErrorType;
 import kvproto.pdpb.GetOperatorRequest;
 import kvproto.pdpb.GetOperatorResponse;
 import kvproto.pdpb.OperatorStatus;
@@ -80,15 +82,22 @@ record RegionSplitter(BrConnection connection, RestoreMode mode) {
 
   private boolean isScattering(long id) {
     var request = GetOperatorRequest.newBuilder().setRegionId(id);
-    var operator =
-        connection.pd(pd ->
-            pd.call(
-                new PdCall<>(
-                    PDGrpc.getGetOperatorMethod(),
-                    header -> request.setHeader(header).build(),
-                    GetOperatorResponse::getHeader)));
-    return operator.getDesc().toStringUtf8().equals("scatter-region")
-        && operator.getStatus() == OperatorStatus.RUNNING;
+    var call =
+        new PdCall<>(
+            PDGrpc.getGetOperatorMethod(),
+            header -> request.setHeader(header).build(),
+            GetOperatorResponse::getHeader);
+    try {
+      var operator = connection.pd(pd -> pd.call(call));
+      return operator.getDesc().toStringUtf8().equals("scatter-region")
+          && operator.getStatus() == OperatorStatus.RUNNING;
+    } catch (PdRefusedException refused) {
+      // This also means that the Region has no operator.
+      if (refused.type() == ErrorType.REGION_NOT_FOUND) {
+        return false;
+      }
+      throw refused;
+    }
   }
 
   private void await(String what, BooleanSupplier isDone) {

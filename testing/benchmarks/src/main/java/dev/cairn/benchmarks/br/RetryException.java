@@ -2,6 +2,7 @@ package dev.cairn.benchmarks.br;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import java.io.IOException;
 
 /// A failure after which [BrConnection#retrying] repeats its step.
 final class RetryException extends RuntimeException {
@@ -9,6 +10,10 @@ final class RetryException extends RuntimeException {
 
   RetryException(String message) {
     super(message);
+  }
+
+  RetryException(String step, IOException cause) {
+    super(step + ": " + cause.getMessage(), cause);
   }
 
   RetryException(String step, Message error) {

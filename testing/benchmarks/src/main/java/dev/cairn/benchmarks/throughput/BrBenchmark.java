@@ -41,7 +41,7 @@ public final class BrBenchmark extends Comparison {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   public BrBenchmark() {
-    super(new Settings(20, 1024, _ -> 512 * PAIRS_PER_MIB), /* rounds= */ 1);
+    super(new Settings(20, 1024, _ -> 256 * PAIRS_PER_MIB), /* rounds= */ 1);
   }
 
   @Override
@@ -60,7 +60,7 @@ public final class BrBenchmark extends Comparison {
       source.run(cairn("backup", cluster, source.directory().resolve("warm-up")));
       source.run(client(Task.BACKUP_TXN, cluster, txn));
       results.add(BACKUP, Results.CAIRN, measure(source, cairn("backup", cluster, own)));
-      results.add(BACKUP, "BR", measure(source, client(Task.BACKUP_TABLE, cluster, tables)));
+      results.add(BACKUP, "BR, table", measure(source, client(Task.BACKUP_TABLE, cluster, tables)));
     }
     restore(Results.CAIRN, cluster -> cairn("restore", cluster, own));
     restore("BR, table", cluster -> client(Task.RESTORE_TABLE, cluster, tables));

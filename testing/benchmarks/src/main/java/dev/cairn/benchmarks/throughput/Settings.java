@@ -20,7 +20,7 @@ final class Settings {
   @Option(
       names = "--keys",
       description =
-          "Default: 2,300,000 in sustained, 300,000 in ycsb-sustained, 2 GiB of pairs in bulk and 512 MiB in br, 500,000 in scans, ten times the memory limit in large, else 100,000.",
+          "Default: 2,300,000 in sustained, 300,000 in ycsb-sustained, 2 GiB of pairs in bulk and 256 MiB in br, 500,000 in scans, ten times the memory limit in large, else 100,000.",
       converter = KeyCount.class)
   private @Nullable Integer keys;
 

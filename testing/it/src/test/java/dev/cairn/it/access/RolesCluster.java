@@ -190,7 +190,7 @@ public final class RolesCluster implements AutoCloseable {
     return home.resolve(name).toString();
   }
 
-  private TlsConfig tls(String name) {
+  TlsConfig tls(String name) {
     return name.equals(ANONYMOUS)
         ? new TlsConfig(file("ca.pem"), "", "", List.of())
         : new TlsConfig(file("ca.pem"), file(name + ".pem"), file(name + ".key"), List.of());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.cairn.backup.cluster.LogTaskAdmin;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.benchmarks.br.BrClient;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.CairnClientBuilder;
 import dev.cairn.client.internal.ClusterConnection;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import kvproto.kvrpcpb.APIVersion;
 
 /// Three PD members and three stores on their own hosts, with mutual TLS and roles, and an
 /// administrator's access to them.
@@ -57,9 +59,18 @@ final class SecuredCluster implements AutoCloseable {
             .storeArguments(name -> arguments(settings.store(name), roles))
             .build();
     DiskFaults.install(network.home(), servers.stores());
-    var tls = new TlsConfig(authorityFile(), certificate(Role.ADMIN), key(Role.ADMIN), List.of());
     var pds = servers.pds().stream().map(Member::address).toList();
-    admin = ClusterConnection.connect(pds, QUERY_TIMEOUT, 1, Tls.once(tls));
+    admin = ClusterConnection.connect(pds, QUERY_TIMEOUT, 1, adminTls());
+  }
+
+  private Tls adminTls() {
+    return Tls.once(
+        new TlsConfig(authorityFile(), certificate(Role.ADMIN), key(Role.ADMIN), List.of()));
+  }
+
+  /// The administrator's BR. The caller closes it.
+  BrClient br() {
+    return new BrClient(servers.pdAddresses(), adminTls(), APIVersion.V2, RealCluster.DEADLINE);
   }
 
   private static List<String> arguments(List<String> settings, Path roles) {
