@@ -23,6 +23,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import kvproto.encryptionpb.EncryptionMethod;
 import kvproto.import_sstpb.DownloadRequest;
@@ -268,6 +269,30 @@ final class DownloadTest {
     }
 
     assertThat(scan(20)).containsExactly("c=" + LONG);
+  }
+
+  @Test
+  void aWriteFileWaitsForItsDefaultFileThatIsStillBeingDownloaded()
+      throws ExecutionException, IOException, InterruptedException {
+    start(RawFormat.V1);
+    var records = named("1_2_write.sst", file("write", version("c", 20), put(15, null)));
+    var value = "v".repeat(600_000);
+    var values = named("1_2_default.sst", file("default", version("c", 15), raw(value)));
+    var ingest = download(APIVersion.V1, records);
+    var limit = SetDownloadSpeedLimitRequest.newBuilder().setSpeedLimit(1);
+    var _ = calls.setDownloadSpeedLimit(limit.build());
+    var stub = ImportSSTGrpc.newFutureStub(store.channel);
+    var slow = stub.download(values.build());
+    var scratch = store.dataDir.resolve("import").resolve("1.sst");
+    await().atMost(Duration.ofMinutes(1)).until(() -> scratch.toFile().length() > 0);
+
+    var ingested = stub.multiIngest(ingest);
+    await().during(Duration.ofMillis(200)).until(() -> !ingested.isDone());
+    var _ = calls.setDownloadSpeedLimit(limit.setSpeedLimit(0).build());
+
+    assertThat(slow.get().hasRange()).isTrue();
+    assertThat(ingested.get()).hasToString("");
+    assertThat(scan(20)).containsExactly("c=" + value);
   }
 
   private DownloadRequest.Builder named(String name, DownloadRequest.Builder request)

@@ -26,7 +26,7 @@ final class PendingDownloads {
     }
   }
 
-  private record Entry(Download download, long addedNanos) {}
+  private record Entry(Download download, long addedNanos, boolean isIngested) {}
 
   PendingDownloads(Clock clock, long heapBytes) {
     this.clock = clock;
@@ -43,7 +43,8 @@ final class PendingDownloads {
             && earlier.request().getRewriteRule().equals(request.getRewriteRule()))) {
       throw new RefusedException("its uuid is already used by a different download");
     }
-    oldestFirst.putLast(Id.of(request.getSst()), new Entry(download, clock.monotonicNanos()));
+    oldestFirst.putLast(
+        Id.of(request.getSst()), new Entry(download, clock.monotonicNanos(), false));
     if (oldestFirst.size() > countMax) {
       oldestFirst.pollFirstEntry();
     }
@@ -64,6 +65,18 @@ final class PendingDownloads {
       }
     }
     return null;
+  }
+
+  /// Records that the ingest of its partner has written the download's pairs.
+  synchronized void markIngested(Download download) {
+    oldestFirst.computeIfPresent(
+        Id.of(download.request().getSst()),
+        (_, entry) -> new Entry(entry.download(), entry.addedNanos(), true));
+  }
+
+  synchronized boolean isIngested(Download download) {
+    var entry = oldestFirst.get(Id.of(download.request().getSst()));
+    return entry != null && entry.isIngested();
   }
 
   synchronized void remove(SSTMeta meta) {

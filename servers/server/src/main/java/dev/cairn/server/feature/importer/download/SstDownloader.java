@@ -53,6 +53,7 @@ public final class SstDownloader {
   private final DownloadLimiter limiter;
   private final FetchedFiles files;
   private final PendingDownloads pending;
+  private final PartnerFiles partners;
   private final DownloadIngest.Dependencies ingestDependencies;
   private final Loops.Pool downloads;
   private final Loops.Pool ingests;
@@ -69,6 +70,7 @@ public final class SstDownloader {
     limiter = new DownloadLimiter(env.clock());
     files = new FetchedFiles(env, directory, context.hasDiskSpace(), limiter);
     pending = new PendingDownloads(env.clock(), context.memory().heap());
+    partners = new PartnerFiles(pending);
     ingestDependencies =
         new DownloadIngest.Dependencies(
             paths.kv(),
@@ -113,7 +115,10 @@ public final class SstDownloader {
 
   /// Serves `Download`.
   public void download(DownloadRequest request, StreamObserver<DownloadResponse> observer) {
-    if (!submit(downloads, observer, call -> download(request, call))) {
+    partners.onDownloadStarted(request.getName());
+    Runnable onEnd = () -> partners.onDownloadEnded(request.getName());
+    if (!submit(downloads, observer, call -> download(request, call), onEnd)) {
+      onEnd.run();
       respond(observer, refusal(request, "too many downloads are waiting on this store"));
     }
   }
@@ -160,40 +165,29 @@ public final class SstDownloader {
       }
       layouts.add(new FileLayout(download, meta.getApiVersion(), context.rawRules()));
     }
-    if (!submit(ingests, observer, call -> ingest(region, layouts, call))) {
+    if (!submit(ingests, observer, call -> ingest(region, layouts, call), () -> {})) {
       respond(observer, ingestError(ingestDependencies.quota().busyError()));
     }
   }
 
   private IngestResponse ingest(Context region, List<FileLayout> layouts, CallWaiter call) {
-    var partner = partner(layouts);
-    var merged = partner == null ? layouts : List.of(layouts.getFirst(), partner);
+    PartnerFiles.Ingest ingest =
+        all -> {
+          var error = new DownloadIngest(ingestDependencies, region, all, call).run();
+          // A partner's own call looks for this download in turn.
+          if (error == null && all.size() == layouts.size()) {
+            layouts.forEach(layout -> pending.remove(layout.file().request().getSst()));
+          }
+          return error;
+        };
     try {
-      var error = new DownloadIngest(ingestDependencies, region, merged, call).run();
-      if (error != null) {
-        return ingestError(error);
-      }
-      // The partner's own ingest needs this download in turn.
-      if (partner == null) {
-        layouts.forEach(layout -> pending.remove(layout.file().request().getSst()));
-      }
-
-      return IngestResponse.getDefaultInstance();
+      var first = layouts.getFirst();
+      boolean mayHavePartner = layouts.size() == 1 && first.file().request().getIsRawKv();
+      var error = mayHavePartner ? partners.ingest(first, call, ingest) : ingest.run(layouts);
+      return error == null ? IngestResponse.getDefaultInstance() : ingestError(error);
     } catch (CairnException e) {
       return ingestError(String.valueOf(e.getMessage()));
     }
-  }
-
-  /// `br restore txn`, which sets `is_raw_kv`, ingests the `write` and the `default` file of a
-  /// range separately and in any order. A record must be written with its value, so each takes the
-  /// other.
-  private @Nullable FileLayout partner(List<FileLayout> layouts) {
-    var first = layouts.getFirst();
-    if (layouts.size() > 1 || !first.file().request().getIsRawKv()) {
-      return null;
-    }
-    var partner = pending.partnerOf(first.file());
-    return partner == null ? null : new FileLayout(partner, first.label(), first.rules());
   }
 
   private static IngestResponse ingestError(RegionError error) {
@@ -206,12 +200,16 @@ public final class SstDownloader {
     return response.build();
   }
 
-  /// Responds with the result of `work`. Returns false if the pool's queue is full.
+  /// Responds with the result of `work`, and then runs `onEnd`. Returns false if the pool's queue
+  /// is full.
   private <R> boolean submit(
-      Loops.Pool pool, StreamObserver<R> observer, Function<CallWaiter, R> work) {
+      Loops.Pool pool, StreamObserver<R> observer, Function<CallWaiter, R> work, Runnable onEnd) {
     var call = new CallWaiter(loop);
     ((ServerCallStreamObserver<R>) observer).setOnCancelHandler(call::cancel);
-    return pool.tryExecute(() -> run(call, observer, work));
+    return pool.tryExecute(() -> {
+      run(call, observer, work);
+      onEnd.run();
+    });
   }
 
   private <R> void run(CallWaiter call, StreamObserver<R> observer, Function<CallWaiter, R> work) {
