@@ -6,7 +6,6 @@ import static dev.cairn.server.feature.backup.BackupRequestParser.require;
 import dev.cairn.backup.br.BrCipher;
 import dev.cairn.backup.full.BackupSpec;
 import dev.cairn.backup.full.SstSpec;
-import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Clock;
@@ -74,7 +73,7 @@ record BrRequestParser(
   /// @param written the API version of the files
   record Parsed(BackupSpec spec, SstSpec sst, RawFormat written) {}
 
-  /// Throws [IllegalArgumentException] or [StorageException] if it cannot be served as it is.
+  /// Throws [IllegalArgumentException] or `StorageException` if it cannot be served as it is.
   Parsed parse(BackupRequest request) {
     checkFields(request, "", REQUEST_FIELDS);
     checkFields(request.getContext(), "context.", CONTEXT_FIELDS);
