@@ -47,7 +47,7 @@ public final class HttpApi {
 
   /// TiDB Operator matches the end of the body: upstream's text, a quote and a newline.
   private static final String NOT_BOOTSTRAPPED =
-      "no store has started yet: TiKV cluster not bootstrapped, please start TiKV first";
+      "please start a store first: TiKV cluster not bootstrapped, please start TiKV first";
 
   private static final List<String> BOOTSTRAP_REQUIRED_PREFIXES =
       List.of(
