@@ -54,6 +54,8 @@ public final class CorruptFileRepair implements AutoCloseable {
     this.store = store;
     this.scrubber = new Scrubber(files::all, files::verify, scrubLimits, env.clock());
     this.loop = env.loops().open("store-" + store.id() + "-scrub", onFatal);
+    // A removal can restart the store before any scrape has seen its file counted.
+    corruptionsFound.set(files.removedCount());
     loop.execute(this::step);
   }
 
@@ -124,7 +126,8 @@ public final class CorruptFileRepair implements AutoCloseable {
         .register(registry);
     CounterWithCallback.builder()
         .name("tikv_critical_error_total")
-        .help("Corrupt data files found since the start")
+        .help(
+            "Corrupt data files found since the start, or removed before it and not yet acknowledged")
         .labelNames("type")
         .callback(counter -> counter.call((double) corruptionsFound.get(), "sst_corruption"))
         .register(registry);
