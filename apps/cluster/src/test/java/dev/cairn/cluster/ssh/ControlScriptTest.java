@@ -235,6 +235,8 @@ final class ControlScriptTest {
         Files.readString(host.install("STORE", "s0", disk.toString()).resolve("identity"));
     host.start("s0");
     Files.createDirectory(disk.resolve("db"));
+    Files.createDirectory(disk.resolve("backup-scratch"));
+    Files.createDirectories(disk.resolve("member/wal"));
     Files.createDirectory(disk.resolve("backups"));
     var log = putRaftLogOnAnotherDisk();
     host.succeed("stop", "s0");
