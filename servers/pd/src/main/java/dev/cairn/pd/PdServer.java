@@ -28,6 +28,7 @@ import dev.cairn.net.ready.ReadyRoutes;
 import dev.cairn.net.status.RuntimeMetrics;
 import dev.cairn.net.status.StatusRoute;
 import dev.cairn.net.status.StatusRoutes;
+import dev.cairn.net.status.TlsRoute;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.api.admission.SlowQueryExecutor;
 import dev.cairn.pd.api.grpc.ClientPort;
@@ -395,6 +396,7 @@ public final class PdServer implements AutoCloseable {
     PdMetrics.register(metrics, () -> driver(leaderServices.get()));
     FaultToleranceMetrics.register(metrics, () -> faultTolerance(leaderServices.get()));
     var cheapRoutes = new ArrayList<>(ReadyRoutes.of(readiness));
+    cheapRoutes.add(TlsRoute.of("/pd/api/v1", routeDependencies.tls()));
     cheapRoutes.add(StatusRoutes.live(() -> livenessProblems(failureCause(failure))));
     var slowRoutes = new ArrayList<>(DebugRoutes.all());
     slowRoutes.add(StatusRoutes.metrics(metrics));

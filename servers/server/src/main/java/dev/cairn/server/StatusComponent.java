@@ -13,6 +13,7 @@ import dev.cairn.net.status.StatusGuard;
 import dev.cairn.net.status.StatusRoute;
 import dev.cairn.net.status.StatusRoutes;
 import dev.cairn.net.status.StatusServer;
+import dev.cairn.net.status.TlsRoute;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.server.config.SettingsRoutes;
 import dev.cairn.server.extension.Teardown;
@@ -52,6 +53,7 @@ final class StatusComponent implements AutoCloseable {
       var listen = HostPort.parse(context.config().server().statusAddr(), "--status-addr");
       routes.addAll(ReadyRoutes.of(readiness));
       routes.add(StatusRoutes.status());
+      routes.add(TlsRoute.of("", tls));
       routes.addAll(SettingsRoutes.of(context.settings(), checked.format()::active));
       routes.addAll(DebugRoutes.all());
       routes.add(StatusRoutes.metrics(context.metrics()));
