@@ -5,13 +5,16 @@ import dev.cairn.base.error.ErrorCode;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.Instant;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
 import java.util.Date;
 import java.util.List;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
@@ -23,6 +26,8 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -31,16 +36,55 @@ import org.bouncycastle.util.IPAddress;
 
 /// Signs certificates with a CA's key.
 record Signer(X500Name issuer, PrivateKey key, PublicKey publicKey) {
-  /// For hosts whose clocks are behind.
-  private static final Duration BACKDATING = Duration.ofHours(1);
-
   private static final SecureRandom RANDOM = new SecureRandom();
+
+  /// Throws unless the key is that of the CA.
+  static Signer of(X509Certificate authority, PrivateKey key)
+      throws IOException, GeneralSecurityException {
+    var signer = new Signer(subject(authority), key, authority.getPublicKey());
+    var sample =
+        signer.sign(signer.issuer, signer.publicKey, List.of(), ValidityPeriod.of(authority));
+    if (!CertificateDirectory.isIssuedBy(sample, List.of(authority))) {
+      throw new GeneralSecurityException("the CA's key does not match ca.pem");
+    }
+    return signer;
+  }
+
+  static KeyPair newKeys() throws GeneralSecurityException {
+    var generator = KeyPairGenerator.getInstance("EC");
+    generator.initialize(new ECGenParameterSpec("secp256r1"));
+    return generator.generateKeyPair();
+  }
+
+  static X509Certificate newAuthority(String commonName, KeyPair keys, ValidityPeriod period)
+      throws IOException, GeneralSecurityException {
+    var name = name(commonName);
+    return new Signer(name, keys.getPrivate(), keys.getPublic())
+        .sign(name, keys.getPublic(), forAuthority(), period);
+  }
+
+  static X500Name subject(X509Certificate certificate) throws GeneralSecurityException {
+    return new JcaX509CertificateHolder(certificate).getSubject();
+  }
+
+  static List<Extension> extensions(X509Certificate certificate) throws GeneralSecurityException {
+    var parsed = new JcaX509CertificateHolder(certificate);
+    return parsed.hasExtensions()
+        ? Stream.of(parsed.getExtensions().getExtensionOIDs()).map(parsed::getExtension).toList()
+        : List.of();
+  }
+
+  /// [#sign] then derives the identifiers from the new keys.
+  static List<Extension> withoutKeyIdentifiers(List<Extension> extensions) {
+    var identifiers = List.of(Extension.subjectKeyIdentifier, Extension.authorityKeyIdentifier);
+    return extensions.stream().filter(each -> !identifiers.contains(each.getExtnId())).toList();
+  }
 
   static X500Name name(String commonName) {
     return new X500NameBuilder().addRDN(BCStyle.CN, new DERUTF8String(commonName)).build();
   }
 
-  static List<Extension> forAuthority() throws IOException {
+  private static List<Extension> forAuthority() throws IOException {
     return List.of(
         Extension.create(Extension.basicConstraints, true, new BasicConstraints(0)),
         Extension.create(
@@ -78,16 +122,15 @@ record Signer(X500Name issuer, PrivateKey key, PublicKey publicKey) {
     return new GeneralName(GeneralName.dNSName, host);
   }
 
-  /// The certificate in DER.
-  byte[] sign(X500Name subject, PublicKey subjectKey, List<Extension> extensions, Duration validity)
+  X509Certificate sign(
+      X500Name subject, PublicKey subjectKey, List<Extension> extensions, ValidityPeriod period)
       throws IOException, GeneralSecurityException {
-    var now = Instant.now();
     var builder =
         new JcaX509v3CertificateBuilder(
             issuer,
             new BigInteger(127, RANDOM),
-            Date.from(now.minus(BACKDATING)),
-            Date.from(now.plus(validity)),
+            Date.from(period.start()),
+            Date.from(period.end()),
             subject,
             subjectKey);
     for (var extension : extensions) {
@@ -107,12 +150,12 @@ record Signer(X500Name issuer, PrivateKey key, PublicKey publicKey) {
           identifiers.createAuthorityKeyIdentifier(publicKey));
     }
     try {
-      return builder
-          .build(
-              new JcaContentSignerBuilder(
-                      key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA")
-                  .build(key))
-          .getEncoded();
+      return new JcaX509CertificateConverter()
+          .getCertificate(
+              builder.build(
+                  new JcaContentSignerBuilder(
+                          key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA")
+                      .build(key)));
     } catch (OperatorCreationException e) {
       throw new GeneralSecurityException("the CA's key cannot sign", e);
     }

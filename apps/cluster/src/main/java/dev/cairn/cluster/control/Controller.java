@@ -70,6 +70,11 @@ public final class Controller implements AutoCloseable {
     }
   }
 
+  /// Asks the servers with the administrator's certificate as it was when this was created.
+  public LoadedKeys loadedKeys() {
+    return new LoadedKeys(topology, pd, http);
+  }
+
   private List<Setting> differences(ClusterState cluster) {
     var differences =
         new ArrayList<>(new Locations(topology, platform::location, pd).differences(cluster));

@@ -33,7 +33,8 @@ public record Topology(
     Map<Server, Map<String, String>> settings,
     TomlTable roles,
     Map<String, String> backup,
-    @Nullable CertificateDirectory certificates) {
+    @Nullable CertificateDirectory certificates,
+    Encryption encryption) {
   /// The name of the administrator's certificate.
   public static final String ADMIN = "admin";
 
@@ -69,6 +70,15 @@ public record Topology(
                   key,
                   !RESERVED.matcher(key).matches(),
                   server.name() + ": '" + key + "' follows from the topology and cannot be set"));
+      values.forEach((key, value) ->
+          require(
+              server,
+              key,
+              !encryption.conflictsWith(key, value),
+              server.name()
+                  + ": '"
+                  + key
+                  + "' cannot be set; use the cluster's 'encryption' instead"));
     });
     long members = count(settings.keySet(), Server.Kind.PD);
     require(members == 1 || members >= 3, "a cluster needs one PD member, or at least three");
@@ -79,6 +89,19 @@ public record Topology(
     require(
         !roles.contains(MEMBER) && !roles.contains(ADMIN),
         "the roles of 'cairn' and 'admin' cannot be changed");
+  }
+
+  /// Without encryption at rest.
+  public Topology(
+      Map<Server, Map<String, String>> settings,
+      TomlTable roles,
+      Map<String, String> backup,
+      @Nullable CertificateDirectory certificates) {
+    this(settings, roles, backup, certificates, Encryption.NONE);
+  }
+
+  public Topology withEncryption(Encryption other) {
+    return new Topology(settings, roles, backup, certificates, other);
   }
 
   public List<Server> servers() {
@@ -100,14 +123,14 @@ public record Topology(
     certificates.ensure(ADMIN, ADMIN, List.of());
     servers()
         .forEach(server ->
-            certificates.ensure(fileName(server), MEMBER, List.of(server.address().host())));
+            certificates.ensure(certificateName(server), MEMBER, List.of(server.address().host())));
     AccessControl.checkRoles("roles", rolesFile());
   }
 
   /// Whether [#prepareCredentials] would change the server's certificates.
   public boolean needsCredentials(Server server) {
     return certificates != null
-        && !certificates.isCurrent(fileName(server), List.of(server.address().host()));
+        && !certificates.isCurrent(certificateName(server), List.of(server.address().host()));
   }
 
   /// The administrator's TLS settings. There are none before that certificate exists, as in a first
@@ -127,9 +150,9 @@ public record Topology(
                 "ca.pem",
                 certificates.read("ca.pem"),
                 "server.pem",
-                certificates.read(fileName(server) + ".pem"),
+                certificates.read(certificateName(server) + ".pem"),
                 "server.key",
-                certificates.read(fileName(server) + ".key"),
+                certificates.read(certificateName(server) + ".key"),
                 "roles.toml",
                 rolesFile()));
   }
@@ -164,6 +187,7 @@ public record Topology(
       managed.put("security.roles-path", "tls/roles.toml");
     }
     var values = new HashMap<>(settings.getOrDefault(server, Map.of()));
+    values.putAll(encryption.settings());
     managed.forEach((key, text) -> values.put(key, TomlText.value(text)));
     if (!server.isPd() && count(settings.keySet(), Server.Kind.EDGE) > 0) {
       // A hibernated leader cannot advance the safe ts of a learner.
@@ -190,7 +214,8 @@ public record Topology(
     return "[roles]\n" + TomlText.lines(values);
   }
 
-  private static String fileName(Server server) {
+  /// The name of the server's certificate in the [CertificateDirectory].
+  public static String certificateName(Server server) {
     return "server-" + server.name();
   }
 

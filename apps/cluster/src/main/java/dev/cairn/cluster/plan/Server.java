@@ -7,7 +7,7 @@ import dev.cairn.net.channel.HostPort;
 /// What cannot change about a server once it is installed.
 ///
 /// @param secondPort a PD member's peer port, or a store's status port
-/// @param authority the fingerprint of the CA; empty without TLS
+/// @param authority the fingerprint of the cluster's first CA; empty without TLS
 public record Server(
     Kind kind, String name, HostPort address, int secondPort, String dataDir, String authority) {
   /// In the order in which they are started and upgraded.

@@ -130,7 +130,7 @@ final class TopologyFileTest {
   }
 
   @Test
-  void certificatesThatExpireSoonAreRenewedWithTheirKeys()
+  void certificatesThatExpireSoonAreRenewedWithNewKeys()
       throws IOException, GeneralSecurityException {
     var topology = read(example());
     var certificates = topology.certificates();
@@ -138,12 +138,14 @@ final class TopologyFileTest {
     var before = topology.credentials(store);
     assertThat(read(example()).credentials(store)).isEqualTo(before);
     List.of("ca", "server-s3").forEach(name -> certificates.renew(name, Duration.ofDays(1)));
+    var expiringKey = certificates.read("server-s3.key");
     assertThat(read(example()).servers()).isEqualTo(topology.servers());
     for (var name : List.of("ca", "server-s3")) {
       assertThat(certificates.certificate(name).getNotAfter())
           .isAfter(Instant.now().plus(Duration.ofDays(300)));
     }
-    assertThat(topology.credentials(store)).containsEntry("server.key", before.get("server.key"));
+    assertThat(topology.credentials(store).get("server.key"))
+        .isNotIn(before.get("server.key"), expiringKey);
     certificates.certificate("admin").verify(certificates.certificate("ca").getPublicKey());
     assertThatThrownBy(() -> certificates.createAuthority(Duration.ofDays(1)))
         .hasMessageContaining("already has");

@@ -50,7 +50,8 @@ final class ReleasedFilesTest {
 
     var renewed = directory.certificate("app");
     assertThat(renewed).isNotEqualTo(old);
-    assertThat(renewed.getPublicKey()).isEqualTo(old.getPublicKey());
+    assertThat(renewed.getPublicKey()).isNotEqualTo(old.getPublicKey());
+    assertThat(directory.replacedFile("app", old)).exists();
     assertThat(renewed.getSubjectX500Principal().getName()).isEqualTo("CN=app");
     renewed.verify(authority);
     directory.certificate("other").verify(authority);

@@ -1,0 +1,182 @@
+package dev.cairn.cluster.control;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.cluster.cert.AuthorityReplacement;
+import dev.cairn.cluster.cert.CertificateDirectory;
+import dev.cairn.cluster.plan.ClusterState;
+import dev.cairn.cluster.plan.Server;
+import dev.cairn.cluster.plan.Step;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.tools.io.ErrorLine;
+import dev.cairn.tools.io.PdHttpClient;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Asks each server which certificates and which master key it has loaded. A delivered file is not
+/// yet in use, and the server may refuse it.
+public final class LoadedKeys {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int NOT_FOUND = 404;
+
+  private final Topology topology;
+  private final PdHttpClient pd;
+  private final JsonHttpClient http;
+
+  private record Target(String name, HostPort address, boolean isPd) {
+    static Target of(Server server) {
+      return new Target(
+          server.name(), server.isPd() ? server.address() : server.secondAddress(), server.isPd());
+    }
+  }
+
+  LoadedKeys(Topology topology, PdHttpClient pd, JsonHttpClient http) {
+    this.topology = topology;
+    this.pd = pd;
+    this.http = http;
+  }
+
+  /// Empty once every wanted server reports the topology's certificate, CAs, encryption method and
+  /// master key; otherwise a [Step.Wait] or [Step.Blocked]. Ask before reporting [Step.Done]. A
+  /// release that reports nothing passes, unless it should encrypt.
+  public Optional<Step> awaitTopology() {
+    return first(
+        topology.servers().stream()
+            .map(server -> checkCertificates(server, false).or(() -> checkEncryption(server))));
+  }
+
+  /// Empty once the next phase of an [AuthorityReplacement] is safe for the servers: all have
+  /// reported the directory's current files, also those that only PD lists. It is [Step.Blocked]
+  /// for a release that cannot report them.
+  public Optional<Step> awaitAuthorities(ClusterState cluster) {
+    if (!cluster.isKnown()) {
+      return waitFor(cluster.outage());
+    }
+    return first(topology.servers().stream().map(server -> checkCertificates(server, true)))
+        .or(() -> checkUnmanaged(cluster));
+  }
+
+  /// The [MasterKey#id] that protects the server's data, for [Encryption#canOpen]. It is "" for
+  /// plaintext data, and absent if the server does not answer.
+  public Optional<String> masterKeyId(Server server) {
+    try {
+      return Optional.of(get(Target.of(server), "/encryption").path("master_key").asText());
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+
+  private Optional<Step> checkUnmanaged(ClusterState cluster) {
+    var certificates = topology.certificates();
+    if (certificates == null) {
+      return Optional.empty();
+    }
+    var managed = topology.servers().stream().flatMap(own -> cluster.find(own).stream()).toList();
+    try {
+      return first(
+          cluster.servers().stream()
+              .filter(other -> !managed.contains(other))
+              .map(other -> {
+                boolean isPd = other.kind() == Server.Kind.PD;
+                var address = isPd ? other.address() : statusAddress(other.id());
+                var target = new Target(other.key() + " (not managed here)", address, isPd);
+                return checkCertificates(target, certificates, certificates.names(), true);
+              }));
+    } catch (CairnException e) {
+      return waitFor(ErrorLine.of(e));
+    }
+  }
+
+  private HostPort statusAddress(String store) {
+    return HostPort.parse(
+        pd.get("/store/" + store).at("/store/status_address").asText(), "an address from PD");
+  }
+
+  private Optional<Step> checkCertificates(Server server, boolean mustReport) {
+    var certificates = topology.certificates();
+    return certificates == null
+        ? Optional.empty()
+        : checkCertificates(
+            Target.of(server), certificates, List.of(Topology.certificateName(server)), mustReport);
+  }
+
+  /// @param names the certificates of which it must have one
+  private Optional<Step> checkCertificates(
+      Target target, CertificateDirectory certificates, List<String> names, boolean mustReport) {
+    try {
+      var loaded = get(target, "/tls");
+      if (loaded.isMissingNode()) {
+        return mustReport ? tooOld(target, "report its certificates") : Optional.empty();
+      }
+      var authorities =
+          loaded
+              .path("authorities")
+              .valueStream()
+              .map(JsonNode::asText)
+              .collect(Collectors.toSet());
+      if (!authorities.equals(Set.copyOf(certificates.authorityHashes()))) {
+        return waitFor(target.name + " has not loaded the current ca.pem");
+      }
+      return names.stream()
+              .map(name -> CertificateDirectory.keyHash(certificates.certificate(name)))
+              .anyMatch(loaded.at("/certificate/key").asText()::equals)
+          ? Optional.empty()
+          : waitFor(target.name + " has not loaded its current certificate");
+    } catch (IOException e) {
+      return waitFor(target.name + " does not report its certificates: " + e.getMessage());
+    }
+  }
+
+  private Optional<Step> checkEncryption(Server server) {
+    var wanted = topology.encryption();
+    var target = Target.of(server);
+    try {
+      var loaded = get(target, "/encryption");
+      if (loaded.isMissingNode()) {
+        return wanted.masterKey() == null ? Optional.empty() : tooOld(target, "encrypt");
+      }
+      if (!loaded.path("method").asText().equals(wanted.method())) {
+        return waitFor(target.name + " does not report the encryption method " + wanted.method());
+      }
+      return loaded.path("master_key").asText().equals(wanted.masterKeyId())
+          ? Optional.empty()
+          : waitFor(target.name + " still uses another master key");
+    } catch (IOException e) {
+      return waitFor(target.name + " does not report its encryption: " + e.getMessage());
+    }
+  }
+
+  /// Returns a missing node if the server's release lacks the route.
+  private JsonNode get(Target target, String route) throws IOException {
+    var uri = http.uri(target.address, (target.isPd ? "/pd/api/v1" : "") + route);
+    var response = http.send("GET", uri, null);
+    if (response.statusCode() == NOT_FOUND) {
+      return MissingNode.getInstance();
+    }
+    if (response.statusCode() != 200) {
+      throw new IOException("HTTP status " + response.statusCode());
+    }
+    return JSON.readValue(response.body(), JsonNode.class);
+  }
+
+  private static Optional<Step> first(Stream<Optional<Step>> steps) {
+    return steps.flatMap(Optional::stream).findFirst();
+  }
+
+  private static Optional<Step> tooOld(Target target, String ability) {
+    return Optional.of(
+        new Step.Blocked(
+            "the release of " + target.name + " cannot " + ability + "; upgrade it first"));
+  }
+
+  private static Optional<Step> waitFor(String reason) {
+    return Optional.of(new Step.Wait(reason));
+  }
+}
