@@ -6,6 +6,8 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.cluster.cert.AuthorityReplacement;
+import dev.cairn.cluster.cert.AuthorityReplacement.Phase;
 import dev.cairn.cluster.cert.CertificateDirectory;
 import dev.cairn.net.access.CertificateNames;
 import dev.cairn.tools.io.TextTable;
@@ -39,6 +41,7 @@ import picocli.CommandLine.Parameters;
       CertCommand.Authority.class,
       CertCommand.Issue.class,
       CertCommand.Renew.class,
+      CertCommand.ReplaceAuthority.class,
       CertCommand.Listing.class
     })
 public final class CertCommand {
@@ -139,7 +142,10 @@ public final class CertCommand {
   }
 
   /// `cairn cert renew`.
-  @Command(name = "renew", description = "Extends certificates. Their keys and names stay.")
+  @Command(
+      name = "renew",
+      description =
+          "Gives certificates a new key and a new expiry, and keeps the old certificates in DIR/replaced. The CA keeps its key.")
   static final class Renew extends Base {
     @Mixin private final Validity validity = new Validity();
 
@@ -148,8 +154,33 @@ public final class CertCommand {
 
     @Override
     List<String> run(CertificateDirectory directory) {
-      names.forEach(name -> directory.renew(name, validity.of(name)));
+      for (var name : names) {
+        var old = directory.certificate(name);
+        directory.renew(name, validity.of(name));
+        if (!name.equals(CertificateDirectory.CA)) {
+          note(
+              "%s has a new key, so copy both of its files. The old certificate is valid until it expires or you revoke it: %s"
+                  .formatted(name, directory.replacedFile(name, old)));
+        }
+      }
       return names;
+    }
+  }
+
+  /// `cairn cert replace-ca`.
+  @Command(
+      name = "replace-ca",
+      description =
+          "Replaces the CA in three phases. After each one, copy the files to all servers and clients. For a topology file, use 'cairn cluster replace-ca'.")
+  static final class ReplaceAuthority extends Base {
+    @Parameters(paramLabel = "PHASE", description = ReplaceCaCommand.PHASES)
+    private Phase phase = Phase.TRUST;
+
+    @Override
+    List<String> run(CertificateDirectory directory) {
+      new AuthorityReplacement(directory).enter(phase);
+      note(ReplaceCaCommand.advice(phase, "server and client"));
+      return phase == Phase.REISSUE ? directory.names() : List.of(CertificateDirectory.CA);
     }
   }
 

@@ -8,9 +8,11 @@ import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cluster.control.Controller;
 import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.ssh.HostChecks;
+import dev.cairn.cluster.ssh.MasterKeyCheck;
 import dev.cairn.cluster.ssh.Problem;
 import dev.cairn.cluster.ssh.SshPlatform;
 import java.io.IOException;
+import java.util.ArrayList;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -27,16 +29,19 @@ final class CheckCommand extends CliCommand {
     var file = topology.preview(true);
     try (var platform = new SshPlatform(file, false);
         var controller = new Controller(file.topology(), platform)) {
-      int warnings = requireHealthyHosts(platform, controller.observe(), console());
+      int warnings = requireHealthyHosts(platform, controller, controller.observe(), console());
       say(warnings == 0 ? "no errors or warnings" : "no errors; warnings: " + warnings);
       return Exit.OK;
     }
   }
 
   /// Prints all problems, and returns their number. Throws [CairnException] if one is an error.
-  static int requireHealthyHosts(SshPlatform platform, Observation seen, Console console) {
+  static int requireHealthyHosts(
+      SshPlatform platform, Controller controller, Observation seen, Console console) {
     platform.checkHostPlatforms();
-    var problems = HostChecks.run(platform, seen);
+    var problems =
+        new ArrayList<>(MasterKeyCheck.run(platform, seen, controller.loadedKeys()::masterKeyId));
+    problems.addAll(HostChecks.run(platform, seen));
     problems.forEach(problem -> console.note(problem.line()));
     long errors = problems.stream().filter(Problem::isError).count();
     if (errors > 0) {

@@ -29,6 +29,7 @@ import picocli.CommandLine.Command;
       LogsCommand.class,
       RestartCommand.class,
       ReplaceCommand.class,
+      ReplaceCaCommand.class,
       MaintenanceCommand.class,
       PrometheusCommand.class,
       StopCommand.class,

@@ -2,6 +2,8 @@ package dev.cairn.cli.cluster;
 
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.cluster.cert.AuthorityReplacement;
+import dev.cairn.cluster.cert.AuthorityReplacement.Phase;
 import dev.cairn.cluster.control.Controller;
 import dev.cairn.cluster.plan.Planner;
 import dev.cairn.cluster.plan.Step;
@@ -38,7 +40,19 @@ final class ClusterStatusCommand extends CliCommand {
             problem.isEmpty() ? "ready" : problem);
       }
       table.lines().forEach(this::say);
+      var certificates = file.topology().certificates();
+      var phase =
+          certificates == null ? Phase.FINISH : new AuthorityReplacement(certificates).phase();
+      if (phase != Phase.FINISH) {
+        say(
+            "the old CA is still trusted: 'cairn cluster replace-ca' is in the phase '"
+                + phase
+                + "'");
+      }
       var step = Planner.next(seen);
+      if (step instanceof Step.Done) {
+        step = controller.loadedKeys().awaitTopology().orElse(step);
+      }
       say((step instanceof Step.Done ? "" : "next: ") + step.text());
       return step instanceof Step.Done ? Exit.OK : Exit.FAILED;
     }

@@ -10,8 +10,12 @@ import dev.cairn.cluster.plan.Goal;
 import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.plan.Step;
 import dev.cairn.cluster.ssh.SshPlatform;
+import dev.cairn.cluster.ssh.TopologyFile;
 import dev.cairn.tools.io.ErrorLine;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Mixin;
 
 /// Executes the steps to a [Goal], once the hosts have passed their checks and the plan is
@@ -32,36 +36,81 @@ abstract class GoalCommand extends TopologyCommand {
     return false;
   }
 
+  /// What the command does besides the goal, for the plan.
+  List<String> furtherChanges(TopologyFile file) {
+    return List.of();
+  }
+
+  /// Empty once the servers use the topology's certificates and master key.
+  Optional<Step> awaitKeys(Controller controller, Observation seen) {
+    return controller.loadedKeys().awaitTopology();
+  }
+
+  /// Whether the goal includes that all servers run as the topology says.
+  boolean reachesTopology() {
+    return true;
+  }
+
   @Override
   public final Integer call() throws IOException, InterruptedException {
     var file = readFile(mayCreateCluster());
+    var further = furtherChanges(file);
     try (var platform = new SshPlatform(file, !dryRun);
         var controller = new Controller(file.topology(), platform)) {
       var planned = controller.observe();
       var goal = goal(planned, controller);
       check(goal.next(planned), platform);
-      var _ = CheckCommand.requireHealthyHosts(platform, planned, console());
+      var _ = CheckCommand.requireHealthyHosts(platform, controller, planned, console());
       if (platform.hasOtherRelease()) {
         note(
             "warning: a finished upgrade cannot be undone, unless you first run 'cairn ctl format-level hold'");
       }
-      if (confirmation.obtain(this, goal.changes(planned))) {
-        reach(goal, planned, controller, platform);
-        var prometheus = topology.prometheusFiles(file);
-        if (prometheus.exist() && prometheus.write()) {
-          say("updated " + prometheus.directory() + "; give it to Prometheus again");
-        }
+      var changes = new ArrayList<>(goal.changes(planned));
+      if (reachesTopology()) {
+        platform.encryptionChange().ifPresent(changes::add);
+      }
+      changes.addAll(further);
+      if (confirmation.obtain(this, changes)) {
+        execute(file, goal, planned, controller, platform);
       }
       return Exit.OK;
     }
   }
 
-  private void reach(Goal goal, Observation planned, Controller controller, SshPlatform platform)
+  /// Executes the confirmed plan.
+  void execute(
+      TopologyFile file,
+      Goal goal,
+      Observation planned,
+      Controller controller,
+      SshPlatform platform)
+      throws IOException, InterruptedException {
+    reach(goal, planned, controller, platform);
+    var _ = updatePrometheusFiles(file);
+  }
+
+  /// Returns whether they have changed.
+  final boolean updatePrometheusFiles(TopologyFile file) throws IOException {
+    var prometheus = topology.prometheusFiles(file);
+    boolean hasChanged = prometheus.exist() && prometheus.write();
+    if (hasChanged) {
+      say("updated " + prometheus.directory() + "; give it to Prometheus again");
+    }
+    return hasChanged;
+  }
+
+  final void reach(Goal goal, Observation planned, Controller controller, SshPlatform platform)
       throws InterruptedException {
     var progress = new ProgressTimeout(waitTime, SystemEnv.create().clock());
     while (true) {
       var seen = controller.observe();
       var step = goal.next(seen);
+      if (step instanceof Step.Done && reachesTopology()) {
+        step = awaitKeys(controller, seen).orElse(step);
+        if (step instanceof Step.Done) {
+          platform.dropPreviousMasterKeys();
+        }
+      }
       check(step, platform);
       if (step instanceof Step.Act(var action, var server)
           && (action == Step.Action.REMOVE || action == Step.Action.RETIRE)

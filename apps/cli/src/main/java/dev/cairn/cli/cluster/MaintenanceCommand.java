@@ -47,6 +47,11 @@ final class MaintenanceCommand {
           "Moves the leaders off a host and stops its servers, if the cluster can spare them. They stay stopped after a reboot.")
   static final class Start extends HostCommand {
     @Override
+    boolean reachesTopology() {
+      return false;
+    }
+
+    @Override
     Goal goal(Observation seen, Controller controller) {
       return new MaintenanceStart(servers(seen), controller::regionsNeeding);
     }

@@ -1,6 +1,7 @@
 package dev.cairn.cli.cluster;
 
 import dev.cairn.base.env.Clock;
+import dev.cairn.cluster.plan.Instance;
 import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.plan.Step;
 import dev.cairn.net.channel.Deadline;
@@ -9,7 +10,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /// Expires when nothing new has happened for a time: no new step, and no new state of a drain, an
-/// eviction or a copy. A server that keeps crashing is no progress.
+/// eviction, a copy or the encryption of files. A server that keeps crashing is no progress.
 final class ProgressTimeout {
   private final Duration timeout;
   private final Clock clock;
@@ -33,6 +34,14 @@ final class ProgressTimeout {
                   + server.removal()
                   + " "
                   + (server.isEvicted() ? server.leaders() : 0));
+    }
+    for (var instance : seen.instances()) {
+      if (instance.state() == Instance.State.RUNNING
+          && !seen.problem(instance.server()).isEmpty()) {
+        isNew |=
+            !instance.detail().isEmpty()
+                && reached.add(instance.server().name() + " " + instance.detail());
+      }
     }
     if (isNew) {
       deadline = Deadline.in(timeout, clock);

@@ -84,8 +84,11 @@ public record AuthorityReplacement(CertificateDirectory directory) {
   /// Throws unless `wanted` is the current phase, or can follow it.
   public void check(Phase wanted) {
     var current = phase();
+    var history = history();
+    boolean hasNewAuthority =
+        history.size() > 1 && directory.authorityHashes().contains(history.getLast());
     require(
-        wanted == current.next() || (wanted == current && history().size() > 1),
+        wanted == current.next() || (wanted == current && hasNewAuthority),
         "the next phase of replacing the CA in %s is '%s', not '%s'"
             .formatted(directory.path(), current.next(), wanted));
     require(

@@ -7,7 +7,8 @@ package dev.cairn.cluster.plan;
 /// @param hasStaleFiles whether its roles, certificates or PD addresses differ; those need no
 ///   restart
 /// @param isEvicting whether the planner has asked PD to keep leaders off it
-/// @param detail why it is failing or unreachable
+/// @param detail why it is failing or unreachable, or the progress of a running one that does not
+///   answer yet
 public record Instance(
     Server server,
     State state,

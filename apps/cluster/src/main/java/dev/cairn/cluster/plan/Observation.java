@@ -89,10 +89,14 @@ public record Observation(
       return instance.state().name().toLowerCase(Locale.ROOT)
           + (instance.detail().isEmpty() ? "" : ": " + instance.detail());
     }
-    return cluster
-        .find(server)
-        .map(Registration::problem)
-        .orElse(cluster.isKnown() ? "not registered with PD" : cluster.outage());
+    var problem =
+        cluster
+            .find(server)
+            .map(Registration::problem)
+            .orElse(cluster.isKnown() ? "not registered with PD" : cluster.outage());
+    return problem.isEmpty() || instance.detail().isEmpty()
+        ? problem
+        : problem + "; " + instance.detail();
   }
 
   /// The differences from the wanted cluster, for a person to confirm.

@@ -6,11 +6,13 @@ import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.tools.io.ErrorLine;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -34,6 +36,7 @@ public final class HostChecks {
     Tasks.map(file.hosts(), host -> checkHost(platform, seen, host, surveys))
         .forEach(problems::addAll);
     problems.addAll(checkClocks(file, seen, new TreeMap<>(surveys).values()));
+    problems.addAll(checkCertificates(platform, seen, surveys));
     // The release has accepted the settings of the others.
     var changed =
         seen.wanted().stream()
@@ -55,6 +58,26 @@ public final class HostChecks {
       return List.of(
           Problem.of(mustInstallOn(file, seen, host), file.locateHost(host), ErrorLine.of(e)));
     }
+  }
+
+  private static List<Problem> checkCertificates(
+      SshPlatform platform, Observation seen, Map<String, HostSurvey> surveys) {
+    var file = platform.file();
+    var certificates = file.topology().certificates();
+    if (certificates == null) {
+      return List.of();
+    }
+    var check =
+        new CertificateCheck(
+            certificates,
+            platform::installedKeys,
+            server ->
+                Optional.ofNullable(surveys.get(server.address().host()))
+                    .flatMap(HostSurvey::clockOffset)
+                    .map(offset -> Instant.now().plus(offset.max())));
+    return check.errors(seen).stream()
+        .map(text -> Problem.error(file.locate("certificates"), text))
+        .toList();
   }
 
   private static boolean mustInstallOn(TopologyFile file, Observation seen, String host) {

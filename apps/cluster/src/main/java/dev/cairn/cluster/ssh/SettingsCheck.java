@@ -80,6 +80,7 @@ final class SettingsCheck {
   private static SortedMap<String, String> ownSettings(TopologyFile file, Server server) {
     var settings = new TreeMap<>(file.topology().settings().getOrDefault(server, Map.of()));
     settings.remove(TopologyParser.LOG_FILE, '"' + TopologyParser.DEFAULT_LOG_FILE + '"');
+    settings.putAll(file.topology().encryption().settings());
     return settings;
   }
 

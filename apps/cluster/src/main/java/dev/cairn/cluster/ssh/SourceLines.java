@@ -1,6 +1,7 @@
 package dev.cairn.cluster.ssh;
 
 import dev.cairn.base.config.ConfigSource;
+import dev.cairn.cluster.control.Encryption;
 import dev.cairn.cluster.plan.Server;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,9 @@ record SourceLines(ConfigSource.Document document) {
     own.addAll(Toml.parseDottedKey(key));
     var shared = new ArrayList<>(List.of(sharedSettings(server.kind())));
     shared.addAll(Toml.parseDottedKey(key));
+    if (key.startsWith(Encryption.PREFIX) && !has(own) && !has(shared)) {
+      return of(List.of(EncryptionTable.NAME, Toml.parseDottedKey(key).get(2)));
+    }
     return of(!has(own) && has(shared) ? shared : own);
   }
 

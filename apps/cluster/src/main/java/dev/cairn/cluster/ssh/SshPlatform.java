@@ -9,10 +9,12 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cluster.control.Encryption;
 import dev.cairn.cluster.control.Platform;
 import dev.cairn.cluster.control.Topology;
 import dev.cairn.cluster.plan.ClusterState;
 import dev.cairn.cluster.plan.Instance;
+import dev.cairn.cluster.plan.Registration;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.tools.io.ErrorLine;
 import java.io.ByteArrayInputStream;
@@ -54,6 +56,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
   private final SshHosts hosts;
   private final Set<String> knownHosts = new TreeSet<>();
   private final Map<String, String> hostPlatforms = new HashMap<>();
+  private final Map<Server, InstalledKeys> installedKeys = new HashMap<>();
   private final Set<Server> seenRegistered = new HashSet<>();
   private final Set<Server> prepared = new HashSet<>();
   private final Set<String> hostsWithScript = new HashSet<>();
@@ -163,7 +166,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
               hostPlatforms.put(host, HostText.escape(line.substring(PLATFORM_PREFIX.length()))));
       return answer.lines.stream()
           .filter(line -> line.startsWith("server\t"))
-          .map(this::parse)
+          .map(line -> parse(line, answer, cluster))
           .filter(instance -> !wanted.isEmpty() || isOwn(instance, cluster));
     }
     // A dead server that the file no longer lists is removed. One that serves may belong to someone
@@ -197,21 +200,29 @@ public final class SshPlatform implements Platform, AutoCloseable {
                 && (!server.authority().isEmpty() || instance.state() == Instance.State.FAILING)));
   }
 
-  private Instance parse(String line) {
+  private Instance parse(String line, Answer answer, ClusterState cluster) {
     var fields = line.split("\t", 8);
     var server = Server.decode(fields[1]);
     boolean isWanted = topology.settings().containsKey(server);
     hasOtherRelease |= isWanted && !fields[3].equals(release);
     hasFileRelease |= isWanted && fields[3].equals(release);
+    var keys = InstalledKeys.find(server.name(), answer.lines);
+    installedKeys.put(server, keys);
+    var state = Instance.State.valueOf(fields[2]);
+    boolean isCurrent = isWanted && fields[4].startsWith(revision(server));
+    boolean serves =
+        state == Instance.State.RUNNING
+            && cluster.find(server).filter(Registration::answers).isPresent();
     return new Instance(
         server,
-        Instance.State.valueOf(fields[2]),
-        isWanted && !fields[4].equals(revision(server)),
+        state,
+        isWanted && !isCurrent,
         isWanted
             && (topology.needsCredentials(server)
+                || (isCurrent && !keys.keyFiles().containsAll(masterKeyFiles().keySet()))
                 || !fields[5].equals(Topology.digest(files(server).toString()))),
         !fields[6].isEmpty(),
-        HostText.line(fields[7]));
+        serves ? "" : HostText.line(fields[7]));
   }
 
   @Override
@@ -243,6 +254,9 @@ public final class SshPlatform implements Platform, AutoCloseable {
       if (!bootstrap.isEmpty()) {
         write(server, "pd-flag", bootstrap);
       }
+      var encryption = topology.encryption();
+      writeKeys(server, encryption.files());
+      run(server, "add-master-key", server.name(), InstalledKeys.word(encryption.masterKeyId()));
       write(server, "revision", revision(server));
       write(server, "identity", server.encode());
     }
@@ -283,8 +297,58 @@ public final class SshPlatform implements Platform, AutoCloseable {
   public void distribute(Server server) {
     var files = files(server);
     write(server, "files", "");
-    files.forEach((name, text) -> write(server, name, text));
+    files.forEach((name, text) -> write(server, name.replace("tls/", "tls.staged/"), text));
+    if (topology.certificates() != null) {
+      run(server, "commit-tls", server.name());
+    }
+    writeKeys(server, masterKeyFiles());
     write(server, "files", Topology.digest(files.toString()));
+  }
+
+  private void writeKeys(Server server, Map<String, String> files) {
+    files.forEach((name, text) -> write(server, Encryption.KEY_DIRECTORY + "/" + name, text));
+  }
+
+  /// At most one file.
+  private Map<String, String> masterKeyFiles() {
+    return topology.encryption().withoutPreviousKey().files();
+  }
+
+  /// As of the last inspection.
+  InstalledKeys installedKeys(Server server) {
+    return installedKeys.getOrDefault(server, InstalledKeys.NONE);
+  }
+
+  /// The line for a plan, if the master key changes.
+  public Optional<String> encryptionChange() {
+    var id = topology.encryption().masterKeyId();
+    if (serversWithOtherKeys().isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        id.isEmpty()
+            ? "decrypt all data, and delete the master keys from the hosts"
+            : "protect all data with the master key "
+                + id
+                + ", and delete other master keys from the hosts");
+  }
+
+  /// Call it only once every server has reported the topology's master key.
+  public void dropPreviousMasterKeys() {
+    var id = InstalledKeys.word(topology.encryption().masterKeyId());
+    var kept = masterKeyFiles().keySet().stream().findAny().orElse("");
+    serversWithOtherKeys()
+        .forEach(server -> run(server, "keep-master-key", server.name(), id, kept));
+  }
+
+  private List<Server> serversWithOtherKeys() {
+    var ids = List.of(topology.encryption().masterKeyId());
+    return topology.servers().stream()
+        .filter(installedKeys::containsKey)
+        .filter(server ->
+            !installedKeys(server).masterKeyIds().equals(ids)
+                || !masterKeyFiles().keySet().containsAll(installedKeys(server).keyFiles()))
+        .toList();
   }
 
   @Override
@@ -361,8 +425,17 @@ public final class SshPlatform implements Platform, AutoCloseable {
     return files;
   }
 
+  /// A previous master key only adds a suffix, so that taking it out of the file restarts no
+  /// server.
   private String revision(Server server) {
-    return "revisions/" + Topology.digest(release + environment + file.config(server));
+    var encryption = topology.encryption();
+    var config =
+        topology
+            .withEncryption(encryption.withoutPreviousKey())
+            .config(server, file.listenHost(server));
+    return "revisions/"
+        + Topology.digest(release + environment + config)
+        + (encryption.previousKey() == null ? "" : "-" + Topology.digest(file.config(server)));
   }
 
   private void write(Server server, String path, String text) {

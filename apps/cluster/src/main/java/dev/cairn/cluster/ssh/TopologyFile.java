@@ -48,12 +48,20 @@ public final class TopologyFile {
   /// `[store.NAME]` and `[edge.NAME]`.
   public record Store(String host, int port, int statusPort, String dataDir, String zone) {}
 
+  /// `[encryption]`, without its master keys.
+  public record DataKeys(String method, String dataKeyRotationPeriod) {}
+
+  /// A master key in `[encryption]` that is a table.
+  public record Kms(String keyId, String region, String endpoint) {}
+
   private TopologyFile(TopologyParser parser, Settings settings, Path base, String authority) {
     this.settings = settings;
     this.base = base;
     this.lines = parser.lines();
     var servers = parser.servers(authority);
-    this.topology = parser.topology(servers, certificates(settings, base));
+    this.topology =
+        parser.topology(
+            servers, certificates(settings, base), new EncryptionTable(lines, base).read());
     this.zones = new HashMap<>();
     servers.forEach(declared -> zones.put(declared.server(), declared.zone()));
   }
@@ -163,7 +171,7 @@ public final class TopologyFile {
     return resolve(base, path);
   }
 
-  private static Path resolve(Path base, String path) {
+  static Path resolve(Path base, String path) {
     return base.resolve(
         path.startsWith("~/") ? System.getProperty("user.home") + path.substring(1) : path);
   }

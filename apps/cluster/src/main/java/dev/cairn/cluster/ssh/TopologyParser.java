@@ -6,6 +6,7 @@ import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.cert.CertificateDirectory;
+import dev.cairn.cluster.control.Encryption;
 import dev.cairn.cluster.control.InvalidServerException;
 import dev.cairn.cluster.control.TomlText;
 import dev.cairn.cluster.control.Topology;
@@ -38,7 +39,15 @@ record TopologyParser(SourceLines lines) {
   private static final Settings DEFAULTS =
       new Settings("", "", "", "", "certs", true, true, new Ssh("", 0, "", "", ""), Map.of());
   private static final Set<String> TABLES =
-      Set.of("pd", "store", "edge", "pd-config", "store-config", "roles", "backup");
+      Set.of(
+          "pd",
+          "store",
+          "edge",
+          "pd-config",
+          "store-config",
+          "roles",
+          "backup",
+          EncryptionTable.NAME);
 
   /// A server's table, with the shared settings merged in.
   record Declared(Server server, String zone, Map<String, String> settings) {}
@@ -134,7 +143,8 @@ record TopologyParser(SourceLines lines) {
     return new Store(pd.host(), pd.port(), pd.peerPort(), pd.dataDir(), pd.zone());
   }
 
-  Topology topology(List<Declared> servers, @Nullable CertificateDirectory certificates) {
+  Topology topology(
+      List<Declared> servers, @Nullable CertificateDirectory certificates, Encryption encryption) {
     // In the order of the file, so that an error names the second use of a name or an address.
     var settings = new LinkedHashMap<Server, Map<String, String>>();
     servers.forEach(declared -> settings.put(declared.server, declared.settings));
@@ -142,7 +152,7 @@ record TopologyParser(SourceLines lines) {
     require(certificates != null || roles.isEmpty(), List.of("roles"), "roles need TLS");
     var backup = backup();
     try {
-      return new Topology(settings, roles, backup, certificates);
+      return new Topology(settings, roles, backup, certificates, encryption);
     } catch (InvalidServerException e) {
       throw located(
           e.setting().isEmpty()
@@ -214,7 +224,7 @@ record TopologyParser(SourceLines lines) {
     }
   }
 
-  private static CairnException located(String location, CairnException cause) {
+  static CairnException located(String location, CairnException cause) {
     return new CairnException(
         ErrorCode.CONFIG_INVALID, location + ": " + cause.getMessage(), cause);
   }

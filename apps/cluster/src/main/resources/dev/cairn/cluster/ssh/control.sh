@@ -10,6 +10,8 @@
 #     lock                  held by its supervisor and its process, as descriptor 9
 #     adopted               locked by a supervisor that has replaced a killed one
 #     pid                   its latest process
+#     keys/                 its master key files
+#     master-keys           the ids of the master keys of which one protects its data; `none` stands for plaintext
 #     login-environment     the variables of the SSH login, for a start by systemd
 #   removed/NAME.*/         the directories of removed servers
 # Each server has a supervisor, which restarts and stops it. Where possible, a systemd unit runs the supervisor.
@@ -52,6 +54,27 @@ is_orphan() {
 
 has_lost_data() {
   [[ -e has-data && ! -e $(data_directory)/CAIRN ]]
+}
+
+master_keys() {
+  if [[ -s master-keys ]]; then echo "$(<master-keys)"; else echo none; fi
+}
+
+# A server encrypts or decrypts its files before it answers. Its writes show that it advances; a log alone does not
+# fill a step of 64 MiB.
+conversion_progress() {
+  local bytes
+  [[ $(master_keys) == *" "* ]] && is_running || return 0
+  bytes=$(sed -n 's/^wchar: //p' "/proc/$(<pid)/io" 2>/dev/null) || return 0
+  ((bytes >> 26 == 0)) || echo "has written $((bytes >> 26 << 6)) MiB since its start"
+}
+
+# Prints nothing secret.
+describe_keys() {
+  local files=(keys/*.key keys/*.key.new) authorities certificate
+  authorities=$(read_file tls/ca.pem) certificate=$(read_file tls/server.pem)
+  printf 'keys\t%s\t%s\t%s\t%s\t%s\n' "${PWD##*/}" "$(master_keys)" "${files[*]#keys/}" \
+    "${authorities//$'\n'/|}" "${certificate//$'\n'/|}"
 }
 
 # Loads the environment of revision $1, and sets launcher.
@@ -314,10 +337,11 @@ do_inspect() {
       # The frames of a stack trace are indented.
       state=FAILING detail=$(grep -as '^\S' output.log | tail -n 1 || true)
     else
-      state=RUNNING
+      state=RUNNING detail=$(conversion_progress)
     fi
     printf 'server\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$(<identity)" $state "$(<"$revision/release")" "$revision" \
       "$(read_file files)" "$(read_file evicting)" "$detail"
+    describe_keys
   done
 }
 
@@ -330,6 +354,34 @@ do_write() {
   sync "$file.new"
   mv "$file.new" "$file"
   sync "${file%/*}"
+}
+
+# A server cannot start with a key and a certificate that do not match, so one command replaces both.
+do_commit_tls() {
+  cd "$root/servers/$1"
+  mkdir -p tls
+  mv tls.staged/*.{key,pem,toml} tls/
+  sync tls
+  rm -r tls.staged
+}
+
+record_master_keys() {
+  printf %s "$2" | do_write "servers/$1/master-keys" ${#2}
+}
+
+# Records that server $1 is about to start with the master key of id $2.
+do_add_master_key() {
+  cd "$root/servers/$1"
+  [[ " $(master_keys) " == *" $2 "* ]] || record_master_keys "$1" "$(master_keys) $2"
+}
+
+# Records that server $1 uses the master key of id $2, and deletes its key files other than $3.
+do_keep_master_key() {
+  cd "$root/servers/$1"
+  record_master_keys "$1" "$2"
+  [[ -d keys ]] || return 0
+  find keys/ -mindepth 1 -regextype posix-extended -regex 'keys/[0-9a-f]{16}\.key(\.new)?' ! -name "$3" -delete
+  sync keys
 }
 
 do_has_release() {
@@ -394,7 +446,7 @@ find_data() {
 
 # The same for the entries that a server creates besides its markers. The directory may also hold another's files.
 find_own_data() {
-  find_data "$1" -regex '.*/\(db\|meta\|member\|raft\|snap\|import\|ingest\|backup-scratch\|\.disk-probe\|\(SETTINGS\|WRITE_FENCES\)\(\.new\)?\)' "${@:2}"
+  find_data "$1" -regex '.*/\(db\|meta\|member\|raft\|snap\|import\|ingest\|backup-scratch\|\.disk-probe\|KEYS\(\.tmp\)?\|\(SETTINGS\|WRITE_FENCES\)\(\.new\)?\)' "${@:2}"
 }
 
 # The same for the server's Raft log, if `raft-engine.dir` puts that outside its own directory.
@@ -422,6 +474,7 @@ do_retire() {
     fi
     find_own_raft_log -exec mv -t raft-log {} +
   fi
+  do_keep_master_key "$1" "$(master_keys)" ""
   mkdir -p "$root/removed"
   mv -T "$root/servers/$1" "$(mktemp -d "$root/removed/$1.$(date +%s).XXX")"
 }

@@ -3,6 +3,7 @@ package dev.cairn.cluster.control;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
@@ -18,6 +19,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class FakePd implements AutoCloseable {
   /// Fails a request.
   static final String ERROR = "'error'";
+
+  static final String NOT_FOUND = "'not found'";
 
   final Map<String, String> responses = new ConcurrentHashMap<>();
   final List<String> changes = new CopyOnWriteArrayList<>();
@@ -40,12 +43,17 @@ final class FakePd implements AutoCloseable {
                           .replace('"', '\''));
             }
             var body = responses.getOrDefault(path, "[]");
-            exchange.sendResponseHeaders(body.equals(ERROR) ? 500 : 200, 0);
+            exchange.sendResponseHeaders(
+                body.equals(ERROR) ? 500 : body.equals(NOT_FOUND) ? 404 : 200, 0);
             exchange.getResponseBody().write(body.replace('\'', '"').getBytes(UTF_8));
           }
         });
     server.start();
     client = new PdHttpClient(List.of("127.0.0.1:" + server.getAddress().getPort()), http);
+  }
+
+  HostPort address() {
+    return new HostPort("127.0.0.1", server.getAddress().getPort());
   }
 
   @Override

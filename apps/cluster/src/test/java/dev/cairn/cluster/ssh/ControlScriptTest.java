@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -237,6 +238,9 @@ final class ControlScriptTest {
     Files.createDirectory(disk.resolve("db"));
     Files.createDirectory(disk.resolve("backup-scratch"));
     Files.createDirectories(disk.resolve("member/wal"));
+    for (var name : List.of("KEYS", "KEYS.tmp")) {
+      Files.createFile(disk.resolve(name));
+    }
     Files.createDirectory(disk.resolve("backups"));
     var log = putRaftLogOnAnotherDisk();
     host.succeed("stop", "s0");

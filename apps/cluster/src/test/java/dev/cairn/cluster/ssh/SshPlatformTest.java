@@ -20,9 +20,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,6 +82,56 @@ final class SshPlatformTest {
     }
     assertThat(root).doesNotExist();
     assertThat(sshd.log().lines()).filteredOn(line -> line.startsWith("Accepted")).hasSize(1);
+  }
+
+  @Test
+  void aMasterKeyStaysOnTheHostOnlyWhileItIsNeeded() throws IOException {
+    Files.writeString(home.resolve("a"), "a".repeat(64));
+    Files.writeString(home.resolve("b"), "b".repeat(64));
+    var keys = root.resolve("servers/s3/keys").toFile();
+    restartWith("encryption.master-key = 'a'", 1);
+    assertThat(masterKeyErrors("encryption.master-key = 'b'")).contains("'previous-master-key'");
+    assertThat(masterKeyErrors("")).contains("to turn encryption off");
+
+    restartWith("encryption = { master-key = 'b', previous-master-key = 'a' }", 2);
+    assertThat(keys.list()).hasSize(1);
+    var key = keys.listFiles()[0].toPath();
+    assertThat(key).hasContent("b".repeat(64));
+    assertThat(Files.getPosixFilePermissions(key))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    var rotated = parse(text(port() + DIRECT) + "encryption.master-key = 'b'");
+    assertThat(inspect(rotated))
+        .singleElement()
+        .matches(it -> !it.isOutdated() && !it.hasStaleFiles());
+    Files.delete(key);
+    assertThat(inspect(rotated)).singleElement().matches(Instance::hasStaleFiles);
+
+    restartWith("encryption = { method = 'plaintext', master-key = 'b' }", 1);
+    assertThat(keys).isEmptyDirectory();
+    assertThat(inspect(topology(DIRECT))).singleElement().matches(it -> !it.isOutdated());
+  }
+
+  private void restartWith(String encryption, int keysAtStart) throws IOException {
+    assertThat(masterKeyErrors(encryption)).isEmpty();
+    var file = parse(text(port() + DIRECT) + encryption);
+    var store = file.topology().servers().getLast();
+    try (var platform = new SshPlatform(file, true, environment)) {
+      platform.start(store, "");
+      assertThat(root.resolve("servers/s3/keys").toFile().list()).hasSize(keysAtStart);
+      platform.stop(store);
+      ScriptHost.awaiting()
+          .until(() -> observe(platform, NO_PD).isIn(Instance.State.STOPPED, store));
+      platform.dropPreviousMasterKeys();
+    }
+  }
+
+  private String masterKeyErrors(String encryption) throws IOException {
+    try (var platform =
+        new SshPlatform(parse(text(port() + DIRECT) + encryption), false, environment)) {
+      return MasterKeyCheck.run(platform, observe(platform, NO_PD), _ -> Optional.empty()).stream()
+          .map(Problem::line)
+          .collect(Collectors.joining("\n"));
+    }
   }
 
   @Test

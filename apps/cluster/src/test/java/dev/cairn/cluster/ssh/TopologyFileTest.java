@@ -89,12 +89,52 @@ final class TopologyFileTest {
           environment.1x = 'y'                                   | environment variable
           backup.intervall = '1h'                                | intervall is unknown
           backup.storage = ['x']                                 | a single value
+          encryption = true                                      | must be a table
+          encryption.method = 'aes256-ctr'                       | needs a master key
+          encryption.method = 'sm4-ctr'                          | must be one of
+          encryption.metod = 'aes256-ctr'                        | did you mean 'method'
+          encryption.master-key = 'absent'                       | absent does not exist
+          encryption.master-key = '.'                            | cannot be read
+          encryption.master-key = 1                              | must be a path
+          encryption.master-key.region = 'eu-west-1'             | needs its id
+          pd-config.security.encryption.data-encryption-method = 'aes256-ctr' | cannot be set
           """)
   void aMistakeIsLocatedBeforeACaIsCreated(String line, String error) {
     assertThatThrownBy(() -> read(SMALL + line))
         .hasMessageStartingWith("topology.toml:7: ")
         .hasMessageContaining(error);
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void anErrorAboutAMasterKeyDoesNotRepeatIt() throws IOException {
+    var key = "ab".repeat(31);
+    Files.writeString(directory.resolve("short.key"), key);
+    for (var value : List.of("short.key", key)) {
+      assertThatThrownBy(() -> read(SMALL + "encryption.master-key = '" + value + "'"))
+          .hasMessageMatching("topology.toml:7: .*(is malformed|not the key itself).*")
+          .hasMessageNotContaining(key);
+    }
+  }
+
+  @Test
+  void aKmsKeyBecomesSettingsOfEachServer() {
+    var file =
+        preview(
+            SMALL
+                + "encryption = { data-key-rotation-period = '1d', master-key = { key-id = 'alias/k', region = 'r' } }");
+    assertThat(file.topology().servers())
+        .map(file::config)
+        .allSatisfy(config ->
+            assertThat(config)
+                .contains(
+                    """
+                    security.encryption.data-encryption-method = "aes256-ctr"
+                    security.encryption.data-key-rotation-period = "1d"
+                    security.encryption.master-key.key-id = "alias/k"
+                    security.encryption.master-key.region = "r"
+                    security.encryption.master-key.type = "kms"
+                    """));
   }
 
   @Test
