@@ -76,7 +76,7 @@ public abstract class LockedDirectory implements MarkedDirectory, AutoCloseable 
               + ": its CAIRN file contains "
               + lines);
     }
-    markedLevel = format.parse(lines);
+    markedLevel = format.parse(EncryptionState.PLAINTEXT.applyTo(lines));
   }
 
   @Override
@@ -90,11 +90,21 @@ public abstract class LockedDirectory implements MarkedDirectory, AutoCloseable 
       return;
     }
     try {
-      marker.amend(format.lines(level));
+      marker.amend(EncryptionState.of(marker.read()).applyTo(format.lines(level)));
     } catch (IOException e) {
       throw diskFailure(path, e);
     }
     markedLevel = level;
+  }
+
+  /// The state that the marker in `path` records; plaintext if there is none.
+  public static EncryptionState encryptionState(Disk disk, Path path) throws IOException {
+    return EncryptionState.of(new LineFile(disk, path, MARKER).read());
+  }
+
+  /// Records the state durably.
+  public final synchronized void markEncryption(EncryptionState state) throws IOException {
+    marker.write(state.applyTo(marker.read()));
   }
 
   /// The error for a failed access to the data directory at `path`.

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.cairn.backup.br.BrKeys;
 import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
@@ -274,7 +275,9 @@ final class HistoryBreakTest {
     var importer = ImportSSTGrpc.newBlockingStub(store);
     for (var family : List.of("write", "default")) {
       boolean isWrite = family.equals("write");
-      try (var file = new BackupSstWriter(backup.resolve(family), Compression.ZSTD, 0)) {
+      try (var file =
+          new BackupSstWriter(
+              SystemEnv.create().disk(), backup.resolve(family), Compression.ZSTD, 0)) {
         for (int i = 0; i < 4; i++) {
           var key = StoredKeys.of(("br/" + i).getBytes(UTF_8));
           file.put(

@@ -4,21 +4,26 @@ import dev.cairn.base.env.Disk;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.LockedDirectory;
+import dev.cairn.engine.encryption.EncryptedPaths;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /// PD's data directory, locked by this process. The marker file `CAIRN` identifies it:
 ///
 /// ```
 /// kind=pd
-/// version=2 | 3           see MarkerFormat
+/// version=2 | 3           see MarkerFormat and EncryptionState
 /// format-level=<decimal>  from level 2 on
 /// cluster=<decimal>       once the cluster's id is known
 /// ```
 final class DataDirectory extends LockedDirectory {
   private static final String KIND = "pd";
   private static final int FIRST_VERSION = 2;
+  private static final String ENGINE = "meta";
+  private static final String RAFT_LOG = "raft";
+  private static final String SNAPSHOTS = "snap";
 
   private final Disk disk;
 
@@ -27,17 +32,22 @@ final class DataDirectory extends LockedDirectory {
     this.disk = disk;
   }
 
+  static EncryptedPaths encryptedPaths(Path path) {
+    return new EncryptedPaths(
+        path, path.resolve(ENGINE), path.resolve(RAFT_LOG), List.of(SNAPSHOTS));
+  }
+
   Path engineDir() {
-    return path.resolve("meta");
+    return path.resolve(ENGINE);
   }
 
   Path raftLogDir() {
-    return path.resolve("raft");
+    return path.resolve(RAFT_LOG);
   }
 
   /// Holds snapshots that are being sent or received, one subdirectory each.
   Path snapshotDir() {
-    return path.resolve("snap");
+    return path.resolve(SNAPSHOTS);
   }
 
   /// Creates the empty directory `member/wal`, by which TiDB Operator's start script recognizes a

@@ -22,6 +22,7 @@ public final class PdConfigCheck {
               .formatted(listen));
     }
     checkPeers(config, disk);
+    config.extension().security().encryption().check();
   }
 
   /// The hosts that the member's certificate must list.

@@ -8,6 +8,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.MemberFormat;
 import dev.cairn.base.format.TikvVersion;
 import dev.cairn.engine.Engine;
+import dev.cairn.engine.encryption.DataEncryption;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
@@ -142,7 +143,16 @@ public final class PdServer implements AutoCloseable {
     var resources = new CloseStack();
     boolean started = false;
     try {
-      var server = start(env, config, extraRoutes, timing, resources);
+      var encryption =
+          DataEncryption.load(
+              env,
+              DataDirectory.encryptedPaths(config.dataDir()),
+              config.extension().security().encryption());
+      var routes = new ArrayList<>(extraRoutes);
+      routes.add(
+          StatusRoutes.json("/pd/api/v1/encryption", () -> encryption.status(config.name())));
+      var encrypted = new Env(env.clock(), env.random(), encryption.disk(), env.loops());
+      var server = start(encrypted, config, routes, timing, encryption, resources);
       started = true;
       return server;
     } catch (IOException e) {
@@ -160,6 +170,7 @@ public final class PdServer implements AutoCloseable {
       PdConfig config,
       List<StatusRoute> extraRoutes,
       RaftTimingConfig timing,
+      DataEncryption encryption,
       CloseStack resources)
       throws IOException {
     var threads = new WatchedLoops(unwatched.loops(), unwatched.clock());
@@ -170,8 +181,7 @@ public final class PdServer implements AutoCloseable {
     Consumer<Throwable> onFatal = thrown -> onFatalError(failure, thrown);
     var tls = openTls(env, config, onFatal, resources);
 
-    var directory = new DataDirectory(env.disk(), config.dataDir());
-    resources.add(directory::close);
+    var directory = openDirectory(env, config, encryption, onFatal, resources);
     var commitPool = env.loops().pool("pd-durable", DURABLE_THREADS, DURABLE_QUEUE_MAX, onFatal);
     resources.add(commitPool::close);
     var slowQueryPool = SlowQueryExecutor.open(env.loops(), env.clock(), onFatal);
@@ -227,6 +237,20 @@ public final class PdServer implements AutoCloseable {
       awaitLeadership(leaderServices, failure);
     }
     return new PdServer(membership, local.replica(), port, boundUrl, resources, failure);
+  }
+
+  private static DataDirectory openDirectory(
+      Env env,
+      PdConfig config,
+      DataEncryption encryption,
+      Consumer<Throwable> onFatal,
+      CloseStack resources)
+      throws IOException {
+    var directory = new DataDirectory(env.disk(), config.dataDir());
+    resources.add(directory::close);
+    resources.add(encryption::close);
+    encryption.start(directory, onFatal);
+    return directory;
   }
 
   /// The leader asks every second for this member's format levels. Each time, the member compares
@@ -439,7 +463,7 @@ public final class PdServer implements AutoCloseable {
       Consumer<Throwable> onFatal,
       CloseStack resources)
       throws IOException {
-    var engine = RocksEngine.open(directory.engineDir(), RocksOptions.withoutWal());
+    var engine = RocksEngine.open(env.disk(), directory.engineDir(), RocksOptions.withoutWal());
     resources.add(engine::close);
     var segments = SegmentRaftLogConfig.defaults().withSegmentBytes(LOG_SEGMENT_BYTES);
     var raftLog = SegmentRaftLog.open(env.disk(), directory.raftLogDir(), segments);

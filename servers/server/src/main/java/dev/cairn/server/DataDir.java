@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 ///
 /// ```
 /// kind=store
-/// version=1 | 2           see MarkerFormat
+/// version=1 | 2           see MarkerFormat and EncryptionState
 /// format-level=<decimal>  from level 2 on
 /// raw=V1 | V1TTL | V2     raw data format; V1 if missing
 /// cluster=<decimal>       once they are known

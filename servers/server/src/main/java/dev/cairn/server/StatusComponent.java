@@ -1,6 +1,7 @@
 package dev.cairn.server;
 
 import dev.cairn.base.env.Env;
+import dev.cairn.engine.encryption.DataEncryption;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.debug.DebugRoutes;
@@ -43,6 +44,7 @@ final class StatusComponent implements AutoCloseable {
       StoreChecks.Dependencies checked,
       Tls tls,
       @Nullable AccessControl access,
+      DataEncryption encryption,
       Supplier<List<String>> livenessProblems) {
     try (var opened = new Teardown()) {
       readiness = Readiness.open(unwatched, "ready", StoreChecks.of(checked), context.onFatal());
@@ -54,6 +56,7 @@ final class StatusComponent implements AutoCloseable {
       routes.addAll(ReadyRoutes.of(readiness));
       routes.add(StatusRoutes.status());
       routes.add(TlsRoute.of("", tls));
+      routes.add(StatusRoutes.json("/encryption", () -> encryption.status("")));
       routes.addAll(SettingsRoutes.of(context.settings(), checked.format()::active));
       routes.addAll(DebugRoutes.all());
       routes.add(StatusRoutes.metrics(context.metrics()));

@@ -1,8 +1,10 @@
 package dev.cairn.server;
 
-import dev.cairn.base.env.Disk;
+import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.engine.encryption.DataEncryption;
+import dev.cairn.engine.encryption.EncryptionSettings;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.net.recovery.StoreSurvey;
@@ -19,7 +21,10 @@ public final class StoppedStore {
 
   /// Opens the directory as a start would, which includes replaying unflushed splits. Throws
   /// [CairnException] if it is in use or is not a store's.
-  public static StoreSurvey survey(Disk disk, Path path) {
+  ///
+  /// @param settings has the master key, if the directory is encrypted
+  public static StoreSurvey survey(Env env, Path path, EncryptionSettings settings) {
+    var disk = env.disk();
     var config = StoreServerConfig.DEFAULT.withDataDir(path);
     var engineDir = ComponentConfigs.engineDirectory(config);
     var logDir = ComponentConfigs.raftLogDirectory(config);
@@ -33,12 +38,17 @@ public final class StoppedStore {
           path + " keeps its Raft log elsewhere; start the store, which then reports by itself");
     }
     var memory = StoreServer.plan(config);
-    try (var dataDir = new DataDir(disk, path);
-        var engine = RocksEngine.open(engineDir, ComponentConfigs.engine(config, memory));
-        var log = SegmentRaftLog.open(disk, logDir, ComponentConfigs.raftLog(config, memory))) {
-      SplitReplay.run(engine, log);
-      return new Surveyor(engine, log, dataDir.hasKeyspaces(), dataDir.markedLevel())
-          .survey("data directory " + path);
+    try (var encryption =
+            DataEncryption.load(env, ComponentConfigs.encryptedPaths(config), settings);
+        var dataDir = new DataDir(disk, path)) {
+      var files = encryption.openUnconverted();
+      try (var engine =
+              RocksEngine.open(files, engineDir, ComponentConfigs.engine(config, memory));
+          var log = SegmentRaftLog.open(files, logDir, ComponentConfigs.raftLog(config, memory))) {
+        SplitReplay.run(engine, log);
+        return new Surveyor(engine, log, dataDir.hasKeyspaces(), dataDir.markedLevel())
+            .survey("data directory " + path);
+      }
     } catch (IOException e) {
       throw DataDir.diskFailure(path, e);
     }

@@ -9,6 +9,7 @@ import dev.cairn.base.format.ActiveFormatLevel;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.base.format.TikvVersion;
 import dev.cairn.engine.CorruptDataException;
+import dev.cairn.engine.encryption.DataEncryption;
 import dev.cairn.engine.rocks.RocksLibrary;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.access.OwnCertificate;
@@ -16,6 +17,7 @@ import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.placement.ClusterTimeClient;
 import dev.cairn.net.placement.PdClient;
+import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.config.LiveSettings;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.corruption.ReopenRequiredException;
@@ -56,6 +58,7 @@ public final class StoreServer implements AutoCloseable {
 
   private static final Duration CALLS_GRACE = Duration.ofMillis(200);
 
+  private final DataEncryption encryption;
   private final Env unwatched;
   private final WatchedLoops threads;
   private final ServerContext context;
@@ -69,8 +72,14 @@ public final class StoreServer implements AutoCloseable {
 
   private volatile @Nullable ServingComponents running;
 
-  private StoreServer(Env unwatched, MemoryPlan memory, LiveSettings settings) {
-    this.unwatched = unwatched;
+  private StoreServer(Env env, MemoryPlan memory, LiveSettings settings) {
+    var config = settings.get();
+    this.encryption =
+        DataEncryption.load(
+            env,
+            ComponentConfigs.encryptedPaths(config),
+            config.extension().security().encryption());
+    this.unwatched = new Env(env.clock(), env.random(), encryption.disk(), env.loops());
     this.threads = new WatchedLoops(unwatched.loops(), unwatched.clock());
     this.context =
         new ServerContext(
@@ -178,7 +187,7 @@ public final class StoreServer implements AutoCloseable {
     }
   }
 
-  /// Locks the data directory, opens the status port and waits for PD.
+  /// Locks the data directory, opens the status port, starts encryption and waits for PD.
   private ClusterHandles findCluster(
       EventLoops eventLoops, @Nullable InetSocketAddress proxy, boolean waitsForPd)
       throws IOException {
@@ -212,9 +221,11 @@ public final class StoreServer implements AutoCloseable {
             certificate);
     var statusPort =
         new StatusComponent(
-            context, unwatched, checked, cluster.tls(), access, this::livenessProblems);
+            context, unwatched, checked, cluster.tls(), access, encryption, this::livenessProblems);
     teardown.push("status", statusPort::close);
     status = statusPort;
+    teardown.push("encryption", encryption::close);
+    encryption.start(dataDir, this::fail);
 
     log.atInfo().addKeyValue("pd", config.pd().endpoints()).log("store is connecting to PD");
     var pdWait = new PdWait(cluster.pd(), waitsForPd);

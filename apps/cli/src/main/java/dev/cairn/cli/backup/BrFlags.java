@@ -88,7 +88,7 @@ final class BrFlags {
     var cipher = crypter.cipher();
     try (var storage = BrStorages.open(config, env);
         var scratch = new ScratchDirectory(env, console, tempDir)) {
-      var files = new BrFiles(storage, cipher, env.disk());
+      var files = new BrFiles(storage, cipher, scratch.disk(!cipher.isPlaintext()));
       return action.run(BrMeta.read(storage, cipher), files, scratch.path(), given);
     }
   }

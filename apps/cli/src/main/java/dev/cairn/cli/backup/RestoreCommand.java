@@ -197,7 +197,8 @@ public final class RestoreCommand extends CommandGroup {
       var zone = given == null ? ZoneId.systemDefault() : given.zone();
       try (var full = Storages.open(fullConfig, env);
           var log = Storages.open(logConfig, env);
-          var scratch = new ScratchEngine(env, console(), tempDir)) {
+          var scratch =
+              new ScratchEngine(env, console(), tempDir, !logConfig.keyFile().isEmpty())) {
         return flags.restore(
             console(),
             env,

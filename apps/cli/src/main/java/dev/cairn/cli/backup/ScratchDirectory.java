@@ -1,9 +1,13 @@
 package dev.cairn.cli.backup;
 
+import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Console;
+import dev.cairn.engine.cipher.DataKeyRing;
+import dev.cairn.engine.cipher.EncryptedDisk;
+import dev.cairn.engine.rocks.RocksEncryption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +19,8 @@ final class ScratchDirectory implements AutoCloseable {
   private final Path path;
   private final Thread cleanup = new Thread(this::delete, "scratch-cleanup");
 
-  /// Creates the directory in `parent`. Only its owner can read it, as it holds unencrypted data.
+  /// Creates the directory in `parent`. Only its owner can read it, as it may hold unencrypted
+  /// data.
   ScratchDirectory(Env env, Console console, Path parent) {
     this.env = env;
     this.console = console;
@@ -32,6 +37,26 @@ final class ScratchDirectory implements AutoCloseable {
 
   Path path() {
     return path;
+  }
+
+  /// The disk for its files. The data of an encrypted backup is encrypted here too, with a key that
+  /// exists only in memory.
+  Disk disk(boolean isBackupEncrypted) {
+    if (!isBackupEncrypted) {
+      return env.disk();
+    }
+    if (!RocksEncryption.isSupported()) {
+      console.note(
+          "warning: on this platform, the temporary files in " + path + " are not encrypted");
+      return env.disk();
+    }
+    var keys = DataKeyRing.temporary();
+    try {
+      RocksEncryption.selfTest(keys, path.resolve("self-test"));
+    } catch (IOException e) {
+      throw new CairnException(ErrorCode.DISK_FAILED, "cannot write to " + path + ": " + e, e);
+    }
+    return new EncryptedDisk(env.disk(), keys, file -> file.startsWith(path));
   }
 
   private void delete() {

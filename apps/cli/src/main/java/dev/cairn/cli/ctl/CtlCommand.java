@@ -31,6 +31,7 @@ import picocli.CommandLine.Option;
       HealthCtl.class,
       ClusterCtl.class,
       FormatLevelCtl.class,
+      EncryptionCtl.class,
       MetadataCtl.class,
       HotCtl.class,
       ConfigCtl.class,

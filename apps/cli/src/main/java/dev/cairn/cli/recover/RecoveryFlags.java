@@ -1,17 +1,22 @@
 package dev.cairn.cli.recover;
 
+import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cli.server.ConfigSourceBuilder;
 import dev.cairn.net.recovery.RecoveryApi;
 import dev.cairn.net.recovery.RecoveryRequest;
 import dev.cairn.net.recovery.StoreSurvey;
 import dev.cairn.pd.metadata.recovery.MetadataFile;
 import dev.cairn.server.StoppedStore;
+import dev.cairn.server.config.StoreServerConfig;
+import dev.cairn.server.config.TikvDialect;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -59,6 +64,12 @@ final class RecoveryFlags {
       hideParamSyntax = true,
       description = "Data directories of stopped stores, to read instead of waiting for them.")
   private List<Path> storeDirs = List.of();
+
+  @Option(
+      names = "--store-config",
+      paramLabel = "FILE",
+      description = "A store's configuration, whose [security.encryption] decrypts --store-dirs.")
+  private @Nullable Path storeConfig;
 
   @Option(
       names = "--gone-stores",
@@ -127,8 +138,12 @@ final class RecoveryFlags {
 
   /// Surveys the stopped stores.
   List<StoreSurvey> surveys() {
+    var sources =
+        ConfigSourceBuilder.read(storeConfig, "--store-config").toArray(ConfigSource[]::new);
+    var config = TikvDialect.INSTANCE.bind(StoreServerConfig.DEFAULT, new ArrayList<>(), sources);
+    var encryption = config.extension().security().encryption();
     return storeDirs.stream()
-        .map(dir -> StoppedStore.survey(SystemEnv.create().disk(), dir))
+        .map(dir -> StoppedStore.survey(SystemEnv.create(), dir, encryption))
         .toList();
   }
 }

@@ -8,6 +8,7 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Crc64;
 import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.BackupSstWriter;
 import dev.cairn.engine.rocks.Compression;
@@ -135,7 +136,7 @@ final class BrBackupBuilder {
   private byte[] sst(List<Pair> pairs) {
     try {
       var file = Files.createDirectories(dir).resolve("scratch");
-      try (var writer = new BackupSstWriter(file, Compression.ZSTD, 0)) {
+      try (var writer = new BackupSstWriter(SystemEnv.create().disk(), file, Compression.ZSTD, 0)) {
         pairs.forEach(pair -> writer.put(Bytes.concat(bytes("z"), pair.key()), pair.value()));
         writer.finish();
       }

@@ -124,8 +124,8 @@ final class UpstreamConfigTest {
           pd    | level-wrong-pd    | log.level must be
           store | address-wrong     | server.addr
           pd    | keyspace-prealloc | cairn ctl keyspace create
-          store | encryption-on     | no encryption at rest
-          pd    | encryption-on     | no encryption at rest
+          store | encryption-on     | master-key.type must be file or kms
+          pd    | encryption-on     | master-key.type must be file or kms
           store | typo              | did you mean 'storage.enable-ttl'?
           store | latin1-comment    | latin1-comment.toml:1: the file is not UTF-8
           """)

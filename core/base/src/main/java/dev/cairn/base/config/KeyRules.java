@@ -18,11 +18,8 @@ public final class KeyRules {
     rules.put("log-file", KeyRule.renamedTo("log.file.filename"));
     var redact = "security.redact-info-log";
     rules.put(redact, new KeyRule.Applied(redact, KeyRules::redaction));
-    rules.put(
-        "security.encryption.data-encryption-method",
-        KeyRule.refusedUnless(
-            "(?i)plaintext|",
-            "Cairn has no encryption at rest; use an encrypted file system and remove this key"));
+    var method = "security.encryption.data-encryption-method";
+    rules.put(method, new KeyRule.Applied(method, name -> name.isEmpty() ? "plaintext" : name));
     return rules;
   }
 

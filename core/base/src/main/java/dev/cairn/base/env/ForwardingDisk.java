@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Passes every call to another disk. Subclasses inject faults.
+/// Passes every call to another disk. Subclasses inject faults or encrypt.
 public abstract class ForwardingDisk implements Disk {
   private final Disk delegate;
 
@@ -14,7 +14,7 @@ public abstract class ForwardingDisk implements Disk {
   }
 
   /// Called before each sync of a file that is open for writing.
-  protected abstract void beforeFileSync() throws IOException;
+  protected void beforeFileSync() throws IOException {}
 
   @Override
   public Disk.File openForWrite(Path path) throws IOException {

@@ -51,9 +51,10 @@ public final class BackupSstReader implements SstReader {
     }
   }
 
-  private BackupSstReader(Path file) {
+  private BackupSstReader(RocksFiles files, Path file) {
     this.file = file;
-    options = new Options().setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true));
+    options =
+        files.newOptions().setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true));
     reads = new ReadOptions().setFillCache(false);
     reader = new SstFileReader(options);
     try {
@@ -76,7 +77,7 @@ public final class BackupSstReader implements SstReader {
     } catch (IOException e) {
       throw new CairnException(ErrorCode.DISK_FAILED, "cannot read " + file + ": " + e, e);
     }
-    return new BackupSstReader(file);
+    return new BackupSstReader(RocksFiles.of(disk, file), file);
   }
 
   private static Properties checked(TableProperties table) {

@@ -1,5 +1,6 @@
 package dev.cairn.engine.rocks;
 
+import dev.cairn.base.env.Disk;
 import dev.cairn.engine.SstWriter;
 import java.nio.file.Path;
 import org.rocksdb.BlockBasedTableConfig;
@@ -23,12 +24,13 @@ public final class BackupSstWriter implements SstWriter {
   private final EnvOptions environment;
   private final SstFileWriter writer;
 
+  /// @param disk decides whether the local file is encrypted
   /// @param level the compression level; 0 for the algorithm's default
-  public BackupSstWriter(Path file, Compression compression, int level) {
+  public BackupSstWriter(Disk disk, Path file, Compression compression, int level) {
     this.file = file;
     failures = new RocksErrorMapper(file);
     // This loads the native library, which the other option classes need.
-    options = new Options();
+    options = RocksFiles.of(disk, file).newOptions();
     compressionOptions = new CompressionOptions();
     if (level != 0) {
       compressionOptions.setLevel(level);

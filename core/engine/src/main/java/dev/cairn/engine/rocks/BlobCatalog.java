@@ -2,7 +2,6 @@ package dev.cairn.engine.rocks;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Disk;
-import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.io.IOException;
@@ -31,8 +30,7 @@ final class BlobCatalog {
   /// A file and its keys.
   record Entry(BlobFile file, BlobKeys keys) {}
 
-  /// RocksDB always uses the real one.
-  private final Disk disk = SystemEnv.create().disk();
+  private final Disk disk;
 
   private final Path directory;
   private final Path cache;
@@ -44,7 +42,9 @@ final class BlobCatalog {
   private long version = -1;
   private List<Entry> entries = List.of();
 
-  BlobCatalog(Path directory, RocksDB db, ColumnFamilyHandle family, RocksErrorMapper errors) {
+  BlobCatalog(
+      Disk disk, Path directory, RocksDB db, ColumnFamilyHandle family, RocksErrorMapper errors) {
+    this.disk = disk;
     this.directory = directory;
     this.cache = directory.resolve("blob-keys");
     this.db = db;

@@ -173,7 +173,7 @@ public final class DataFiles {
   private @Nullable String findCorruption(String name) throws RocksDBException {
     return name.endsWith(BlobFile.SUFFIX)
         ? engine.blobs().findCorruption(name)
-        : SstVerifier.findCorruption(directory.resolve(name));
+        : SstVerifier.findCorruption(engine.fileAccess(), directory.resolve(name));
   }
 
   /// Reads a whole file and adds it to [#corrupt] if it is damaged or missing. Does nothing if the

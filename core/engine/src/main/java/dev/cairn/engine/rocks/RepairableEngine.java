@@ -72,12 +72,12 @@ public final class RepairableEngine implements AutoCloseable {
   private static RepairableEngine open(
       Disk disk, Path directory, RocksOptions options, CorruptFileMarkers markers) {
     try {
-      var engine = RocksEngine.openForRepair(directory, options, false);
+      var engine = RocksEngine.openForRepair(disk, directory, options, false);
       return new RepairableEngine(engine, new DataFiles(directory, engine, markers, false));
     } catch (CairnException unopenable) {
       var name = corruptFileOf(unopenable, disk, directory);
       // RocksDB opens without that file only if its checks are relaxed.
-      var engine = RocksEngine.openForRepair(directory, options, true);
+      var engine = RocksEngine.openForRepair(disk, directory, options, true);
       engine.errors().setUnopenableFile(name);
       var files = new DataFiles(directory, engine, markers, true);
       boolean confirmed = false;
@@ -106,7 +106,8 @@ public final class RepairableEngine implements AutoCloseable {
       try {
         for (var name : disk.list(directory)) {
           if (name.endsWith(".sst")
-              && SstVerifier.findCorruption(directory.resolve(name)) != null) {
+              && SstVerifier.findCorruption(RocksFiles.of(disk, directory), directory.resolve(name))
+                  != null) {
             return name;
           }
         }

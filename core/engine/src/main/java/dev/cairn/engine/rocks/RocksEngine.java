@@ -1,6 +1,8 @@
 package dev.cairn.engine.rocks;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.Disk;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.error.Invariant;
@@ -30,7 +32,6 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.MutableDBOptions;
-import org.rocksdb.Options;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -53,6 +54,7 @@ public final class RocksEngine implements Engine {
   private static final int INGEST_ATTEMPTS = 10;
 
   private final Path directory;
+  private final RocksFiles fileAccess;
   private final RocksDB db;
   private final ColumnFamilyHandles families;
   private final NativeOptions settings;
@@ -78,6 +80,7 @@ public final class RocksEngine implements Engine {
       OpenedDatabase opened, RocksOptions options, BlockCache cache, boolean ownsCache) {
     this.directory = opened.directory;
     this.options = options;
+    this.fileAccess = opened.fileAccess;
     this.db = opened.db;
     this.families = opened.families;
     this.settings = opened.settings;
@@ -85,7 +88,7 @@ public final class RocksEngine implements Engine {
     this.flushListener = opened.flushListener;
     flushListener.add(slowScans::onFlushed);
     var values = families.of(ColumnFamily.DEFAULT);
-    this.blobs = new BlobCatalog(directory, db, values, errors);
+    this.blobs = new BlobCatalog(fileAccess.disk(), directory, db, values, errors);
     this.blobPolicy = new BlobPolicy(db, values, blobs, slowScans, errors);
     this.cache = cache;
     this.ownsCache = ownsCache;
@@ -106,19 +109,28 @@ public final class RocksEngine implements Engine {
   /// exist. Throws [dev.cairn.base.error.CairnException]: DATA_DIR_IN_USE if it is already open,
   /// FILE_CORRUPT, DISK_FULL or DISK_FAILED.
   public static RocksEngine open(Path directory, RocksOptions options) {
-    return open(directory, options, new BlockCache(options.blockCacheBytes()), true);
+    return open(SystemEnv.create().disk(), directory, options);
+  }
+
+  /// The same, but if `disk` encrypts `directory`, the engine encrypts its files and those that it
+  /// ingests.
+  public static RocksEngine open(Disk disk, Path directory, RocksOptions options) {
+    var cache = new BlockCache(options.blockCacheBytes());
+    return open(RocksFiles.of(disk, directory), directory, options, cache, true);
   }
 
   /// The same with a shared block cache, which the caller must close.
   public static RocksEngine open(Path directory, RocksOptions options, BlockCache shared) {
-    return open(directory, options, shared, false);
+    return open(RocksFiles.PLAINTEXT, directory, options, shared, false);
   }
 
   /// For [RepairableEngine]: compactions are paused, and corrupt files are tracked.
   ///
   /// @param relaxChecks whether to open even if an SST file cannot be opened
-  static RocksEngine openForRepair(Path directory, RocksOptions options, boolean relaxChecks) {
+  static RocksEngine openForRepair(
+      Disk disk, Path directory, RocksOptions options, boolean relaxChecks) {
     return open(
+        RocksFiles.of(disk, directory),
         directory,
         options,
         new BlockCache(options.blockCacheBytes()),
@@ -128,11 +140,17 @@ public final class RocksEngine implements Engine {
   }
 
   private static RocksEngine open(
-      Path directory, RocksOptions options, BlockCache cache, boolean ownsCache) {
-    return open(directory, options, cache, ownsCache, new RocksErrorMapper(directory), _ -> {});
+      RocksFiles fileAccess,
+      Path directory,
+      RocksOptions options,
+      BlockCache cache,
+      boolean ownsCache) {
+    return open(
+        fileAccess, directory, options, cache, ownsCache, new RocksErrorMapper(directory), _ -> {});
   }
 
   private static RocksEngine open(
+      RocksFiles fileAccess,
       Path directory,
       RocksOptions options,
       BlockCache cache,
@@ -141,6 +159,7 @@ public final class RocksEngine implements Engine {
       Consumer<NativeOptions> adjust) {
     var flushListener = new RocksEventListener();
     var settings = new NativeOptions(options, cache, flushListener);
+    settings.database().setEnv(fileAccess.env());
     adjust.accept(settings);
     var handles = new ArrayList<ColumnFamilyHandle>();
     try {
@@ -148,7 +167,13 @@ public final class RocksEngine implements Engine {
           RocksDB.open(settings.database(), directory.toString(), settings.families(), handles);
       return new RocksEngine(
           new OpenedDatabase(
-              directory, db, new ColumnFamilyHandles(handles), settings, errors, flushListener),
+              fileAccess,
+              directory,
+              db,
+              new ColumnFamilyHandles(handles),
+              settings,
+              errors,
+              flushListener),
           options,
           cache,
           ownsCache);
@@ -362,12 +387,12 @@ public final class RocksEngine implements Engine {
   @Override
   public SstWriter sstWriter(Path file) {
     checkOpen();
-    return new RocksSstWriter(file, errors);
+    return new RocksSstWriter(fileAccess, file, errors);
   }
 
   @Override
   public SstReader sstReader(Path file) {
-    return SortedPairs.open(file);
+    return SortedPairs.open(fileAccess, file);
   }
 
   @Override
@@ -420,7 +445,7 @@ public final class RocksEngine implements Engine {
   /// Verifies the file and reports its keys. RocksDB would ingest a corrupt file and fail only on a
   /// later read.
   private void verifyAndReportKeys(String file, @Nullable PutListener listener) {
-    try (var defaultOptions = new Options();
+    try (var defaultOptions = fileAccess.newOptions();
         var reader = new SstFileReader(defaultOptions)) {
       reader.open(file);
       reader.verifyChecksum();
@@ -495,6 +520,10 @@ public final class RocksEngine implements Engine {
     return "RocksDB in " + directory + (options.hasWal() ? " with a WAL" : "");
   }
 
+  RocksFiles fileAccess() {
+    return fileAccess;
+  }
+
   RocksDB db() {
     return db;
   }
@@ -565,6 +594,7 @@ public final class RocksEngine implements Engine {
   }
 
   private record OpenedDatabase(
+      RocksFiles fileAccess,
       Path directory,
       RocksDB db,
       ColumnFamilyHandles families,

@@ -25,11 +25,12 @@ final class RocksSstWriter implements SstWriter {
   private final Options options;
   private final SstFileWriter writer;
 
-  RocksSstWriter(Path file, RocksErrorMapper failures) {
+  RocksSstWriter(RocksFiles files, Path file, RocksErrorMapper failures) {
     this.file = file;
     this.failures = failures;
     options =
-        new Options()
+        files
+            .newOptions()
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
             .setTableFormatConfig(
                 new BlockBasedTableConfig()

@@ -1,5 +1,6 @@
 package dev.cairn.engine.rocks;
 
+import dev.cairn.base.env.Disk;
 import dev.cairn.engine.SstReader;
 import java.nio.file.Path;
 import org.rocksdb.Options;
@@ -13,15 +14,19 @@ import org.rocksdb.SstFileReaderIterator;
 public final class SortedPairs implements SstReader {
   private final Path file;
   private final RocksErrorMapper failures;
-  private final Options options = new Options();
-  private final ReadOptions reads = new ReadOptions().setFillCache(false);
-  private final SstFileReader reader = new SstFileReader(options);
+  private final Options options;
+  private final ReadOptions reads;
+  private final SstFileReader reader;
   private final SstFileReaderIterator pairs;
   private boolean started;
 
-  private SortedPairs(Path file, RocksErrorMapper failures) throws RocksDBException {
+  private SortedPairs(RocksFiles files, Path file, RocksErrorMapper failures)
+      throws RocksDBException {
     this.file = file;
     this.failures = failures;
+    options = files.newOptions();
+    reads = new ReadOptions().setFillCache(false);
+    reader = new SstFileReader(options);
     try {
       reader.open(file.toString());
       pairs = reader.newIterator(reads);
@@ -33,9 +38,18 @@ public final class SortedPairs implements SstReader {
 
   /// Opens `file`. Throws [dev.cairn.base.error.CorruptionException] if it is not a valid SST file.
   public static SortedPairs open(Path file) {
+    return open(RocksFiles.PLAINTEXT, file);
+  }
+
+  /// The same for a file that `disk` may encrypt.
+  public static SortedPairs open(Disk disk, Path file) {
+    return open(RocksFiles.of(disk, file), file);
+  }
+
+  static SortedPairs open(RocksFiles files, Path file) {
     var failures = new RocksErrorMapper(file);
     try {
-      return new SortedPairs(file, failures);
+      return new SortedPairs(files, file, failures);
     } catch (RocksDBException failure) {
       throw failures.ofExternalFile(file, failure);
     }

@@ -2,7 +2,6 @@ package dev.cairn.engine.rocks;
 
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
@@ -12,19 +11,19 @@ final class SstVerifier {
 
   /// Returns what is wrong with the file's content, or null if it is intact. Throws if the disk
   /// fails.
-  static @Nullable String findCorruption(Path file) throws RocksDBException {
+  static @Nullable String findCorruption(RocksFiles files, Path file) throws RocksDBException {
     try {
       // Bypasses the page cache, which could hide the damage and would lose useful pages.
-      return findCorruption(file, true);
+      return findCorruption(files, file, true);
     } catch (RocksDBException _) {
       // Some file systems have no direct I/O.
-      return findCorruption(file, false);
+      return findCorruption(files, file, false);
     }
   }
 
-  private static @Nullable String findCorruption(Path file, boolean direct)
+  private static @Nullable String findCorruption(RocksFiles files, Path file, boolean direct)
       throws RocksDBException {
-    try (var options = new Options().setUseDirectReads(direct);
+    try (var options = files.newOptions().setUseDirectReads(direct);
         var reader = new SstFileReader(options)) {
       reader.open(file.toString());
       reader.verifyChecksum();

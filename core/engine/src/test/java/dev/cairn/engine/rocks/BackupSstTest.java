@@ -30,7 +30,7 @@ final class BackupSstTest {
 
   private Path write(Compression compression) {
     var file = directory.resolve("file.sst");
-    try (var writer = new BackupSstWriter(file, compression, 1)) {
+    try (var writer = new BackupSstWriter(SystemEnv.create().disk(), file, compression, 1)) {
       writer.put(new byte[] {2}, new byte[10_000]);
       writer.put(new byte[] {4}, new byte[0]);
       writer.finish();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.Compaction;
 import dev.cairn.engine.CorruptDataException;
@@ -26,6 +27,10 @@ abstract class BlobFixture {
   RepairableEngine opened;
   RocksEngine engine;
 
+  Disk disk() {
+    return SystemEnv.create().disk();
+  }
+
   @BeforeEach
   void create() {
     open(true);
@@ -37,9 +42,7 @@ abstract class BlobFixture {
   }
 
   void open(boolean inUse) {
-    opened =
-        RepairableEngine.open(
-            SystemEnv.create().disk(), directory, RocksOptions.withoutWal(), (_, _) -> inUse);
+    opened = RepairableEngine.open(disk(), directory, RocksOptions.withoutWal(), (_, _) -> inUse);
     engine = opened.engine();
     update();
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.bytes.PairBuffer;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.Compaction;
 import dev.cairn.engine.CorruptDataException;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// A corrupt blob file is found, gives no wrong value, and is removed once it is unused.
 @Tag("full")
-final class CorruptBlobTest extends BlobFixture {
+class CorruptBlobTest extends BlobFixture {
   enum Damage {
     MAGIC,
     FAMILY,
@@ -35,7 +36,9 @@ final class CorruptBlobTest extends BlobFixture {
   private void damage(DataFile file, Damage damage) throws IOException {
     close();
     var path = directory.resolve(file.name());
-    var bytes = Files.readAllBytes(path);
+    // The first stored byte is in the encryption header, if there is one.
+    var disk = damage == Damage.MAGIC ? SystemEnv.create().disk() : disk();
+    var bytes = WholeFiles.read(disk, path);
     switch (damage) {
       case MAGIC -> bytes[0] ^= 1;
       case FAMILY -> bytes[8] ^= 1;
@@ -47,7 +50,7 @@ final class CorruptBlobTest extends BlobFixture {
       case TRUNCATED -> bytes = Arrays.copyOf(bytes, bytes.length / 2);
       case EMPTY, MISSING -> bytes = new byte[0];
     }
-    Files.write(path, bytes);
+    WholeFiles.write(disk, path, bytes);
     if (damage == Damage.MISSING) {
       Files.delete(path);
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.ColumnFamily;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.rocksdb.RocksDBException;
 
-final class RepairableEngineTest {
+class RepairableEngineTest {
   private static final int KEYS = 500;
 
   @TempDir private Path directory;
@@ -39,24 +40,34 @@ final class RepairableEngineTest {
     FLIPPED_FOOTER,
     UNSORTED_PROPERTIES,
     TRUNCATED,
+    /// These two damage the encryption header, if there is one.
+    FLIPPED_START,
+    ONLY_START,
     EMPTY,
     MISSING;
 
-    void apply(Path file) throws IOException {
-      var bytes = Files.readAllBytes(file);
+    void apply(Disk view, Path file) throws IOException {
+      var disk = this == FLIPPED_START || this == ONLY_START ? SystemEnv.create().disk() : view;
+      var bytes = WholeFiles.read(disk, file);
       switch (this) {
         case FLIPPED_DATA -> bytes[bytes.length / 3] ^= 1;
         case FLIPPED_FOOTER -> bytes[bytes.length - 1] ^= 1;
         case UNSORTED_PROPERTIES ->
             bytes[new String(bytes, ISO_8859_1).indexOf("reating.db")] = '!';
         case TRUNCATED -> bytes = Arrays.copyOf(bytes, bytes.length / 2);
+        case FLIPPED_START -> bytes[20] ^= 1;
+        case ONLY_START -> bytes = Arrays.copyOf(bytes, 100);
         case EMPTY, MISSING -> bytes = new byte[0];
       }
-      Files.write(file, bytes);
+      WholeFiles.write(disk, file, bytes);
       if (this == MISSING) {
         Files.delete(file);
       }
     }
+  }
+
+  Disk disk() {
+    return SystemEnv.create().disk();
   }
 
   @BeforeEach
@@ -70,9 +81,7 @@ final class RepairableEngineTest {
   }
 
   private void open(boolean inUse) {
-    opened =
-        RepairableEngine.open(
-            SystemEnv.create().disk(), directory, RocksOptions.withoutWal(), (_, _) -> inUse);
+    opened = RepairableEngine.open(disk(), directory, RocksOptions.withoutWal(), (_, _) -> inUse);
   }
 
   private void reopen(boolean inUse) {
@@ -103,7 +112,7 @@ final class RepairableEngineTest {
 
   private void damage(DataFile file, Damage damage) throws IOException {
     opened.close();
-    damage.apply(directory.resolve(file.name()));
+    damage.apply(disk(), directory.resolve(file.name()));
     open(true);
   }
 
@@ -165,7 +174,7 @@ final class RepairableEngineTest {
     var file = opened.files().all().getFirst();
     assertThat(file.level()).isPositive();
     writeFile(DEFAULT, "a", 1);
-    Damage.FLIPPED_DATA.apply(directory.resolve(file.name()));
+    Damage.FLIPPED_DATA.apply(disk(), directory.resolve(file.name()));
 
     opened.files().all().forEach(each -> opened.files().verify(each.name()));
 
@@ -238,7 +247,7 @@ final class RepairableEngineTest {
     var first = writeFile(DEFAULT, "a", 1);
     var second = writeFile(ColumnFamily.WRITE, "a", 1);
     for (var file : List.of(first, second)) {
-      Damage.FLIPPED_DATA.apply(directory.resolve(file.name()));
+      Damage.FLIPPED_DATA.apply(disk(), directory.resolve(file.name()));
       opened.files().verify(file.name());
     }
 
@@ -254,7 +263,7 @@ final class RepairableEngineTest {
   @Test
   void corruptMetadataIsFatal() throws IOException {
     var file = writeFile(RAFT, "a", 1);
-    Damage.FLIPPED_DATA.apply(directory.resolve(file.name()));
+    Damage.FLIPPED_DATA.apply(disk(), directory.resolve(file.name()));
 
     assertThatThrownBy(() -> opened.files().verify(file.name()))
         .isExactlyInstanceOf(CairnException.class)
@@ -318,9 +327,9 @@ final class RepairableEngineTest {
   void corruptMetadataIsFatalAlsoInAFileWithReceipts() throws IOException {
     var file = writeMetadataAndReceipts();
     opened.close();
-    var bytes = Files.readAllBytes(directory.resolve(file.name()));
+    var bytes = WholeFiles.read(disk(), directory.resolve(file.name()));
     bytes[20] ^= 1;
-    Files.write(directory.resolve(file.name()), bytes);
+    WholeFiles.write(disk(), directory.resolve(file.name()), bytes);
     open(true);
 
     assertThatThrownBy(() -> opened.files().verify(file.name()))
@@ -352,13 +361,17 @@ final class RepairableEngineTest {
       var file = writeFile(ColumnFamily.WRITE, "a", 1);
       int familyId = opened.engine().familyId(file.family());
       opened.close();
-      var manifest = directory.resolve(Files.readString(directory.resolve("CURRENT")).strip());
-      var bytes = Files.readAllBytes(manifest);
-      Files.write(
-          manifest, ManifestEditor.append(bytes, ignorableEdit(block - left - bytes.length - 7)));
-      assertThat(Files.size(manifest)).isEqualTo(block - left);
+      var manifest =
+          directory.resolve(
+              new String(WholeFiles.read(disk(), directory.resolve("CURRENT")), UTF_8).strip());
+      var bytes = WholeFiles.read(disk(), manifest);
+      WholeFiles.write(
+          disk(),
+          manifest,
+          ManifestEditor.append(bytes, ignorableEdit(block - left - bytes.length - 7)));
+      assertThat(WholeFiles.read(disk(), manifest)).hasSize(block - left);
 
-      ManifestEditor.removeFile(SystemEnv.create().disk(), directory, file, familyId);
+      ManifestEditor.removeFile(disk(), directory, file, familyId);
 
       open(true);
       assertThat(opened.files().all()).as("%d bytes left", left).isEmpty();

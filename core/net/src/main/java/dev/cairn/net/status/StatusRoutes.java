@@ -1,5 +1,7 @@
 package dev.cairn.net.status;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -29,6 +31,17 @@ public final class StatusRoutes {
   /// `/config`: the effective configuration as JSON, rendered for each request.
   public static StatusRoute config(Supplier<String> document) {
     return new StatusRoute("/config", _ -> StatusReply.json(document.get()));
+  }
+
+  /// A route that returns a record as JSON, with its components' names in snake case.
+  public static StatusRoute json(String path, Supplier<Record> content) {
+    return new StatusRoute(
+        path,
+        _ -> {
+          var mapper =
+              new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
+          return StatusReply.json(mapper.valueToTree(content.get()).toString());
+        });
   }
 
   /// `/livez`: 503 means that only a restart can help. `reasons` returns one sentence per problem,

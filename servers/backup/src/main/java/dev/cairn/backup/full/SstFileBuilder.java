@@ -28,7 +28,7 @@ final class SstFileBuilder implements AutoCloseable {
     this.family = family;
     this.path = scratch.pathOf(name);
     try {
-      this.writer = new BackupSstWriter(path, spec.compression(), spec.level());
+      this.writer = new BackupSstWriter(scratch.disk(), path, spec.compression(), spec.level());
     } catch (CairnException e) {
       throw failure(e);
     }

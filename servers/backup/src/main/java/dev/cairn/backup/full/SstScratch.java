@@ -1,6 +1,7 @@
 package dev.cairn.backup.full;
 
 import dev.cairn.backup.storage.StorageException;
+import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.Env;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,6 +27,10 @@ public final class SstScratch {
     } catch (IOException e) {
       throw new StorageException("cannot clear " + directory + ": " + e, e);
     }
+  }
+
+  Disk disk() {
+    return env.disk();
   }
 
   long rangeBytes() {

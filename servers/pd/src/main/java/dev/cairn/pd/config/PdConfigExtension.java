@@ -1,8 +1,14 @@
 package dev.cairn.pd.config;
 
 import dev.cairn.base.config.ConfigExtension;
+import dev.cairn.engine.encryption.EncryptionSettings;
 
 /// Declares the keys that are added to PD and set for each member. The released records of
 /// `PdSettings` cannot take them; [ConfigExtension] has the reason and an example. Not a public
 /// API.
-public record PdConfigExtension() implements ConfigExtension {}
+public record PdConfigExtension(Security security) implements ConfigExtension {
+  /// Keys of `[security]`.
+  ///
+  /// @param encryption Encryption at rest.
+  public record Security(EncryptionSettings encryption) {}
+}

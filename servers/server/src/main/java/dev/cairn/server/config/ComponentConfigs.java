@@ -5,6 +5,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.encryption.EncryptedPaths;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.RocksOptions;
@@ -52,6 +53,7 @@ public final class ComponentConfigs {
   static void check(StoreServerConfig config, MemoryPlan memory) {
     try {
       CrossSectionChecks.check(config);
+      config.extension().security().encryption().check();
       var store = store(() -> config, memory);
       var _ = store.flow().get();
       var _ = store.load().get();
@@ -70,6 +72,15 @@ public final class ComponentConfigs {
   public static Path raftLogDirectory(StoreServerConfig config) {
     String dir = config.raftEngine().dir();
     return dir.isEmpty() ? config.storage().dataDir().resolve("raft") : Path.of(dir);
+  }
+
+  /// A feature that writes keys or values to further files must add them here.
+  public static EncryptedPaths encryptedPaths(StoreServerConfig config) {
+    return new EncryptedPaths(
+        config.storage().dataDir(),
+        engineDirectory(config),
+        raftLogDirectory(config),
+        List.of("snap", "ingest", "import", "backup-scratch", "WRITE_FENCES", "WRITE_FENCES.new"));
   }
 
   public static Path engineDirectory(StoreServerConfig config) {

@@ -86,6 +86,7 @@ public final class LiveSettings {
           "pd.endpoints",
           "security.ca-path",
           "security.cert-",
+          "security.encryption.",
           "security.key-path",
           "security.roles-path",
           "security.audit-log-path",

@@ -3,6 +3,7 @@ package dev.cairn.server.config;
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.ConfigExtension;
 import dev.cairn.base.config.Default;
+import dev.cairn.engine.encryption.EncryptionSettings;
 import dev.cairn.server.feature.feed.FeedSettings;
 import dev.cairn.server.feature.importer.ImportSettings;
 import java.time.Duration;
@@ -11,7 +12,11 @@ import java.time.Duration;
 /// [StoreServerConfig] cannot take them; [ConfigExtension] has the reason and an example. Not a
 /// public API.
 public record StoreConfigExtension(
-    Raftstore raftstore, Rocksdb rocksdb, FeedSettings changeFeed, ImportSettings import_)
+    Raftstore raftstore,
+    Rocksdb rocksdb,
+    FeedSettings changeFeed,
+    ImportSettings import_,
+    Security security)
     implements ConfigExtension {
   /// Keys of `[raftstore]`.
   ///
@@ -37,4 +42,9 @@ public record StoreConfigExtension(
       }
     }
   }
+
+  /// Keys of `[security]`.
+  ///
+  /// @param encryption Encryption at rest.
+  public record Security(EncryptionSettings encryption) {}
 }

@@ -90,6 +90,7 @@ public final class TikvDialect {
               "",
               "servers are verified by their host name, and clients by security.cert-allowed-cn"));
     }
-    rules.put("security.cipher-file", KeyRule.refusedUnless("", "Cairn has no encryption at rest"));
+    rules.put(
+        "security.cipher-file", KeyRule.refusedUnless("", "use [security.encryption] instead"));
   }
 }

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.backup.br.BrCipher;
 import dev.cairn.backup.br.BrKeys;
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionError;
@@ -94,7 +95,9 @@ final class DownloadTest {
   /// Writes a file of alternating keys and values, and returns a request for all of it.
   private DownloadRequest.Builder file(String family, byte[]... pairs) {
     var name = "file" + uuids + "_" + family + ".sst";
-    try (var writer = new BackupSstWriter(directory.resolve(name), Compression.NO, 0)) {
+    try (var writer =
+        new BackupSstWriter(
+            SystemEnv.create().disk(), directory.resolve(name), Compression.NO, 0)) {
       for (int i = 0; i < pairs.length; i += 2) {
         writer.put(BrKeys.fileKey(pairs[i]), pairs[i + 1]);
       }

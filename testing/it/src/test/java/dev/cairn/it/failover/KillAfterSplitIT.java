@@ -3,6 +3,7 @@ package dev.cairn.it.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.engine.encryption.EncryptionSettings;
 import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.server.StoppedStore;
@@ -31,7 +32,9 @@ final class KillAfterSplitIT {
     }
 
     store.process().kill();
-    assertThat(StoppedStore.survey(SystemEnv.create().disk(), store.dataDir()).regions())
+    assertThat(
+            StoppedStore.survey(SystemEnv.create(), store.dataDir(), EncryptionSettings.OFF)
+                .regions())
         .hasSize(2);
   }
 }

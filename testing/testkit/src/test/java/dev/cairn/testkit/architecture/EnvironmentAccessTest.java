@@ -80,7 +80,10 @@ final class EnvironmentAccessTest {
   /// Nonces and tokens cannot come from a source that may be seeded.
   private static final Exemptions MAY_USE_SECURE_RANDOM =
       Exemptions.of(
-          "backup.br.BrCipher", "backup.storage.BackupCipher", "net.placement.StoreToken");
+          "backup.br.BrCipher",
+          "backup.storage.BackupCipher",
+          "engine.cipher.SecureBytes",
+          "net.placement.StoreToken");
 
   private static ArchRule rule(String root) {
     var mustBeSeeded = MAY_USE_SECURE_RANDOM.othersUnder(root);

@@ -1,5 +1,7 @@
 package dev.cairn.testkit.contract;
 
+import dev.cairn.base.env.Disk;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.RocksOptions;
@@ -13,12 +15,16 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 
 @Tag("seeded")
-final class RocksEngineContractTest extends EngineContract {
+class RocksEngineContractTest extends EngineContract {
   private static final long SMALL = 8 << 20;
 
   private Path home = Path.of("");
   private RocksOptions options = RocksOptions.withoutWal();
   private int crashes;
+
+  Disk engineDisk() {
+    return SystemEnv.create().disk();
+  }
 
   @Override
   protected Engine open(Path newHome, boolean withWal) {
@@ -27,13 +33,13 @@ final class RocksEngineContractTest extends EngineContract {
         (withWal ? RocksOptions.withWal() : RocksOptions.withoutWal())
             .withBlockCacheBytes(SMALL)
             .withMemtableBytes(4 * SMALL);
-    return RocksEngine.open(home, options);
+    return RocksEngine.open(engineDisk(), home, options);
   }
 
   @Override
   protected Engine restart(Engine running) {
     running.close();
-    return RocksEngine.open(home, options);
+    return RocksEngine.open(engineDisk(), home, options);
   }
 
   /// Closing would flush, so a crash is simulated by copying the files first.
@@ -49,7 +55,7 @@ final class RocksEngineContractTest extends EngineContract {
     }
     running.close();
     home = left;
-    return RocksEngine.open(home, options);
+    return RocksEngine.open(engineDisk(), home, options);
   }
 
   /// Returns a copy of the files, or `home` if a concurrent compaction changed them meanwhile.
@@ -79,6 +85,6 @@ final class RocksEngineContractTest extends EngineContract {
 
   @Override
   protected Engine openCheckpoint(Path checkpoint) {
-    return RocksEngine.open(checkpoint, options);
+    return RocksEngine.open(engineDisk(), checkpoint, options);
   }
 }

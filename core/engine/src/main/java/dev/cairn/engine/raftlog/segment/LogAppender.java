@@ -129,8 +129,9 @@ final class LogAppender {
     sealed = false;
     int length = body.end();
     Segment segment = segments.newest();
-    if (segment.end() > SegmentFormat.FILE_HEADER
-        && segment.end() + length > config.segmentBytes()) {
+    boolean isFull =
+        segment.end() > SegmentFormat.FILE_HEADER && segment.end() + length > config.segmentBytes();
+    if (isFull || !segment.isAppendable()) {
       segment = startSegment(segment.number() + 1);
     }
     long offset = segment.end();
@@ -152,7 +153,7 @@ final class LogAppender {
 
   /// Writes consecutive bytes through [#writeBuffer].
   private final class BufferedWrite {
-    private final Disk.File file;
+    private Disk.File file;
     private long offset;
 
     BufferedWrite(Disk.File file, long offset) {
@@ -169,6 +170,14 @@ final class LogAppender {
         int part = Math.min(writeBuffer.remaining(), length - done);
         writeBuffer.put(bytes, from + done, part);
         done += part;
+      }
+    }
+
+    /// Sends the following bytes to another view of the same file.
+    void continueIn(Disk.File view) throws IOException {
+      if (!view.equals(file)) {
+        flush();
+        file = view;
       }
     }
 
@@ -189,6 +198,8 @@ final class LogAppender {
     int step = recentBatchBytes > PREALLOCATING_BATCH_BYTES_MAX ? 0 : config.prewriteBytes();
     long until = Math.min(end + step, config.segmentBytes());
     segment.fileBytes(Math.max(end, until));
+    // Encrypted zeros would reveal the key stream of the batches that replace them.
+    out.continueIn(segment.storedFile());
     for (long offset = end; offset < until; offset += ZEROS.length) {
       out.add(ZEROS, 0, (int) Math.min(ZEROS.length, until - offset));
     }

@@ -143,7 +143,8 @@ final class LogRecovery {
     if (later >= 0) {
       throw corruptBatch(segment, end, "and a later one follows at offset " + later);
     }
-    long tornBytes = scanner.endOfContent(end) - end;
+    var stored = new SegmentScanner(segment, segment.storedFile(), segment.fileBytes(), window);
+    long tornBytes = stored.endOfContent(end) - end;
     if (tornBytes > 0) {
       log.atWarn()
           .addKeyValue("file", segment.path())

@@ -2,6 +2,7 @@ package dev.cairn.engine.raftlog.segment;
 
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.error.Invariant;
+import dev.cairn.engine.cipher.EncryptedFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,6 +47,17 @@ final class Segment {
 
   Disk.File file() {
     return file;
+  }
+
+  /// The file without encryption, in which preallocated space is zeros.
+  Disk.File storedFile() {
+    return file instanceof EncryptedFile encrypted ? encrypted.ciphertext() : file;
+  }
+
+  /// Whether batches may be added. An encrypted segment ends with its process, whose torn writes
+  /// may have used more of the key stream, and when the data key is rotated.
+  boolean isAppendable() {
+    return !(file instanceof EncryptedFile encrypted) || encrypted.appendsWithCurrentKey();
   }
 
   /// Where the last batch ends.

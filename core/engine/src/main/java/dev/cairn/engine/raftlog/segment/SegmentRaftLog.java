@@ -84,6 +84,21 @@ public final class SegmentRaftLog implements RaftLog {
     }
   }
 
+  /// Removes the preallocated space and any torn batch from the end of a closed log.
+  public static void trim(Disk disk, Path directory) {
+    var segments = new SegmentTable();
+    try {
+      new LogRecovery(disk, directory, segments, new LogIndex(segments, new EntryCache(0))).run();
+    } finally {
+      segments.all().forEach(Segment::release);
+    }
+  }
+
+  /// Whether a file of this name in the log's directory belongs to the log.
+  public static boolean isLogFile(String name) {
+    return SegmentFormat.segmentOf(name) > 0 || SegmentFormat.isTemporary(name);
+  }
+
   private static void createDurably(Disk disk, Path directory) {
     try {
       disk.createDirectories(directory);

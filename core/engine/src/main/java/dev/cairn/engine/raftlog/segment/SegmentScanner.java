@@ -1,5 +1,6 @@
 package dev.cairn.engine.raftlog.segment;
 
+import dev.cairn.base.env.Disk;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.io.IOException;
@@ -13,6 +14,7 @@ final class SegmentScanner {
   private static final int WINDOW = 1 << 20;
 
   private final Segment segment;
+  private final Disk.File file;
   private final long size;
   private final CRC32C crc = new CRC32C();
   private byte[] window;
@@ -21,6 +23,11 @@ final class SegmentScanner {
   private long offset = SegmentFormat.FILE_HEADER;
 
   SegmentScanner(Segment segment, long size, byte[] window) {
+    this(segment, segment.file(), size, window);
+  }
+
+  SegmentScanner(Segment segment, Disk.File file, long size, byte[] window) {
+    this.file = file;
     this.segment = segment;
     this.size = size;
     this.window = window;
@@ -125,7 +132,7 @@ final class SegmentScanner {
     windowStart = position;
     var buffer = ByteBuffer.wrap(window, kept, window.length - kept);
     try {
-      windowLength = kept + segment.file().read(buffer, position + kept);
+      windowLength = kept + file.read(buffer, position + kept);
     } catch (IOException thrown) {
       throw new CairnException(
           ErrorCode.DISK_FAILED,

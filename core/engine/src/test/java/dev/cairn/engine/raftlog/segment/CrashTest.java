@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class CrashTest {
-  private static final Path DIRECTORY = Path.of("/raft");
+  static final Path DIRECTORY = Path.of("/raft");
   private static final int ROUNDS = 12;
 
   private final CrashingDisk disk = new CrashingDisk();
@@ -33,13 +33,20 @@ class CrashTest {
         random.nextInt(5) / 10.0);
   }
 
-  private static SegmentRaftLog open(CrashingDisk disk, SegmentRaftLogConfig config) {
+  SegmentRaftLog open(CrashingDisk disk, SegmentRaftLogConfig config) {
     return SegmentRaftLog.open(disk, DIRECTORY, config);
+  }
+
+  /// Room for about ten small segments.
+  long fullDiskBytes() {
+    return 5000;
   }
 
   /// A reference log that applied the acknowledged batches and never crashed.
   private SegmentRaftLog referenceLog() {
-    var shadow = open(new CrashingDisk(), SegmentRaftLogConfig.defaults().withPrewriteBytes(0));
+    var shadow =
+        SegmentRaftLog.open(
+            new CrashingDisk(), DIRECTORY, SegmentRaftLogConfig.defaults().withPrewriteBytes(0));
     acknowledged.forEach(changes -> RandomBatchGenerator.write(shadow, changes));
     return shadow;
   }
@@ -111,7 +118,7 @@ class CrashTest {
   }
 
   /// A log whose oldest segments hold a few live records of many groups.
-  private static CrashingDisk logWithGarbage(SegmentRaftLogConfig config) {
+  private CrashingDisk logWithGarbage(SegmentRaftLogConfig config) {
     var disk = new CrashingDisk();
     var random = new SplittableRandom(5);
     try (var log = open(disk, config)) {
@@ -147,7 +154,7 @@ class CrashTest {
     }
   }
 
-  private static void crashAt(
+  private void crashAt(
       CrashingDisk disk,
       long step,
       SplittableRandom random,
@@ -224,7 +231,7 @@ class CrashTest {
   void aFullDiskIsReportedAndLosesNoAcknowledgedWrite() {
     var config = SegmentRaftLogConfig.defaults().withSegmentBytes(512).withPrewriteBytes(64);
     var log = open(disk, config);
-    disk.limitBytes(5000);
+    disk.limitBytes(fullDiskBytes());
     long term = 0;
     CairnException first = null;
     while (first == null) {

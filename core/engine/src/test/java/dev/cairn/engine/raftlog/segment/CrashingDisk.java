@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An in-memory disk that guarantees only what [Disk] promises: [#crash] randomly keeps or loses
 /// each unsynced sector, name and file size. It can also inject failures. Thread-safe.
-final class CrashingDisk implements Disk {
+public final class CrashingDisk implements Disk {
   private static final int SECTOR = 64;
 
   private TreeMap<Path, Inode> names = new TreeMap<>();
@@ -29,7 +29,13 @@ final class CrashingDisk implements Disk {
   private long operationsMax = Long.MAX_VALUE;
   private long bytesMax = Long.MAX_VALUE;
   private int syncsToFail;
+  private WriteObserver onWrite = (_, _, _) -> {};
   private IntPredicate writtenByFailedSync = _ -> false;
+
+  /// Sees every write before it happens, also those that a crash will lose.
+  interface WriteObserver {
+    void accept(byte[] file, long position, ByteBuffer written);
+  }
 
   /// An atomic change of names; a null inode removes the name.
   private record NameChange(Path directory, Map<Path, @Nullable Inode> names) {}
@@ -116,7 +122,7 @@ final class CrashingDisk implements Disk {
   }
 
   /// A copy of the disk, including unsynced state.
-  synchronized CrashingDisk copy() {
+  public synchronized CrashingDisk copy() {
     var copy = new CrashingDisk();
     var inodes = new IdentityHashMap<Inode, Inode>();
     names.forEach((p, i) -> copy.names.put(p, inodes.computeIfAbsent(i, Inode::copy)));
@@ -132,7 +138,7 @@ final class CrashingDisk implements Disk {
   }
 
   /// Simulates power loss, then clears injected failures.
-  synchronized void crash(SplittableRandom random) {
+  public synchronized void crash(SplittableRandom random) {
     for (NameChange change : pendingNames) {
       if (random.nextBoolean()) {
         apply(change, durableNames);
@@ -151,19 +157,23 @@ final class CrashingDisk implements Disk {
   }
 
   /// Clears injected failures without losing data.
-  synchronized void clearFailures() {
+  public synchronized void clearFailures() {
     operationsMax = Long.MAX_VALUE;
     bytesMax = Long.MAX_VALUE;
     syncsToFail = 0;
   }
 
+  synchronized void observeWrites(WriteObserver observer) {
+    onWrite = observer;
+  }
+
   /// The number of changes and syncs so far.
-  synchronized long operations() {
+  public synchronized long operations() {
     return operations;
   }
 
   /// Makes every change and sync fail after `more` further ones.
-  synchronized void failAfter(long more) {
+  public synchronized void failAfter(long more) {
     operationsMax = operations + more;
   }
 
@@ -357,6 +367,7 @@ final class CrashingDisk implements Disk {
         checkOpen();
         count("writing " + path);
         checkCapacity(inode, position + buffer.remaining());
+        onWrite.accept(inode.bytes, position, buffer.duplicate());
         inode.write(buffer, position);
       }
     }

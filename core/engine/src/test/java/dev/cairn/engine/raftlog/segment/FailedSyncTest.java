@@ -3,6 +3,7 @@ package dev.cairn.engine.raftlog.segment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.base.env.Disk;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.raftlog.HardStateRecord;
 import dev.cairn.engine.raftlog.RaftLog;
@@ -11,13 +12,17 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /// The process restarts after a failed fsync, with the page cache intact; power is lost later.
-final class FailedSyncTest {
+class FailedSyncTest {
   private static final int GROUPS = 12;
   private static final int SEEDS = 40;
 
-  private static SegmentRaftLog open(CrashingDisk disk) {
+  Disk view(CrashingDisk disk) {
+    return disk;
+  }
+
+  private SegmentRaftLog open(CrashingDisk disk) {
     var config = SegmentRaftLogConfig.defaults().withSegmentBytes(1200).withPrewriteBytes(400);
-    return SegmentRaftLog.open(disk, Path.of("/raft"), config);
+    return SegmentRaftLog.open(view(disk), Path.of("/raft"), config);
   }
 
   /// One batch that spans several sectors.
@@ -29,7 +34,7 @@ final class FailedSyncTest {
     log.write(batch);
   }
 
-  private static CrashingDisk afterFailedSync(int acknowledged, SplittableRandom random) {
+  private CrashingDisk afterFailedSync(int acknowledged, SplittableRandom random) {
     var disk = new CrashingDisk();
     try (var log = open(disk)) {
       for (int term = 1; term <= acknowledged; term++) {
@@ -41,7 +46,7 @@ final class FailedSyncTest {
     return disk;
   }
 
-  private static long recoveredTerm(CrashingDisk disk) {
+  private long recoveredTerm(CrashingDisk disk) {
     try (var log = open(disk)) {
       return log.hardState(GROUPS).term();
     }

@@ -72,7 +72,7 @@ final class UploadedSst implements ImportFormat<ByteString> {
       return "incomplete or corrupt SST file: received %d bytes with CRC-32 %08x, expected %d bytes with %08x"
           .formatted(length, checksum.getValue(), meta.getLength(), meta.getCrc32());
     }
-    try (var pairs = SortedPairs.open(tempFile.path())) {
+    try (var pairs = SortedPairs.open(tempFile.disk(), tempFile.path())) {
       String invalid = null;
       while (invalid == null && pairs.next()) {
         invalid = stagePair(family, pairs, context, staged);

@@ -23,6 +23,7 @@ public final class StorePermissions {
           .with(Permission.INSPECT, "GET /", "tls")
           .with(Permission.INSPECT, "diagnosticspb.Diagnostics/", "server_info")
           .with(Permission.INSPECT, "deadlock.Deadlock/", "GetWaitForEntries")
+          .with(Permission.INSPECT, "GET /", "encryption")
           .with(
               Permission.MEMBER,
               TIKV,

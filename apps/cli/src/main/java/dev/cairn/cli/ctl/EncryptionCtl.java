@@ -1,0 +1,96 @@
+package dev.cairn.cli.ctl;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.tools.io.TextTable;
+import java.net.URI;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+
+/// `cairn ctl encryption`.
+@Command(
+    name = "encryption",
+    description = {
+      "Shows each server's master key, and how many bytes each of its data keys protects.",
+      "",
+      "Exits with 1 if a server does not answer.",
+      ""
+    })
+final class EncryptionCtl extends CtlSubcommand {
+  private static final String PATH = "/encryption";
+
+  private final ArrayNode reports = JsonNodeFactory.instance.arrayNode();
+  private final TextTable table =
+      new TextTable("SERVER", "MASTER-KEY", "DATA-KEY", "METHOD", "CREATED", "FILES", "BYTES");
+
+  @Override
+  public Integer call() {
+    for (var member : http().get("/members").path("members")) {
+      add("PD " + member.path("name").asText(), () -> statusOf(member));
+    }
+    for (var store : flags().stores(null)) {
+      add(store.describe(), () -> statusOf(store));
+    }
+    show(reports, table);
+    return reports.valueStream().anyMatch(report -> report.has("error")) ? Exit.FAILED : Exit.OK;
+  }
+
+  private JsonNode statusOf(JsonNode member) {
+    var address = URI.create(member.path("client_urls").path(0).asText()).getAuthority();
+    if (address == null) {
+      throw new CairnException(ErrorCode.REQUEST_FAILED, "it has never started");
+    }
+    var status = flags().http(address).get(PATH);
+    if (!status.path("member").equals(member.path("name"))) {
+      throw new CairnException(ErrorCode.REQUEST_FAILED, "its release has no encryption at rest");
+    }
+    return status;
+  }
+
+  private static JsonNode statusOf(StoreStatusClient store) {
+    try {
+      return new ObjectMapper().readTree(store.get(PATH));
+    } catch (JsonProcessingException e) {
+      throw new CairnException(ErrorCode.REQUEST_FAILED, "its response is not JSON", e);
+    }
+  }
+
+  private void add(String server, Supplier<JsonNode> request) {
+    var report = reports.addObject().put("server", server);
+    try {
+      var status = request.get();
+      status.forEachEntry(report::set);
+      addRows(server, status);
+    } catch (CairnException e) {
+      note("the encryption of " + server + " is unknown: " + e.getMessage());
+      report.put("error", e.getMessage());
+      table.row(server, "-", "-", "unknown", "-", "-", "-");
+    }
+  }
+
+  private void addRows(String server, JsonNode status) {
+    if (status.path("method").asText().equals("converting")) {
+      note(server + " is still converting its files");
+    }
+    for (var key : status.path("keys")) {
+      table.row(
+          server,
+          status.path("master_key").asText(),
+          key.path("id").asText() + (key.path("current").asBoolean() ? " (current)" : ""),
+          key.path("method").asText(),
+          key.path("created").asText(),
+          key.path("files").asText(),
+          key.path("bytes").asText());
+    }
+    var unencrypted = status.path("unencrypted_bytes");
+    if (unencrypted.asLong() > 0 || status.path("keys").isEmpty()) {
+      table.row(server, "-", "-", "plaintext", "-", "-", unencrypted.asText());
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package dev.cairn.engine.encryption;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.cairn.engine.cipher.SecureBytes;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+
+/// The real SDK against a mock of KMS on loopback.
+@EnabledIf("dev.cairn.engine.rocks.RocksEncryption#isSupported")
+final class AwsKmsTest extends ServerFixture {
+  /// With these the SDK asks no other service for credentials.
+  private static final Map<String, String> PROPERTIES =
+      Map.of(
+          "aws.accessKeyId",
+          "test",
+          "aws.secretAccessKey",
+          "test",
+          "aws.disableEc2Metadata",
+          "true");
+
+  /// By the KMS key and the ciphertext.
+  private final Map<List<String>, String> plaintexts = new ConcurrentHashMap<>();
+
+  private volatile boolean mayDecrypt = true;
+  private HttpServer kms;
+
+  @BeforeEach
+  void startKms() throws IOException {
+    PROPERTIES.forEach(System::setProperty);
+    kms = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    kms.createContext("/", this::handle);
+    kms.start();
+  }
+
+  @AfterEach
+  void stopKms() {
+    kms.stop(0);
+    PROPERTIES.keySet().forEach(System::clearProperty);
+  }
+
+  private void handle(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      var response =
+          answer(
+              exchange.getRequestHeaders().getFirst("X-Amz-Target"),
+              new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+      exchange.sendResponseHeaders(response.contains("__type") ? 400 : 200, response.length());
+      exchange.getResponseBody().write(response.replace('\'', '"').getBytes(UTF_8));
+    }
+  }
+
+  private String answer(String operation, String request) {
+    if (operation.equals("TrentService.GenerateDataKey")
+        && field(request, "KeySpec").equals("AES_256")) {
+      var ciphertext = Base64.getEncoder().encodeToString(SecureBytes.next(184));
+      var plaintext = Base64.getEncoder().encodeToString(SecureBytes.next(32));
+      plaintexts.put(List.of(field(request, "KeyId"), ciphertext), plaintext);
+      return "{'CiphertextBlob':'%s','Plaintext':'%s'}".formatted(ciphertext, plaintext);
+    }
+    if (!operation.equals("TrentService.Decrypt") || !mayDecrypt) {
+      return "{'__type':'AccessDeniedException'}";
+    }
+    var plaintext =
+        plaintexts.get(List.of(field(request, "KeyId"), field(request, "CiphertextBlob")));
+    return plaintext == null
+        ? "{'__type':'IncorrectKeyException'}"
+        : "{'Plaintext':'" + plaintext + "'}";
+  }
+
+  private static String field(String json, String name) {
+    return json.replaceFirst(".*\"" + name + "\":\"([^\"]*)\".*", "$1");
+  }
+
+  private String kmsKey(String id) {
+    return "master-key = { type = 'kms', key-id = '%s', region = 'us-west-2', endpoint = 'http://127.0.0.1:%d' }\n"
+        .formatted(id, kms.getAddress().getPort());
+  }
+
+  @Test
+  void theMasterKeyMovesFromAFileThroughTwoKmsKeysAndBack() throws IOException {
+    var file = fileKey("master-key", 'a');
+    run(ON + file);
+    assertThat(run(ON + kmsKey("one") + "previous-" + file).masterKey()).isEqualTo("kms:one");
+    assertRefusedUnchanged(ON + kmsKey("two"), "kms:one", "IncorrectKeyException");
+    run(ON + kmsKey("two") + "previous-" + kmsKey("one"));
+    run(ON + kmsKey("two"));
+    assertThat(plaintexts).hasSize(2);
+    for (var secret : plaintexts.values()) {
+      assertThat(contents().get(data().resolve("KEYS")))
+          .doesNotContain(secret, new String(Base64.getDecoder().decode(secret), ISO_8859_1));
+    }
+    run(ON + file + "previous-" + kmsKey("two"));
+    run(ON + file);
+    assertThat(filesWithMarker()).isEmpty();
+  }
+
+  @Test
+  void anUnreachableKmsStopsAStartButNotARunningServer() throws IOException {
+    var settings = ON + kmsKey("one") + "data-key-rotation-period = '1s'";
+    run(
+        settings,
+        server -> {
+          kms.stop(0);
+          var last = server.encryption().status("").keys().getLast().id();
+          await()
+              .atMost(Duration.ofMinutes(1))
+              .until(() -> !server.encryption().status("").keys().getLast().id().equals(last));
+          write(server);
+        });
+    assertRefusedUnchanged(settings, "AWS KMS at http://127.0.0.1", "Connection refused");
+  }
+
+  @Test
+  void nothingIsEncryptedWithAKeyThatKmsWouldNotDecrypt() throws IOException {
+    run("");
+    mayDecrypt = false;
+    assertRefusedUnchanged(ON + kmsKey("one"), "Decrypt", "AccessDeniedException");
+  }
+}
