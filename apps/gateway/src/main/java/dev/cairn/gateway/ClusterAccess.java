@@ -1,20 +1,38 @@
 package dev.cairn.gateway;
 
+import dev.cairn.base.env.Loops;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.ClusterTime;
 import dev.cairn.gateway.config.GatewayConfig;
 import dev.cairn.gateway.storage.DeviceStore;
 import dev.cairn.gateway.storage.SourceStates;
+import dev.cairn.net.revocation.RevocationExchange;
+import dev.cairn.net.revocation.Revocations;
+import dev.cairn.net.tls.Tls;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The gateway's client, which connects at its first use. Thread-safe.
 final class ClusterAccess implements SourceStates, AutoCloseable {
   private final GatewayConfig.Cairn config;
   private volatile @Nullable CairnClient client;
+  private volatile @Nullable RevocationExchange revocations;
 
   ClusterAccess(GatewayConfig.Cairn config) {
     this.config = config;
+  }
+
+  /// Makes a port refuse the cluster's revoked keys. The client connects only once they are known,
+  /// so nothing is written before.
+  void followRevocations(Tls ofPort, Loops loops, Consumer<Throwable> onFatal) {
+    revocations =
+        new RevocationExchange(
+            Revocations.inMemory(ofPort),
+            Tls.once(config.tls().toConfig()),
+            config::pd,
+            loops,
+            onFatal);
   }
 
   DeviceStore store() {
@@ -38,6 +56,7 @@ final class ClusterAccess implements SourceStates, AutoCloseable {
   private synchronized CairnClient client() {
     var connected = client;
     if (connected == null) {
+      Optional.ofNullable(revocations).ifPresent(RevocationExchange::catchUpOrThrow);
       connected = config.client().connect();
       client = connected;
     }
@@ -46,6 +65,7 @@ final class ClusterAccess implements SourceStates, AutoCloseable {
 
   @Override
   public void close() {
+    Optional.ofNullable(revocations).ifPresent(RevocationExchange::close);
     var connected = client;
     if (connected != null) {
       connected.close();

@@ -152,6 +152,7 @@ public final class Gateway implements AutoCloseable {
     if (hasOtlp()) {
       var tls = Tls.open(config.otlp().tls().toConfig().forServer(), env, fatal::complete);
       closers.push(tls::close);
+      cluster.followRevocations(tls, env.loops(), fatal::complete);
       var source = new OtlpSource(config.otlp(), tls, intake, env.loops());
       closers.push(source::close);
       otlp = source;

@@ -120,7 +120,7 @@ public final class CairnClientBuilder {
   }
 
   /// Uses TLS with a client certificate. All files are PEM, and the key is PKCS #8. They are read
-  /// once, by [#connect].
+  /// by [#connect], and again every five seconds.
   public CairnClientBuilder tls(Path caCertificate, Path certificate, Path privateKey) {
     this.tls =
         new TlsConfig(

@@ -7,6 +7,7 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.revocation.Revocations;
 import dev.cairn.pd.api.admission.MethodLimitRegistry;
 import dev.cairn.pd.api.grpc.BackupScheduleService;
 import dev.cairn.pd.api.grpc.ClientPort;
@@ -120,6 +121,7 @@ final class PdLeaderServices implements LeadershipListener {
       StoreHealthProber probes,
       List<PdExtension> extensions,
       DataDirectory directory,
+      Revocations revocations,
       Loops.Pool commitPool,
       Loops.Pool slowQueryPool,
       Consumer<Throwable> onFatal) {}
@@ -190,6 +192,7 @@ final class PdLeaderServices implements LeadershipListener {
 
     private void start() {
       initClusterId(leaderTerm);
+MemberRevocations.merge(dependencies.revocations(), leaderTerm);
       var membershipService = openMembershipService(leaderTerm);
       var routes = new RecoveryRoutes(recovery, dependencies.commitPool());
       if (recovery.isCollecting()) {
@@ -325,7 +328,7 @@ final class PdLeaderServices implements LeadershipListener {
         };
     dependencies.port().serveAsLeader(service, limits, extraServices, routes);
 
-    var timer = env.loops().open("pd-timer", this::onFailure);
+    var timer = openTimer(meta);
     scheduleDriver(timer, service, driver, membershipService);
     scheduleRepeating(timer, TICK, new HistoryTicker(breaks, driver, gc, backups.logTasks())::tick);
     scheduleRepeating(timer, TICK, () -> tickFormats(formats));
@@ -339,7 +342,13 @@ final class PdLeaderServices implements LeadershipListener {
         meta, hold, service, etcd, gcController, clientGc, lockResolver, List.of(jobLoop, timer));
   }
 
-  private TsoAllocator serveTimestamps(
+  private Loop openTimer(MetaStore meta) {
+var timer = dependencies.env().loops().open("pd-timer", this::onFailure);
+scheduleRepeating(timer, TICK, () -> MemberRevocations.merge(dependencies.revocations(), meta));
+return timer;
+}
+
+private TsoAllocator serveTimestamps(
       LeaderTerm leaderTerm, FencedMetaStore meta, PdService.Threads threads) {
     var window = dependencies.config().tsoWindow();
     GcHorizon.inheritTime(meta, window);

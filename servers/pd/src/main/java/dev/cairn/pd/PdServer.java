@@ -26,6 +26,8 @@ import dev.cairn.net.ready.Readiness;
 import dev.cairn.net.ready.ReadyCheck;
 import dev.cairn.net.ready.ReadyMetrics;
 import dev.cairn.net.ready.ReadyRoutes;
+import dev.cairn.net.revocation.RevocationRoute;
+import dev.cairn.net.revocation.Revocations;
 import dev.cairn.net.status.RuntimeMetrics;
 import dev.cairn.net.status.StatusRoute;
 import dev.cairn.net.status.StatusRoutes;
@@ -202,6 +204,7 @@ public final class PdServer implements AutoCloseable {
         statusRoutes(failure, readiness, leaderServicesRef::get, routeDependencies, metrics)
             .withFastRoute(upstreamReadyRoute(failure, local.replica()))
             .withSlowRoutes(extraRoutes)
+            .withSlowRoutes(List.of(RevocationRoute.of("/pd/api/v1", local.revocations())))
             .withPages(server -> extensions.forEach(each -> each.addMemberRoutes(server)));
     var times = new RpcLatencyMetrics(metrics, env.clock(), tls.access());
     var port = ClientPort.open(listenAddress, membership, routes, tls, VERSION, times, env.clock());
@@ -225,6 +228,7 @@ public final class PdServer implements AutoCloseable {
                 probes,
                 extensions,
                 directory,
+                local.revocations(),
                 commitPool,
                 slowQueryPool,
                 onFatal));
@@ -448,7 +452,10 @@ public final class PdServer implements AutoCloseable {
 
   /// This member's metadata replica and its connections to the other members.
   private record LocalReplica(
-      MetaReplica replica, MemberAdmission admission, Membership membership) {
+      MetaReplica replica,
+      MemberAdmission admission,
+      Membership membership,
+      Revocations revocations) {
     PeerConnections links() {
       return admission.links();
     }
@@ -468,6 +475,7 @@ public final class PdServer implements AutoCloseable {
     var segments = SegmentRaftLogConfig.defaults().withSegmentBytes(LOG_SEGMENT_BYTES);
     var raftLog = SegmentRaftLog.open(env.disk(), directory.raftLogDir(), segments);
     resources.add(raftLog::close);
+    var revocations = Revocations.load(tls.tls(), env.disk(), config.dataDir());
     var stored = loadOrCreateIdentity(env, config, tls, engine, raftLog, directory);
     var snapshots = directory.snapshotDir();
     var format = formatReporter(env, engine, directory, onFatal, resources);
@@ -483,7 +491,12 @@ public final class PdServer implements AutoCloseable {
     resources.add(replica::close);
     var membership =
         new Membership(replica.view(), identity.self(), replica::leader, admission.peerAddresses());
-    return new LocalReplica(replica, admission, membership);
+    var exchange =
+        MemberRevocations.follow(revocations, tls.tls(), membership, env.loops(), onFatal);
+    resources.add(exchange::close);
+    // The first member to start gets no answer, and relies on its file.
+    var _ = exchange.catchUp();
+    return new LocalReplica(replica, admission, membership, revocations);
   }
 
   private static MemberIdentity loadOrCreateIdentity(

@@ -5,8 +5,11 @@ import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdClientConfig;
+import dev.cairn.net.revocation.RevocationExchange;
+import dev.cairn.net.revocation.Revocations;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.server.extension.Teardown;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,7 @@ final class ClusterConnections implements AutoCloseable {
   private final Tls tls;
   private final ChannelPool channels;
   private final PdClient pd;
+  private final Revocations revocations;
   private final Teardown teardown;
 
   /// The PD client accepts only `clusterId`, or the first cluster that it meets if that is 0.
@@ -24,12 +28,14 @@ final class ClusterConnections implements AutoCloseable {
       ServerContext context,
       EventLoops eventLoops,
       @Nullable InetSocketAddress proxy,
-      long clusterId) {
+      long clusterId)
+      throws IOException {
     env = context.env();
     var config = context.config();
     try (var opened = new Teardown()) {
       tls = Tls.open(config.security().tls(), env, context.onFatal());
       opened.push("certificates", tls::close);
+      revocations = Revocations.load(tls, env.disk(), config.storage().dataDir());
       channels =
           new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT.with(tls), proxy);
       opened.push("channels", channels::close);
@@ -43,6 +49,27 @@ final class ClusterConnections implements AutoCloseable {
 
   Tls tls() {
     return tls;
+  }
+
+  Revocations revocations() {
+    return revocations;
+  }
+
+  /// Learns the keys that were revoked while the store was down, and follows PD from then on.
+  void followRevocations(ServerContext context, PdWait pdWait) throws IOException {
+    var exchange =
+        new RevocationExchange(
+            revocations,
+            tls,
+            pd::memberAddresses,
+            context.unwatchedEnv().loops(),
+            context.onFatal());
+    teardown.push("revocations", exchange::close);
+    var _ =
+        pdWait.until(() -> {
+          exchange.catchUpOrThrow();
+          return revocations;
+        });
   }
 
   ChannelPool channels() {

@@ -9,13 +9,13 @@ import dev.cairn.net.ready.CertificateChecks;
 import dev.cairn.net.ready.Readiness;
 import dev.cairn.net.ready.ReadyMetrics;
 import dev.cairn.net.ready.ReadyRoutes;
+import dev.cairn.net.revocation.RevocationRoute;
 import dev.cairn.net.status.StatusAddress;
 import dev.cairn.net.status.StatusGuard;
 import dev.cairn.net.status.StatusRoute;
 import dev.cairn.net.status.StatusRoutes;
 import dev.cairn.net.status.StatusServer;
 import dev.cairn.net.status.TlsRoute;
-import dev.cairn.net.tls.Tls;
 import dev.cairn.server.config.SettingsRoutes;
 import dev.cairn.server.extension.Teardown;
 import dev.cairn.server.grpc.access.StorePermissions;
@@ -42,10 +42,11 @@ final class StatusComponent implements AutoCloseable {
       ServerContext context,
       Env unwatched,
       StoreChecks.Dependencies checked,
-      Tls tls,
+      ClusterConnections cluster,
       @Nullable AccessControl access,
       DataEncryption encryption,
       Supplier<List<String>> livenessProblems) {
+    var tls = cluster.tls();
     try (var opened = new Teardown()) {
       readiness = Readiness.open(unwatched, "ready", StoreChecks.of(checked), context.onFatal());
       opened.push("readiness", readiness::close);
@@ -57,6 +58,7 @@ final class StatusComponent implements AutoCloseable {
       routes.add(StatusRoutes.status());
       routes.add(TlsRoute.of("", tls));
       routes.add(StatusRoutes.json("/encryption", () -> encryption.status("")));
+      routes.add(RevocationRoute.of("", cluster.revocations()));
       routes.addAll(SettingsRoutes.of(context.settings(), checked.format()::active));
       routes.addAll(DebugRoutes.all());
       routes.add(StatusRoutes.metrics(context.metrics()));

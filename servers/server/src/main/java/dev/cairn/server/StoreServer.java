@@ -221,7 +221,7 @@ public final class StoreServer implements AutoCloseable {
             certificate);
     var statusPort =
         new StatusComponent(
-            context, unwatched, checked, cluster.tls(), access, encryption, this::livenessProblems);
+            context, unwatched, checked, cluster, access, encryption, this::livenessProblems);
     teardown.push("status", statusPort::close);
     status = statusPort;
     teardown.push("encryption", encryption::close);
@@ -235,6 +235,7 @@ public final class StoreServer implements AutoCloseable {
           return PdClient.await(cluster.pd().clusterId());
         });
     dataDir.checkCluster(clusterId);
+    cluster.followRevocations(context, pdWait);
     var clockReporter = learnClusterTime(pdWait, dataDir.owner().store());
     return new ClusterHandles(
         dataDir,

@@ -4,6 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cli.ctl.RevokeCommand;
+import dev.cairn.cli.ctl.RevokedCommand;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cluster.cert.AuthorityReplacement;
@@ -42,7 +44,9 @@ import picocli.CommandLine.Parameters;
       CertCommand.Issue.class,
       CertCommand.Renew.class,
       CertCommand.ReplaceAuthority.class,
-      CertCommand.Listing.class
+      CertCommand.Listing.class,
+      RevokeCommand.class,
+      RevokedCommand.class
     })
 public final class CertCommand {
   private CertCommand() {}

@@ -35,7 +35,7 @@ record StoreStatusClient(long id, String name, HostPort address, JsonHttpClient 
 
   /// Rejects a remote store's loopback status address: on this machine it may belong to another
   /// process.
-  private static HostPort statusAddress(JsonNode store) {
+  static HostPort statusAddress(JsonNode store) {
     var status = HostPort.parse(store.path("status_address").asText(), "a status address");
     var clientAddress = HostPort.parse(store.path("address").asText(), "a store's address");
     if (isLoopback(status) && !isLoopback(clientAddress)) {

@@ -79,6 +79,7 @@ public final class OtlpSource implements AutoCloseable {
                   var pipeline = connection.pipeline();
                   pipeline.addLast(new ReadTimeoutHandler(IDLE_MINUTES_MAX, TimeUnit.MINUTES));
                   if (sslContext != null) {
+                    tls.connections().watch(connection);
                     pipeline.addLast(sslContext.newHandler(connection.alloc()));
                   }
                   pipeline.addLast(new VersionDetector(), new FailureHandler());

@@ -17,11 +17,17 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /// The connections to one cluster's PD and stores, and the routing layer over them. Thread-safe;
 /// connects on first use.
 
 public final class ClusterConnection implements AutoCloseable {
+  private static final Duration TLS_RELOAD_INTERVAL = Duration.ofSeconds(5);
+
   private final ConnectionConfig config;
   private final EventLoops eventLoops;
   private final boolean ownsLoops;
@@ -36,6 +42,7 @@ public final class ClusterConnection implements AutoCloseable {
   private final LeaderRoutes regions;
   private final StoreTransport transport;
   private final HedgingSender sender;
+  private final @Nullable Future<?> tlsReloads;
 
   private ClusterConnection(
       ConnectionConfig config, Duration pdTimeout, EventLoops eventLoops, boolean ownsLoops) {
@@ -61,6 +68,28 @@ public final class ClusterConnection implements AutoCloseable {
     this.regions = new LeaderRoutes(router, loader, stores, config.timeout());
     this.transport = openTransport();
     this.sender = new HedgingSender(transport, router, timers::after);
+    this.tlsReloads = config.tls().isOn() ? scheduleReloads(config.tls(), eventLoops, env) : null;
+  }
+
+  /// Reads the files on another thread, since an event loop must not wait for a disk.
+  private static Future<?> scheduleReloads(Tls tls, EventLoops eventLoops, Env env) {
+    var isReading = new AtomicBoolean();
+    Runnable reload =
+        () -> {
+          try {
+            tls.refresh();
+          } finally {
+            isReading.set(false);
+          }
+        };
+    Runnable start =
+        () -> {
+          if (isReading.compareAndSet(false, true)) {
+            env.loops().spawnOnPlatformThread("cairn-tls-reload", reload);
+          }
+        };
+    long millis = TLS_RELOAD_INTERVAL.toMillis();
+    return eventLoops.group().scheduleWithFixedDelay(start, millis, millis, TimeUnit.MILLISECONDS);
   }
 
   /// Connects to the PD members at `endpoints`. Calls to PD are retried for at most `timeout`.
@@ -185,6 +214,9 @@ public final class ClusterConnection implements AutoCloseable {
 
   @Override
   public void close() {
+    if (tlsReloads != null) {
+      tlsReloads.cancel(false);
+    }
     timers.close();
     transport.close();
     stores.close();

@@ -76,6 +76,9 @@ public record OwnCertificate(Tls tls, List<String> hosts) {
               .formatted(
                   certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant()));
     }
+    if (tls.isRevoked(certificate)) {
+      problems.add("has a revoked key");
+    }
     var usages = certificate.getExtendedKeyUsage();
     if (usages != null && !usages.contains(ANY_USAGE)) {
       if (!usages.contains(SERVER_AUTH)) {

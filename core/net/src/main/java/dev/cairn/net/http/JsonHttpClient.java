@@ -81,7 +81,8 @@ public final class JsonHttpClient implements AutoCloseable {
     if (json != null) {
       request.header("Content-Type", "application/json");
     }
-    var response = client().sendAsync(request.build(), BodyHandlers.ofString());
+    tls.refresh();
+    var response = start(request.build());
     try {
       // The JDK does not promise that a shutdown ends the requests in progress.
       CompletableFuture.anyOf(response, closed).get();
@@ -99,14 +100,20 @@ public final class JsonHttpClient implements AutoCloseable {
     }
   }
 
-  private synchronized HttpClient client() throws IOException {
+  private synchronized CompletableFuture<HttpResponse<String>> start(HttpRequest request)
+      throws IOException {
     if (closed.isDone()) {
       throw new IOException(CLOSED);
+    }
+    if (client != null && tls.isOn() && !client.sslContext().equals(tls.forHttp())) {
+      // Its connections were made with other certificates. Its requests in progress complete.
+      client.shutdown();
+      client = null;
     }
     if (client == null) {
       client = (tls.isOn() ? builder.sslContext(tls.forHttp()) : builder).build();
     }
-    return client;
+    return client.sendAsync(request, BodyHandlers.ofString());
   }
 
   /// Fails the requests in progress and all later ones. Does not wait.

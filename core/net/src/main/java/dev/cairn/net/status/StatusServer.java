@@ -18,7 +18,6 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// The HTTP/1.1 status server. It has its own address and thread, so it responds even when the
@@ -83,9 +82,7 @@ public final class StatusServer implements AutoCloseable {
             .group(eventLoops.group())
             .channel(eventLoops.serverChannelType())
             .handler(connections.acceptHandler())
-            .childHandler(
-                new ConnectionInitializer(
-                    router, loops, tls.isOn() ? tls.forHttp() : null, connections))
+            .childHandler(new ConnectionInitializer(router, loops, tls, connections))
             .bind(socket)
             .awaitUninterruptibly();
     var bindFailure = bound.cause();
@@ -128,25 +125,22 @@ public final class StatusServer implements AutoCloseable {
   private static final class ConnectionInitializer extends ChannelInitializer<Channel> {
     private final StatusRouter router;
     private final Loops loops;
-    private final @Nullable SSLContext sslContext;
+    private final Tls tls;
     private final LimitedPort connections;
 
-    ConnectionInitializer(
-        StatusRouter router,
-        Loops loops,
-        @Nullable SSLContext sslContext,
-        LimitedPort connections) {
+    ConnectionInitializer(StatusRouter router, Loops loops, Tls tls, LimitedPort connections) {
       this.connections = connections;
       this.router = router;
       this.loops = loops;
-      this.sslContext = sslContext;
+      this.tls = tls;
     }
 
     @Override
     protected void initChannel(Channel connection) {
       var pipeline = connection.pipeline();
-      if (sslContext != null) {
-        var engine = sslContext.createSSLEngine();
+      if (tls.isOn()) {
+        tls.connections().watch(connection);
+        var engine = tls.forHttp().createSSLEngine();
         engine.setUseClientMode(false);
         engine.setWantClientAuth(true);
         pipeline.addLast(new SslHandler(engine));

@@ -1,12 +1,12 @@
 package dev.cairn.net.status;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-/// Reports the certificates that a server has loaded, which can be older than its files.
 import dev.cairn.net.access.CertificateNames;
 import dev.cairn.net.tls.Credentials;
 import dev.cairn.net.tls.KeyHashes;
 import dev.cairn.net.tls.Tls;
 
+/// Reports the certificates that a server has loaded, which can be older than its files.
 public final class TlsRoute {
   public static final String PATH = "/tls";
 

@@ -8,7 +8,9 @@ import io.grpc.ProxyDetector;
 import io.grpc.Status;
 import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -141,7 +143,7 @@ public final class ChannelPool implements AutoCloseable {
         .negotiationType(sslContext == null ? NegotiationType.PLAINTEXT : NegotiationType.TLS)
         .sslContext(sslContext)
         .eventLoopGroup(eventLoops.group())
-        .channelType(eventLoops.clientChannelType())
+        .channelFactory(this::newConnection, InetSocketAddress.class)
         .withOption(
             ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(config.connectTimeout.toMillis()))
         .proxyDetector(proxy == null ? null : through(proxy))
@@ -154,6 +156,17 @@ public final class ChannelPool implements AutoCloseable {
         .keepAliveWithoutCalls(true)
         .maxInboundMessageSize(config.inboundMessageMaxBytes)
         .build();
+  }
+
+  private Channel newConnection() {
+    var connection = new ReflectiveChannelFactory<>(eventLoops.clientChannelType()).newChannel();
+    config.tls.connections().watch(connection);
+    return connection;
+  }
+
+  /// See [dev.cairn.net.tls.TlsConnections#drainCount].
+  public long drainCount() {
+    return config.tls.connections().drainCount();
   }
 
   /// A store may advertise a host that only other languages' clients accept. It counts as

@@ -160,6 +160,11 @@ public final class PdClient implements AutoCloseable {
     return discovery.lastFailure();
   }
 
+  /// A client URL of each member that PD last listed; empty before its first response.
+  public List<String> memberAddresses() {
+    return discovery.currentMembers();
+  }
+
   /// Whether PD is unreachable because it refuses this process's certificate or role.
   public boolean deniesAccess() {
     return discovery.deniesAccess();

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Membership changes, and all initial members may have left by the time the leader fails. So the
 /// member list is periodically refreshed from the leader. Members are never forgotten.
 ///
-/// Confined to the client's loop, except for [#lastFailure] and [#deniesAccess].
+/// Confined to the client's loop, except for [#currentMembers], [#lastFailure] and [#deniesAccess].
 final class PdLeaderDiscovery {
   /// PD's members need at least this long to replace a silent leader.
   static final Duration FAILOVER_MIN = Duration.ofMillis(750);
@@ -63,6 +63,7 @@ final class PdLeaderDiscovery {
   private @Nullable Search search;
   private volatile @Nullable String lastFailure;
   private volatile boolean deniesAccess;
+  private volatile List<String> currentMembers = List.of();
 
   PdLeaderDiscovery(Loop loop, Clock clock, ChannelPool channels, PdClientConfig config) {
     this.loop = loop;
@@ -76,7 +77,15 @@ final class PdLeaderDiscovery {
     }
   }
 
+  List<String> currentMembers() {
+    return currentMembers;
+  }
+
   private void addMembers(GetMembersResponse response) {
+    currentMembers =
+        response.getMembersList().stream()
+            .flatMap(member -> member.getClientUrlsList().stream().limit(1))
+            .toList();
     membersRefreshedNanos = clock.monotonicNanos();
     for (Member member : response.getMembersList()) {
       for (String url : member.getClientUrlsList()) {

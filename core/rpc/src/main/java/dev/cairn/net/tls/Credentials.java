@@ -10,11 +10,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /// The certificates and key loaded from the files of a [TlsConfig]. Immutable.
@@ -67,7 +70,32 @@ public record Credentials(
     return new Credentials(authorities, chain, key);
   }
 
-  private static List<X509Certificate> readCertificates(String file, Disk disk) {
+  /// Whether one of the authorities vouches for the chain of a server or a client now.
+  boolean trusts(List<X509Certificate> peerChain, boolean isServer) {
+    try {
+      var anchors = KeyStore.getInstance(KeyStore.getDefaultType());
+      anchors.load(null, null);
+      for (var authority : authorities) {
+        anchors.setCertificateEntry("ca-" + anchors.size(), authority);
+      }
+      var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      factory.init(anchors);
+      var verifier = (X509TrustManager) factory.getTrustManagers()[0];
+      var certificates = peerChain.toArray(X509Certificate[]::new);
+      // UNKNOWN is the JDK's name for the key exchange of TLS 1.3.
+      if (isServer) {
+        verifier.checkServerTrusted(certificates, "UNKNOWN");
+      } else {
+        verifier.checkClientTrusted(certificates, "UNKNOWN");
+      }
+      return true;
+    } catch (IOException | GeneralSecurityException rejected) {
+      return false;
+    }
+  }
+
+  /// The certificates in a PEM file, at least one. Throws [CairnException] (CONFIG_INVALID).
+  public static List<X509Certificate> readCertificates(String file, Disk disk) {
     try {
       var found =
           CertificateUtils.getX509Certificates(new ByteArrayInputStream(readFile(file, disk)));

@@ -2,10 +2,10 @@ package dev.cairn.net.tls;
 
 import com.google.common.hash.Hashing;
 import java.security.cert.X509Certificate;
-/// Identifies a key pair by the SHA-256 of its encoded public key, in lower-case hex. All
-/// certificates for one key have the same hash.
 import java.util.regex.Pattern;
 
+/// Identifies a key pair by the SHA-256 of its encoded public key, in lower-case hex. All
+/// certificates for one key have the same hash.
 public final class KeyHashes {
   private static final Pattern SYNTAX = Pattern.compile("[0-9a-f]{64}");
 

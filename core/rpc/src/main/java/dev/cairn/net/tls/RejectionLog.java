@@ -1,12 +1,8 @@
 package dev.cairn.net.tls;
 
-import dev.cairn.base.env.Clock;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.slf4j.Logger;
@@ -16,17 +12,13 @@ import org.slf4j.LoggerFactory;
 /// exception says. Thread-safe.
 final class RejectionLog extends X509ExtendedTrustManager {
   private static final Logger log = LoggerFactory.getLogger(RejectionLog.class);
-  private static final Duration PERIOD = Duration.ofMinutes(1);
-  private static final int LINES_PER_PERIOD_MAX = 16;
 
   private final X509ExtendedTrustManager verifier;
-  private final Clock clock;
-  private final Set<X509Certificate> logged = new HashSet<>();
-  private long period;
+  private final RejectionLogLimit limit;
 
-  RejectionLog(X509ExtendedTrustManager verifier, Clock clock) {
+  RejectionLog(X509ExtendedTrustManager verifier, RejectionLogLimit limit) {
     this.verifier = verifier;
-    this.clock = clock;
+    this.limit = limit;
   }
 
   @Override
@@ -35,7 +27,7 @@ final class RejectionLog extends X509ExtendedTrustManager {
     try {
       verifier.checkClientTrusted(chain, authType, engine);
     } catch (CertificateException e) {
-      if (isFirstInPeriod(chain[0])) {
+      if (limit.isFirstInPeriod(chain[0])) {
         log.atWarn()
             .addKeyValue("subject", chain[0].getSubjectX500Principal())
             .addKeyValue("issuer", chain[0].getIssuerX500Principal())
@@ -80,14 +72,5 @@ final class RejectionLog extends X509ExtendedTrustManager {
   @Override
   public X509Certificate[] getAcceptedIssuers() {
     return verifier.getAcceptedIssuers();
-  }
-
-  private synchronized boolean isFirstInPeriod(X509Certificate certificate) {
-    long now = clock.monotonicNanos() / PERIOD.toNanos();
-    if (now != period) {
-      period = now;
-      logged.clear();
-    }
-    return logged.size() < LINES_PER_PERIOD_MAX && logged.add(certificate);
   }
 }

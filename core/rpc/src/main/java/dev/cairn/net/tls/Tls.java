@@ -14,9 +14,14 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
@@ -31,12 +36,13 @@ import org.slf4j.event.Level;
 
 /// The TLS contexts for all ports and connections of a process.
 ///
-/// The files are reloaded every ten seconds. New certificates apply to new connections; existing
-/// ones stay open. Invalid files (partly written, expired, or with a mismatched key) are logged and
-/// the previous certificates stay in use. Thread-safe.
+/// The files are reloaded every ten seconds. New certificates apply to new connections;
+/// [WatchedConnection] handles the open ones. Invalid files (partly written, expired, revoked, or
+/// with a mismatched key) are logged and the previous certificates stay in use. Thread-safe.
 public final class Tls implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Tls.class);
   private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration REFRESH_INTERVAL_MIN = Duration.ofSeconds(1);
   private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(14);
 
   /// TLS disabled.
@@ -48,7 +54,15 @@ public final class Tls implements AutoCloseable {
   private final AdvancedTlsX509KeyManager keyManager = new AdvancedTlsX509KeyManager();
   private final AdvancedTlsX509TrustManager caTrustManager;
   private final AdvancedTlsX509TrustManager clientTrustManager;
+  private final Clock systemClock = SystemEnv.create().clock();
+  private final RejectionLogLimit logLimit = new RejectionLogLimit(systemClock);
+  private final TlsConnections connections = new TlsConnections(this);
+  private final AtomicLong generation = new AtomicLong();
+  private final ContextCache<SSLContext> httpContext =
+      new ContextCache<>(generation::get, this::buildForHttp);
+  private final Set<String> revokedKeys = ConcurrentHashMap.newKeySet();
   private volatile Credentials credentials;
+  private long refreshedNanos = systemClock.monotonicNanos();
   private boolean reloadFailing;
   private @Nullable Instant lastWarning;
 
@@ -57,16 +71,21 @@ public final class Tls implements AutoCloseable {
     this.loader = loader;
     this.loop = loop;
     try {
-      this.caTrustManager = AdvancedTlsX509TrustManager.newBuilder().build();
-      this.clientTrustManager =
-          AdvancedTlsX509TrustManager.newBuilder()
-              .setSslSocketAndEnginePeerVerifier(new CommonNameVerifier(config.certAllowedCn()))
-              .build();
+      this.caTrustManager = trustManager(List.of());
+      this.clientTrustManager = trustManager(config.certAllowedCn());
       this.credentials = loader.get();
       install(credentials);
     } catch (IOException | GeneralSecurityException e) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, "cannot initialize TLS: " + e, e);
     }
+  }
+
+  private AdvancedTlsX509TrustManager trustManager(List<String> allowedNames)
+      throws CertificateException {
+    return AdvancedTlsX509TrustManager.newBuilder()
+        .setSslSocketAndEnginePeerVerifier(
+            new RevocationVerifier(this::isRevoked, new CommonNameVerifier(allowedNames)))
+        .build();
   }
 
   /// Loads the certificates and reloads them periodically. Throws [CairnException] (CONFIG_INVALID)
@@ -94,7 +113,7 @@ public final class Tls implements AutoCloseable {
     }
   }
 
-  /// Loads the certificates once, for short-lived tools. Throws like [#open].
+  /// Loads the certificates for a client, without a thread; see [#refresh]. Throws like [#open].
   public static Tls once(TlsConfig config) {
     var disk = SystemEnv.create().disk();
     return config.isOn() ? new Tls(config, () -> Credentials.read(config, disk), null) : NONE;
@@ -116,6 +135,7 @@ public final class Tls implements AutoCloseable {
     if (key != null) {
       keyManager.updateIdentityCredentials(loaded.chain().toArray(X509Certificate[]::new), key);
     }
+    generation.incrementAndGet();
     credentials = loaded;
   }
 
@@ -149,15 +169,30 @@ public final class Tls implements AutoCloseable {
     return true;
   }
 
-  /// Reloads the certificates if the files have changed. Runs on the loop.
-  void reload() {
+  /// Reloads the files of an instance from [#once], at most once a second. Blocks.
+  public synchronized void refresh() {
+    long now = systemClock.monotonicNanos();
+    if (isOn() && loop == null && now - refreshedNanos >= REFRESH_INTERVAL_MIN.toNanos()) {
+      refreshedNanos = now;
+      reload();
+    }
+  }
+
+  /// Reloads the certificates if the files have changed.
+  synchronized void reload() {
     try {
       var loaded = loader.get();
       if (!loaded.equals(credentials)) {
+        if (hasIdentity() && isRevoked(loaded.chain().get(0))) {
+          throw new CertificateException("the key of " + config.certPath() + " is revoked");
+        }
         install(loaded);
-        log.atInfo()
-            .addKeyValue("expires", loaded.chain().get(0).getNotAfter().toInstant())
-            .log("reloaded TLS certificates; they apply to new connections");
+        var unused = connections.checkAll();
+        var line = log.atInfo().addKeyValue("authorities", loaded.authorities().size());
+        if (hasIdentity()) {
+          line = line.addKeyValue("expires", loaded.chain().get(0).getNotAfter().toInstant());
+        }
+        line.log("reloaded TLS certificates");
       }
       reloadFailing = false;
     } catch (CairnException | IOException | GeneralSecurityException failure) {
@@ -169,6 +204,28 @@ public final class Tls implements AutoCloseable {
       }
       reloadFailing = true;
     }
+  }
+
+  /// Refuses the keys with these [KeyHashes] from now on, and starts to close their connections.
+  public void revoke(Set<String> keys) {
+    if (isOn() && revokedKeys.addAll(keys)) {
+      generation.incrementAndGet();
+      var unused = connections.checkAll();
+    }
+  }
+
+  /// Whether this process knows that the certificate's key is revoked.
+  public boolean isRevoked(X509Certificate certificate) {
+    return !revokedKeys.isEmpty() && revokedKeys.contains(KeyHashes.of(certificate));
+  }
+
+  /// Every Netty channel that uses these certificates must be given to [TlsConnections#watch].
+  public TlsConnections connections() {
+    return connections;
+  }
+
+  RejectionLogLimit logLimit() {
+    return logLimit;
   }
 
   /// Whether TLS is enabled.
@@ -196,8 +253,8 @@ public final class Tls implements AutoCloseable {
     return logged(clientTrustManager);
   }
 
-  private static X509ExtendedTrustManager logged(X509ExtendedTrustManager verifier) {
-    return new RejectionLog(verifier, SystemEnv.create().clock());
+  private X509ExtendedTrustManager logged(X509ExtendedTrustManager verifier) {
+    return new RejectionLog(verifier, logLimit);
   }
 
   /// The context for Netty gRPC servers. TLS must be enabled.
@@ -206,13 +263,17 @@ public final class Tls implements AutoCloseable {
         GrpcSslContexts.configure(SslContextBuilder.forServer(keyManager))
             .trustManager(clientCheck())
             .clientAuth(isMutual() ? ClientAuth.REQUIRE : ClientAuth.NONE);
-    return build(builder);
+    return current(builder);
   }
 
   /// The context for Netty gRPC clients. TLS must be enabled.
   public SslContext forClient() {
     var builder = GrpcSslContexts.forClient().trustManager(caTrustManager);
-    return build(hasIdentity() ? builder.keyManager(keyManager) : builder);
+    return current(hasIdentity() ? builder.keyManager(keyManager) : builder);
+  }
+
+  private SslContext current(SslContextBuilder builder) {
+    return new CurrentSslContext(new ContextCache<>(generation::get, () -> build(builder)));
   }
 
   private static SslContext build(SslContextBuilder builder) {
@@ -228,8 +289,12 @@ public final class Tls implements AutoCloseable {
   }
 
   /// The context for the status port and the JDK's HTTP client. It accepts any common name; see
-  /// [#isAllowed]. TLS must be enabled.
+  /// [#isAllowed]. TLS must be enabled. It is another one after each change of the certificates.
   public SSLContext forHttp() {
+    return httpContext.get();
+  }
+
+  private SSLContext buildForHttp() {
     try {
       var context = SSLContext.getInstance("TLS");
       var identity = hasIdentity() ? new KeyManager[] {keyManager} : new KeyManager[0];

@@ -1,6 +1,7 @@
 package dev.cairn.server.grpc;
 
 import dev.cairn.net.limit.LimitedPort;
+import dev.cairn.net.tls.Tls;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.netty.channel.Channel;
@@ -26,10 +27,12 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionTracker implements ChannelFactory<ServerChannel> {
   private final ChannelFactory<? extends ServerChannel> factory;
   private final LimitedPort port;
+  private final Tls tls;
   private final ConcurrentHashMap<SocketAddress, Channel> byPeer = new ConcurrentHashMap<>();
 
   /// Tracks the connections that server channels of `type` accept and `port` has room for.
-  ConnectionTracker(Class<? extends ServerChannel> type, LimitedPort port) {
+  ConnectionTracker(Class<? extends ServerChannel> type, LimitedPort port, Tls tls) {
+    this.tls = tls;
     this.port = port;
     this.factory = new ReflectiveChannelFactory<>(type);
   }
@@ -44,6 +47,9 @@ final class ConnectionTracker implements ChannelFactory<ServerChannel> {
   private final class AcceptHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
+      if (accepted instanceof Channel connection) {
+        tls.connections().watch(connection);
+      }
       if (accepted instanceof Channel connection && connection.remoteAddress() != null) {
         var peer = connection.remoteAddress();
         byPeer.put(peer, connection);

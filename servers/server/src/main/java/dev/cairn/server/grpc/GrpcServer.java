@@ -124,7 +124,7 @@ public final class GrpcServer implements AutoCloseable {
     }
     PlaintextWarning.logIfExposed(flag, socket, config.tls);
     var port = new LimitedPort(ConnectionLimit.ofProcess(), flag);
-    var connections = new ConnectionTracker(eventLoops.serverChannelType(), port);
+    var connections = new ConnectionTracker(eventLoops.serverChannelType(), port, config.tls);
     var decoding = new RequestDecoding(limits.ofOneMessage(), connections);
     var checked =
         Stream.concat(Stream.of(health.getHealthService()), services.stream())

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.net.limit.ConnectionLimit;
 import dev.cairn.net.limit.LimitedPort;
+import dev.cairn.net.tls.Tls;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -23,7 +24,9 @@ final class StreamMemoryInterceptorTest {
       new StreamMemoryInterceptor(
           10 * MIB,
           new ConnectionTracker(
-              NioServerSocketChannel.class, new LimitedPort(ConnectionLimit.ofProcess(), "--addr")),
+              NioServerSocketChannel.class,
+              new LimitedPort(ConnectionLimit.ofProcess(), "--addr"),
+              Tls.NONE),
           List.of(new TikvGrpc.TikvImplBase() {}.bindService()));
   private final List<Status> closed = new ArrayList<>();
 

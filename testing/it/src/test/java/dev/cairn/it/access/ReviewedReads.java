@@ -54,7 +54,7 @@ final class ReviewedReads {
               names(
                   "GET /pd/api/v1/",
                   "ping health version status members leader config/replicate min-resolved-ts"
-                      + " min-resolved-ts/1"))
+                      + " min-resolved-ts/1 tls/revoked"))
           .flatMap(List::stream)
           .toList();
 

@@ -49,6 +49,7 @@ final class BatchStream extends ClientCall.Listener<BatchCommandsResponse> {
   private final Map<Long, PendingRequest<?, ?>> sent = new HashMap<>();
   private boolean wasUsed;
   private boolean hasEnded;
+  private boolean isReplaced;
 
   private BatchStream(Channel channel, Loop loop, ClientMetrics metrics, Listener listener) {
     this.call = channel.newCall(TikvGrpc.getBatchCommandsMethod(), CallOptions.DEFAULT);
@@ -70,6 +71,18 @@ final class BatchStream extends ClientCall.Listener<BatchCommandsResponse> {
 
   void add(PendingRequest<?, ?> request) {
     queued.add(request);
+  }
+
+  /// Ends the stream once its requests have their results. No request may be added afterwards.
+  void endWhenIdle() {
+    isReplaced = true;
+    endIfReplacedAndIdle();
+  }
+
+  private void endIfReplacedAndIdle() {
+    if (isReplaced && queued.isEmpty() && sent.isEmpty()) {
+      call.cancel("the stream was replaced", null);
+    }
   }
 
   /// Sends queued requests while the stream is writable.
@@ -99,6 +112,7 @@ final class BatchStream extends ClientCall.Listener<BatchCommandsResponse> {
   void removeIf(Predicate<PendingRequest<?, ?>> filter) {
     queued.removeIf(filter);
     sent.values().removeIf(filter);
+    endIfReplacedAndIdle();
   }
 
   @Override
@@ -124,6 +138,7 @@ final class BatchStream extends ClientCall.Listener<BatchCommandsResponse> {
         listener.onResponse(request, responses.getResponses(i));
       }
     }
+    endIfReplacedAndIdle();
   }
 
   @Override

@@ -49,7 +49,9 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
   private final AtomicBoolean isCheckingRecovery = new AtomicBoolean();
   private final Map<Long, PendingRequest<?, ?>> pending = new HashMap<>();
   private final List<PendingRequest<?, ?>> held = new ArrayList<>();
+  private final List<BatchStream> replacedStreams = new ArrayList<>();
   private volatile boolean closed;
+  private long drainCount;
   private boolean isResolving;
   private @Nullable BatchStream rawStream;
   private @Nullable BatchStream txnStream;
@@ -118,6 +120,7 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
     if (store.isSilent()) {
       return;
     }
+    replaceStreamsIfDrained();
     for (var request : held) {
       if (request.envelope == null) {
         startUnary(request);
@@ -129,6 +132,19 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
     }
     held.clear();
     forEachStream(BatchStream::flush);
+  }
+
+  /// After a change of certificates, new requests must not use the previous connection.
+  private void replaceStreamsIfDrained() {
+    long current = context.channels().drainCount();
+    if (current != drainCount) {
+      drainCount = current;
+      replacedStreams.removeIf(BatchStream::hasEnded);
+      forEachStream(replacedStreams::add);
+      forEachStream(BatchStream::endWhenIdle);
+      rawStream = null;
+      txnStream = null;
+    }
   }
 
   private void prepareChannel(String address) {
@@ -363,6 +379,7 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
   private void forget(Predicate<PendingRequest<?, ?>> filter) {
     held.removeIf(filter);
     forEachStream(stream -> stream.removeIf(filter));
+    replacedStreams.forEach(stream -> stream.removeIf(filter));
   }
 
   private void scheduleExpiry(long deadlineNanos) {

@@ -13,6 +13,8 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -73,10 +75,15 @@ final class StoreLink {
   private long retryAtNanos;
   private @Nullable StreamListener current;
   private int idleChecks;
+  private long drainCount;
   private volatile boolean used = true;
   private volatile String address = "";
   private volatile @Nullable ClientCallStreamObserver<BatchRaftMessage> stream;
   private volatile boolean removed;
+
+  /// The streams that [#stream] has replaced while they were intact. The draining thread ends them.
+  private final Queue<ClientCallStreamObserver<BatchRaftMessage>> replaced =
+      new ConcurrentLinkedQueue<>();
 
   /// The last stream that was sent the cluster id. Used only by the draining thread.
   private @Nullable ClientCallStreamObserver<BatchRaftMessage> identifiedStream;
@@ -140,21 +147,24 @@ final class StoreLink {
     if (queue.isEmpty()) {
       return;
     }
-    var open = stream;
-    if (open == null) {
+    if (stream == null) {
       connectIfDue();
     } else {
-      drain(open);
+      drain();
     }
   }
 
-  private void drain(ClientCallStreamObserver<BatchRaftMessage> open) {
+  private void drain() {
     if (draining.getAndIncrement() != 0) {
       return;
     }
     int seen = 1;
     do {
-      while (open.isReady() && !queue.isEmpty()) {
+      for (var old = replaced.poll(); old != null; old = replaced.poll()) {
+        old.onCompleted();
+      }
+      var open = stream;
+      while (open != null && open.isReady() && !queue.isEmpty()) {
         var batch = queue.poll(config.maxBandwidth().applyAsLong(store), clock.monotonicNanos());
         if (batch.isEmpty()) {
           scheduleFlush();
@@ -225,14 +235,34 @@ final class StoreLink {
       }
       current = listener;
       address = target;
+      drainCount = channels.drainCount();
     }
     channels.retryNow(target);
     var stub = TikvGrpc.newStub(channels.channel(target));
     var _ = stub.batchRaft(listener);
   }
 
+  /// Moves to a new connection after a change of certificates. Messages use the old stream until
+  /// the new one is ready, so none is dropped.
+  private void replaceStreamIfDrained() {
+    StreamListener listener;
+    synchronized (this) {
+      if (state != State.OPEN
+          || current == null
+          || !current.wasReady
+          || drainCount == channels.drainCount()) {
+        return;
+      }
+      drainCount = channels.drainCount();
+      listener = new StreamListener(address);
+      current = listener;
+    }
+    var _ = TikvGrpc.newStub(channels.channel(listener.target)).batchRaft(listener);
+  }
+
   private final class StreamListener implements ClientResponseObserver<BatchRaftMessage, Done> {
     private final String target;
+    private boolean wasReady;
 
     StreamListener(String target) {
       this.target = target;
@@ -270,9 +300,16 @@ final class StoreLink {
         if (reconnectPolicy.onConnected(clock.monotonicNanos())) {
           log.atInfo().addKeyValue("store", store).log("store is reachable again");
         }
+      } else if (!listener.wasReady) {
+        var old = stream;
+        stream = call;
+        if (old != null) {
+          replaced.add(old);
+        }
       }
+      listener.wasReady = true;
     }
-    drain(call);
+    drain();
   }
 
   private void onStreamEnded(StreamListener listener, String reason) {
@@ -335,6 +372,7 @@ final class StoreLink {
 
   /// Called once a second on the transport's loop.
   void checkIdle() {
+    replaceStreamIfDrained();
     if (used) {
       used = false;
       idleChecks = 0;

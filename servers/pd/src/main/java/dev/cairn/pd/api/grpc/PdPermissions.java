@@ -52,6 +52,8 @@ final class PdPermissions {
               "config/replicate",
               "min-resolved-ts",
               "min-resolved-ts/*")
+          // A gateway enforces the revoked keys too.
+          .with(Permission.CLIENT, GET_API, "tls/revoked")
           .with(Permission.CLIENT, "grpc.health.v1.Health/", "Check", "Watch")
           .with(
               Permission.CLIENT,

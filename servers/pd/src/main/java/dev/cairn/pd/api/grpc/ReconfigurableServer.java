@@ -127,6 +127,7 @@ final class ReconfigurableServer implements AutoCloseable {
             new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(1))
         .childChannelPipelineCustomizer(pipeline -> {
           TargetRewriter.install(pipeline, tls.protocol().isTls());
+          tls.tls().connections().watch(pipeline.channel());
           connections.adopt(pipeline.channel());
         })
         // Clients legitimately cancel many short calls while stores are down.

@@ -1,6 +1,7 @@
 package dev.cairn.pd.api.tls;
 
 import com.linecorp.armeria.client.ClientFactory;
+import com.linecorp.armeria.client.ClientFactoryOptions;
 import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.client.WebClientBuilder;
 import com.linecorp.armeria.client.endpoint.EndpointGroup;
@@ -13,6 +14,7 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.tls.Credentials;
 import dev.cairn.net.tls.Tls;
+import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.ClientAuth;
 import java.net.URI;
 import java.security.cert.X509Certificate;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 public final class PdTls implements AutoCloseable {
   /// A forwarded request has no timeout. Pings end it if the other member's host falls silent.
   private static final Duration MEMBER_PING_INTERVAL = Duration.ofSeconds(5);
+
+  /// How long forwarded requests may continue on a connection that takes no new ones.
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
   private final Tls tls;
   private final @Nullable AccessControl access;
@@ -100,6 +105,10 @@ public final class PdTls implements AutoCloseable {
     var builder =
         ClientFactory.builder()
             .addressResolverGroupFactory(_ -> new JvmResolverGroup(loops))
+            .option(
+                ClientFactoryOptions.CHANNEL_PIPELINE_CUSTOMIZER,
+                (ChannelPipeline pipeline) -> tls.connections().watch(pipeline.channel()))
+            .http2GracefulShutdownTimeout(DRAIN_TIMEOUT)
             .pingInterval(pingInterval);
     return (tls.isOn() ? builder.tlsProvider(certificates) : builder).build();
   }

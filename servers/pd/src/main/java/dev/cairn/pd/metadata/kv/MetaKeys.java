@@ -47,6 +47,7 @@ import java.util.HexFormat;
 /// cluster/keyspace-id-floor  number   no new keyspace gets a lower id
 /// region-label/<id>       JSON      a Region label rule
 /// break/<id>              cairnpb.BreakInfo   a break in history
+/// revoked-key/<hash>      text     the name of a revoked certificate
 /// write-fences            cairnpb.FenceSet
 /// log-backup/task         cairnpb.LogTaskInfo   with its checkpoint and storage credentials
 /// backup-schedule/record  cairnpb.BackupScheduleRecord
@@ -138,6 +139,9 @@ public final class MetaKeys {
   /// The breaks in history.
   public static final KeyRange BREAKS = prefixRange("break");
 
+  /// The revoked keys of certificates.
+  public static final KeyRange REVOKED_KEYS = prefixRange("revoked-key");
+
   /// All write fences; absent before the first.
   public static final Key WRITE_FENCES = Key.of("write-fences");
 
@@ -206,6 +210,10 @@ public final class MetaKeys {
     public KeyRange barriers() {
       return prefixRange(prefix + "service");
     }
+  }
+
+  public static Key revokedKey(String hash) {
+    return Key.of("revoked-key/" + hash);
   }
 
   public static Key historyBreak(long id) {

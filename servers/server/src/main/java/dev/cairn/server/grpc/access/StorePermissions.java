@@ -20,7 +20,7 @@ public final class StorePermissions {
           .with(Permission.CLIENT, TIKV, "BatchCommands")
           .with(Permission.INSPECT, "GET /", "config", "config/changed")
           .with(Permission.INSPECT, "debugpb.Debug/", "RegionInfo")
-          .with(Permission.INSPECT, "GET /", "tls")
+          .with(Permission.INSPECT, "GET /", "tls", "tls/revoked")
           .with(Permission.INSPECT, "diagnosticspb.Diagnostics/", "server_info")
           .with(Permission.INSPECT, "deadlock.Deadlock/", "GetWaitForEntries")
           .with(Permission.INSPECT, "GET /", "encryption")
