@@ -192,7 +192,7 @@ final class PdLeaderServices implements LeadershipListener {
 
     private void start() {
       initClusterId(leaderTerm);
-MemberRevocations.merge(dependencies.revocations(), leaderTerm);
+      MemberRevocations.merge(dependencies.revocations(), leaderTerm);
       var membershipService = openMembershipService(leaderTerm);
       var routes = new RecoveryRoutes(recovery, dependencies.commitPool());
       if (recovery.isCollecting()) {
@@ -343,12 +343,12 @@ MemberRevocations.merge(dependencies.revocations(), leaderTerm);
   }
 
   private Loop openTimer(MetaStore meta) {
-var timer = dependencies.env().loops().open("pd-timer", this::onFailure);
-scheduleRepeating(timer, TICK, () -> MemberRevocations.merge(dependencies.revocations(), meta));
-return timer;
-}
+    var timer = dependencies.env().loops().open("pd-timer", this::onFailure);
+    scheduleRepeating(timer, TICK, () -> MemberRevocations.merge(dependencies.revocations(), meta));
+    return timer;
+  }
 
-private TsoAllocator serveTimestamps(
+  private TsoAllocator serveTimestamps(
       LeaderTerm leaderTerm, FencedMetaStore meta, PdService.Threads threads) {
     var window = dependencies.config().tsoWindow();
     GcHorizon.inheritTime(meta, window);

@@ -446,7 +446,7 @@ find_data() {
 
 # The same for the entries that a server creates besides its markers. The directory may also hold another's files.
 find_own_data() {
-  find_data "$1" -regex '.*/\(db\|meta\|member\|raft\|snap\|import\|ingest\|backup-scratch\|\.disk-probe\|KEYS\(\.tmp\)?\|\(SETTINGS\|WRITE_FENCES\)\(\.new\)?\)' "${@:2}"
+  find_data "$1" -regex '.*/\(db\|meta\|member\|raft\|snap\|import\|ingest\|backup-scratch\|\.disk-probe\|KEYS\(\.tmp\)?\|\(SETTINGS\|WRITE_FENCES\|REVOKED_KEYS\)\(\.new\)?\)' "${@:2}"
 }
 
 # The same for the server's Raft log, if `raft-engine.dir` puts that outside its own directory.

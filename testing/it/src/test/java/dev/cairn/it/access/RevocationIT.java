@@ -124,7 +124,7 @@ final class RevocationIT {
       assertThat(open).noneMatch(PingConnection::isServed);
       assertThat(connect(resuming, ports)).noneMatch(PingConnection::isServed);
       assertThat(connect(contexts("leaked"), ports)).noneMatch(PingConnection::isServed);
-      assertThat(connect(contexts("app"), ports)).allMatch(PingConnection::isServed);
+      assertThat(connect(contexts("admin"), ports)).allMatch(PingConnection::isServed);
       awaiting("the gateway closes them")
           .until(() -> toGateway.stream().noneMatch(PingConnection::isServed));
       assertThat(cluster.get("leaked", otlpAddress).status()).isZero();
@@ -194,6 +194,8 @@ final class RevocationIT {
     reissue(next, "admin");
     awaitAnotherReload();
     revoke(oldApp).assertSuccess();
+    // The client has left its old connections, so no write could have been on one.
+    assertThat(cluster.stores).noneMatch(store -> store.output().contains("CN=app"));
     reissue(next, "server");
     cluster.awaitLoaded(loaded -> loaded.contains(hash("server")));
     revoke(oldServer.toString()).assertSuccess();

@@ -19,16 +19,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Runs three PD members and three stores on their own hosts, with mutual TLS, roles, API V2, log
-/// backup, quotas and GC, under every [Fault] and [Break]. Then it destroys the cluster, restores
-/// it to the end and to a time during a fault, and checks what the clients of all roles saw and
-/// what was restored.
+/// Runs three PD members and three stores on their own hosts, with mutual TLS, roles, a revocation,
+/// encryption, API V2, log backup, quotas and GC, under every [Fault] and [Break]. Then it destroys
+/// the cluster, restores it to the end and to a time during a fault, and checks what the clients of
+/// all roles saw and what was restored.
 ///
 /// The seed chooses the [Settings] and the faults. `-Dit.combined.minutes=N` repeats the faults for
 /// at least that long.
@@ -123,7 +124,10 @@ final class AllFeaturesIT {
       // Not earlier: on a busy machine, GC could pass a backup's timestamp before the command has
       // set its barrier. This life time is the shortest that the client allows for.
       cluster.cairnUntilDone("ctl", "config", "set", "gc-life-time", "10s");
-      runFaults(cluster, backups, nemesis, clients);
+      try (var leaked = new LeakedCertificate(cluster, nemesis)) {
+        runFaults(cluster, backups, nemesis, clients, leaked);
+        leaked.awaitShutOut();
+      }
 
       Log.info("waiting for the remaining events, the checkpoint and GC");
       followed.finish(nemesis);
@@ -137,6 +141,7 @@ final class AllFeaturesIT {
 
       nemesis.await("quotas are charged", cluster::hasChargedQuotas, charged -> charged);
       nemesis.await("failed requests are counted", cluster::hasCountedFailures, counted -> counted);
+      awaitKeyRotation(cluster, nemesis);
       load.stop();
       finalCount = load.functionCounter().settle(shared);
       gateway = load.gateway();
@@ -155,7 +160,11 @@ final class AllFeaturesIT {
   }
 
   private void runFaults(
-      SecuredCluster cluster, Backups backups, Nemesis nemesis, Map<Keyspace, CairnClient> clients)
+      SecuredCluster cluster,
+      Backups backups,
+      Nemesis nemesis,
+      Map<Keyspace, CairnClient> clients,
+      LeakedCertificate leaked)
       throws IOException {
     var breaks = followed.breaks();
     nemesis.await("the first break is ready", () -> followed, _ -> breaks.ready().isPresent());
@@ -170,7 +179,13 @@ final class AllFeaturesIT {
           // A break changes the past, so the scan of a restore point must not meet one.
           nemesis.awaitEnd(breaks);
           long flushedAt = backups.flushLog();
-          nemesis.run(rounds.get(i), () -> takeRestorePoint(nemesis, flushedAt, clients));
+          leaked.awaitServed();
+          nemesis.run(
+              rounds.get(i),
+              () -> {
+                takeRestorePoint(nemesis, flushedAt, clients);
+                leaked.revoke();
+              });
           breaks.onRestorePoint(restorePoints.getFirst().ts());
         } else {
           nemesis.runWithBreak(rounds.get(i), breaks);
@@ -179,6 +194,21 @@ final class AllFeaturesIT {
       // PD may have merged them.
       var _ = cluster.split();
     } while (restorePoints.isEmpty() || History.now() - start < length.toNanos());
+  }
+
+  /// No server restarts any more, so only time can cause the new keys.
+  private static void awaitKeyRotation(SecuredCluster cluster, Nemesis nemesis) {
+    var before = new HashMap<Member, List<String>>();
+    for (var server : cluster.servers().members()) {
+      before.put(
+          server,
+          nemesis.await("data keys", () -> cluster.dataKeys(server), keys -> !keys.isEmpty()));
+    }
+    before.forEach((server, old) ->
+        nemesis.await(
+            "a new data key on " + server.name(),
+            () -> cluster.dataKeys(server),
+            keys -> !old.containsAll(keys)));
   }
 
   private void takeRestorePoint(

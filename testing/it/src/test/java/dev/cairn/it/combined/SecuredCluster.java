@@ -21,6 +21,7 @@ import dev.cairn.net.placement.BreakClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.transfer.ServiceSafePoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,11 +33,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import kvproto.kvrpcpb.APIVersion;
 
-/// Three PD members and three stores on their own hosts, with mutual TLS and roles, and an
-/// administrator's access to them.
+/// Three PD members and three stores on their own hosts, with mutual TLS, roles and encryption, and
+/// an administrator's access to them.
 final class SecuredCluster implements AutoCloseable {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
   private static final int SPLIT_RETRIES = 8;
+  private static final String ENCRYPTION_METHOD = "aes256-ctr";
 
   private final Path home;
   private final Openssl authority;
@@ -50,33 +52,50 @@ final class SecuredCluster implements AutoCloseable {
     for (var role : Role.values()) {
       authority.issue(role.toString(), role.toString());
     }
+    authority.issue(LeakedCertificate.NAME, Role.ADMIN.toString());
+    var masterKey = Files.writeString(home.resolve("master.key"), settings.masterKey());
     var roles = Files.writeString(network.home().resolve("roles.toml"), Role.file());
     servers =
         HostCluster.on(network)
             .mutualTls(authority, Role.MEMBER.toString())
             .addressing(settings::addressing)
-            .pdArguments(_ -> arguments(settings.pd(), roles))
-            .storeArguments(name -> arguments(settings.store(name), roles))
+            .pdArguments(_ -> arguments(settings.pd(), roles, masterKey))
+            .storeArguments(name -> arguments(settings.store(name), roles, masterKey))
             .build();
     DiskFaults.install(network.home(), servers.stores());
-    var pds = servers.pds().stream().map(Member::address).toList();
-    admin = ClusterConnection.connect(pds, QUERY_TIMEOUT, 1, adminTls());
+    admin = connect(Role.ADMIN.toString());
   }
 
-  private Tls adminTls() {
+  /// Connects with the certificate in the files `name`. The caller closes the connection.
+  ClusterConnection connect(String name) {
+    var pds = servers.pds().stream().map(Member::address).toList();
+    return ClusterConnection.connect(pds, QUERY_TIMEOUT, 1, tls(name));
+  }
+
+  private Tls tls(String name) {
     return Tls.once(
-        new TlsConfig(authorityFile(), certificate(Role.ADMIN), key(Role.ADMIN), List.of()));
+        new TlsConfig(
+            authorityFile(),
+            authority.file(name + ".pem"),
+            authority.file(name + ".key"),
+            List.of()));
   }
 
   /// The administrator's BR. The caller closes it.
   BrClient br() {
-    return new BrClient(servers.pdAddresses(), adminTls(), APIVersion.V2, RealCluster.DEADLINE);
+    return new BrClient(
+        servers.pdAddresses(), tls(Role.ADMIN.toString()), APIVersion.V2, RealCluster.DEADLINE);
   }
 
-  private static List<String> arguments(List<String> settings, Path roles) {
-    return Stream.concat(settings.stream(), Stream.of("security.roles-path=" + roles))
-        .map(setting -> "--set=" + setting)
-        .toList();
+  private static List<String> arguments(List<String> settings, Path roles, Path masterKey) {
+    var security =
+        Stream.of(
+            "security.roles-path=" + roles,
+            "security.encryption.data-encryption-method=" + ENCRYPTION_METHOD,
+            "security.encryption.data-key-rotation-period=3s",
+            "security.encryption.master-key.type=file",
+            "security.encryption.master-key.path=" + masterKey);
+    return Stream.concat(settings.stream(), security).map(setting -> "--set=" + setting).toList();
   }
 
   private String authorityFile() {
@@ -136,6 +155,21 @@ final class SecuredCluster implements AutoCloseable {
     boolean takesDuration = line.contains("flush");
     line.add("--timeout=" + RealCluster.DEADLINE.toSeconds() + (takesDuration ? "s" : ""));
     line.addAll(List.of("--pd", servers.pdAddresses()));
+    line.addAll(adminTlsFlags());
+    return Command.cairn(line);
+  }
+
+  /// Does not wait long for a faulty server.
+  Command revoke(String name) {
+    var line =
+        new ArrayList<>(
+            List.of(
+                "cert",
+                "revoke",
+                authority.file(name + ".pem"),
+                "--allow-unreachable",
+                "--timeout=3s",
+                "--pd=" + servers.pdAddresses()));
     line.addAll(adminTlsFlags());
     return Command.cairn(line);
   }
@@ -223,6 +257,19 @@ final class SecuredCluster implements AutoCloseable {
                 .get(store, "/metrics")
                 .body()
                 .contains("cairn_request_failures_total{class=\"contention\""));
+  }
+
+  /// The ids of the server's data keys; empty if it does not answer.
+  List<String> dataKeys(Member server) {
+    var response =
+        servers.get(
+            server, servers.pds().contains(server) ? "/pd/api/v1/encryption" : "/encryption");
+    if (response.status() != 200) {
+      return List.of();
+    }
+    var status = PdHttpClient.parse(response.body());
+    assertThat(status.path("method").asText()).as(server.name()).isEqualTo(ENCRYPTION_METHOD);
+    return status.path("keys").valueStream().map(key -> key.path("id").asText()).toList();
   }
 
   boolean hasIngested() {

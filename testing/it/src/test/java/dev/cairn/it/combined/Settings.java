@@ -2,6 +2,7 @@ package dev.cairn.it.combined;
 
 import dev.cairn.it.hosts.HostClusterBuilder.Addressing;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -49,6 +50,13 @@ record Settings(long seed) {
     }
     settings.add("rocksdb.min-blob-size=" + pick(random, "0B", "1KiB", "16KiB"));
     return settings;
+  }
+
+  /// The content of the master key file.
+  String masterKey() {
+    var key = new byte[32];
+    random("master key").nextBytes(key);
+    return HexFormat.of().formatHex(key);
   }
 
   /// A source of random numbers that depends only on the seed and `purpose`.
