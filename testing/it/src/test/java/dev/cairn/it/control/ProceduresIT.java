@@ -13,13 +13,11 @@ import dev.cairn.client.KeyValue;
 import dev.cairn.client.Range;
 import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.Command;
-import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.hosts.NetworkExtension;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +35,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class ProceduresIT {
   @RegisterExtension static final NetworkExtension NETWORK = new NetworkExtension();
 
-  private static final Duration TIMEOUT = Duration.ofMinutes(15);
   private static final int MEMBERS = 3;
 
   /// The last raw writes before a time may be dated after it. These are those of two seconds.
@@ -90,14 +87,9 @@ final class ProceduresIT {
   }
 
   private void deployWithTheOldRelease() throws IOException {
-    site.pack("old", Builds.firstWithTopologies());
     site.writeForOldCommand(true);
     writeTopology("old", "");
-    var line = new ArrayList<>(Builds.firstWithTopologies());
-    line.addAll(List.of("cluster", "deploy", "--yes", site.topology().toString()));
-    try (var deploy = ExternalProgram.start(line.toArray(String[]::new))) {
-      deploy.awaitSuccess(TIMEOUT);
-    }
+    site.deployWithTheOldRelease();
   }
 
   /// The old release ignores the zones, so PD accepts such a placement.

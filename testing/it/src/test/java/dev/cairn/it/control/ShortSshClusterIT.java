@@ -38,10 +38,12 @@ final class ShortSshClusterIT {
       assertThat(pd.store(site.host(1).ipv4()).at("/store/labels").findValuesAsText("value"))
           .containsExactlyInAnyOrder("s1", site.host(1).ipv4());
       removeOnlyAfterTheDrain(pd);
-      site.assertPrometheusScrapes("pd0", "s0", "s1", "s2");
       load.awaitProgress();
       restartOnlyTheChangedStore();
+      turnEncryptionOn(pd);
       pd.assertNoLeadersAreEvicted();
+      site.replaceCa(load);
+      site.assertPrometheusScrapes("pd0", "s0", "s1", "s2");
       load.verify();
     }
     stopNothingInAnotherDirectory();
@@ -101,6 +103,14 @@ final class ShortSshClusterIT {
         .containsOnly("stop s1 for a restart");
     assertThat(pid(1)).isNotEqualTo(before);
     assertThat(site.cluster("apply", "--dry-run").checkedOutput()).contains("no changes");
+  }
+
+  private void turnEncryptionOn(PdAdmin pd) throws IOException {
+    var key = site.createMasterKey("master.key");
+    writeTopology(3, "[encryption]\nmaster-key = 'master.key'");
+    assertThat(site.cluster("apply", "--yes", WAIT).checkedOutput()).doesNotContain(key);
+    assertThat(pd.get("/encryption").path("method").asText()).isEqualTo("aes256-ctr");
+    assertThat(site.directory(1).resolve("servers/s1/data/KEYS")).exists();
   }
 
   private String pid(int store) throws IOException {

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.hash.Hashing;
 import dev.cairn.cluster.cert.CertificateDirectory;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.ExternalProgram;
@@ -11,11 +12,15 @@ import dev.cairn.it.cluster.Prometheus;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.hosts.Host;
 import dev.cairn.it.hosts.Network;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.tls.Tls;
 import dev.cairn.net.tls.TlsConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,6 +28,7 @@ import java.util.List;
 /// servers `pdN` and `sN`.
 final class SshSite implements AutoCloseable {
   private static final String SSHD = "/usr/sbin/sshd";
+  private static final Duration DEPLOY_TIMEOUT = Duration.ofMinutes(15);
 
   /// Each host has its own `root` directory, and a PID namespace that ends its servers with it.
   private static final String HOST_SCRIPT =
@@ -142,6 +148,56 @@ final class SshSite implements AutoCloseable {
       text.append("[store.s" + host).append(i < members ? "[pd.pd" + host : "");
     }
     Files.writeString(topology(), text + more);
+  }
+
+  /// Packs release 0.3 as `old`, and deploys the topology with its command.
+  void deployWithTheOldRelease() throws IOException {
+    pack("old", Builds.firstWithTopologies());
+    var line = new ArrayList<>(Builds.firstWithTopologies());
+    line.addAll(List.of("cluster", "deploy", "--yes", topology().toString()));
+    try (var deploy = ExternalProgram.start(line.toArray(String[]::new))) {
+      deploy.awaitSuccess(DEPLOY_TIMEOUT);
+    }
+  }
+
+  /// Returns the key, which follows from the file's name.
+  String createMasterKey(String file) throws IOException {
+    var key = Hashing.sha256().hashUnencodedChars(file).toString();
+    Files.writeString(home.resolve(file), key);
+    return key;
+  }
+
+  /// Runs all phases, and checks that the last one shuts out the old CA's certificates. The load
+  /// reloads its files from `certs`.
+  void replaceCa(StrictLoad load) throws IOException {
+    var old = copyCredentials("admin");
+    for (var phase : List.of("trust", "reissue", "finish")) {
+      assertThat(acceptance(old)).as("before " + phase).containsOnly(true);
+      clusterOn(List.of(phase), "replace-ca", "--yes").assertSuccess();
+      load.awaitProgress();
+    }
+    assertThat(acceptance(old)).containsOnly(false);
+    assertThat(acceptance(credentials("admin"))).containsOnly(true);
+  }
+
+  /// A copy of a certificate and its key, with the `ca.pem` in `certs`.
+  TlsConfig copyCredentials(String name) throws IOException {
+    var tls = credentials(name);
+    var copy = Files.createTempDirectory(home, name);
+    return new TlsConfig(
+        tls.caPath(),
+        Files.copy(Path.of(tls.certPath()), copy.resolve("pem")).toString(),
+        Files.copy(Path.of(tls.keyPath()), copy.resolve("key")).toString(),
+        List.of());
+  }
+
+  /// Whether the first PD member and the first store answer a client with these files.
+  List<Boolean> acceptance(TlsConfig tls) {
+    try (var http = new JsonHttpClient(RealCluster.DEADLINE, Tls.once(tls))) {
+      return List.of(
+          http.get(new HostPort(host(0).ipv4(), 2379), "/pd/api/v1/tls").isPresent(),
+          http.get(new HostPort(host(0).ipv4(), 20_180), "/tls").isPresent());
+    }
   }
 
   Path topology() {
