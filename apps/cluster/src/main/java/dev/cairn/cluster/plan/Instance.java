@@ -7,8 +7,7 @@ package dev.cairn.cluster.plan;
 /// @param hasStaleFiles whether its roles, certificates or PD addresses differ; those need no
 ///   restart
 /// @param isEvicting whether the planner has asked PD to keep leaders off it
-/// @param detail why it is failing or unreachable, or the progress of a running one that does not
-///   answer yet
+/// @param detail why it is failing or unreachable, or how far a running one has encrypted its files
 public record Instance(
     Server server,
     State state,

@@ -14,7 +14,6 @@ import dev.cairn.cluster.control.Platform;
 import dev.cairn.cluster.control.Topology;
 import dev.cairn.cluster.plan.ClusterState;
 import dev.cairn.cluster.plan.Instance;
-import dev.cairn.cluster.plan.Registration;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.tools.io.ErrorLine;
 import java.io.ByteArrayInputStream;
@@ -166,7 +165,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
               hostPlatforms.put(host, HostText.escape(line.substring(PLATFORM_PREFIX.length()))));
       return answer.lines.stream()
           .filter(line -> line.startsWith("server\t"))
-          .map(line -> parse(line, answer, cluster))
+          .map(line -> parse(line, answer))
           .filter(instance -> !wanted.isEmpty() || isOwn(instance, cluster));
     }
     // A dead server that the file no longer lists is removed. One that serves may belong to someone
@@ -200,7 +199,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
                 && (!server.authority().isEmpty() || instance.state() == Instance.State.FAILING)));
   }
 
-  private Instance parse(String line, Answer answer, ClusterState cluster) {
+  private Instance parse(String line, Answer answer) {
     var fields = line.split("\t", 8);
     var server = Server.decode(fields[1]);
     boolean isWanted = topology.settings().containsKey(server);
@@ -210,9 +209,6 @@ public final class SshPlatform implements Platform, AutoCloseable {
     installedKeys.put(server, keys);
     var state = Instance.State.valueOf(fields[2]);
     boolean isCurrent = isWanted && fields[4].startsWith(revision(server));
-    boolean serves =
-        state == Instance.State.RUNNING
-            && cluster.find(server).filter(Registration::answers).isPresent();
     return new Instance(
         server,
         state,
@@ -222,7 +218,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
                 || (isCurrent && !keys.keyFiles().containsAll(masterKeyFiles().keySet()))
                 || !fields[5].equals(Topology.digest(files(server).toString()))),
         !fields[6].isEmpty(),
-        serves ? "" : HostText.line(fields[7]));
+        HostText.line(fields[7]));
   }
 
   @Override

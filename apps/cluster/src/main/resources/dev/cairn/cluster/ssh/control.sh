@@ -60,13 +60,13 @@ master_keys() {
   if [[ -s master-keys ]]; then echo "$(<master-keys)"; else echo none; fi
 }
 
-# A server encrypts or decrypts its files before it answers. Its writes show that it advances; a log alone does not
-# fill a step of 64 MiB.
+# A server encrypts or decrypts its files before it serves, through copies named converting.tmp.
 conversion_progress() {
   local bytes
   [[ $(master_keys) == *" "* ]] && is_running || return 0
+  [[ -n $(find "/proc/$(<pid)/fd/" -lname '*/converting.tmp' 2>/dev/null) ]] || return 0
   bytes=$(sed -n 's/^wchar: //p' "/proc/$(<pid)/io" 2>/dev/null) || return 0
-  ((bytes >> 26 == 0)) || echo "has written $((bytes >> 26 << 6)) MiB since its start"
+  echo "converting its files, $((bytes >> 20)) MiB so far"
 }
 
 # Prints nothing secret.
@@ -446,7 +446,7 @@ find_data() {
 
 # The same for the entries that a server creates besides its markers. The directory may also hold another's files.
 find_own_data() {
-  find_data "$1" -regex '.*/\(db\|meta\|member\|raft\|snap\|import\|ingest\|backup-scratch\|\.disk-probe\|KEYS\(\.tmp\)?\|\(SETTINGS\|WRITE_FENCES\|REVOKED_KEYS\)\(\.new\)?\)' "${@:2}"
+  find_data "$1" -regex '.*/\(db\|meta\|member\|raft\|snap\|import\|ingest\|backup-scratch\|\.disk-probe\|KEYS\(\.tmp\|\.test\)?\|converting\.tmp\|\(SETTINGS\|REVOKED_KEYS\|WRITE_FENCES\)\(\.new\)?\)' "${@:2}"
 }
 
 # The same for the server's Raft log, if `raft-engine.dir` puts that outside its own directory.

@@ -238,7 +238,7 @@ final class ControlScriptTest {
     Files.createDirectory(disk.resolve("db"));
     Files.createDirectory(disk.resolve("backup-scratch"));
     Files.createDirectories(disk.resolve("member/wal"));
-    for (var name : List.of("KEYS", "KEYS.tmp")) {
+    for (var name : List.of("KEYS", "KEYS.tmp", "KEYS.test", "REVOKED_KEYS", "REVOKED_KEYS.new")) {
       Files.createFile(disk.resolve(name));
     }
     Files.createDirectory(disk.resolve("backups"));
