@@ -230,6 +230,24 @@ final class ControlScriptTest {
   }
 
   @Test
+  void aConversionShowsItsProgressAndARemovedServerKeepsNoMasterKey() throws IOException {
+    ScriptHost.writeProgram(
+        root.resolve("releases/r/cairn"),
+        ScriptHost.SERVER.replace("echo start", "exec 3>data/converting.tmp; echo start"));
+    var keys = Files.createDirectory(host.install("STORE", "s0").resolve("keys"));
+    Files.createFile(keys.resolve("0123456789abcdef.key"));
+    Files.createFile(keys.resolve("backup.key"));
+    host.succeed("add-master-key", "s0", "file:0123456789abcdef");
+    host.start("s0");
+    assertThat(host.succeed("inspect")).contains("converting its files, 0 MiB so far");
+
+    host.succeed("retire", "s0");
+
+    var removed = root.resolve("removed").toFile().listFiles()[0].toPath();
+    assertThat(removed.resolve("keys").toFile().list()).containsExactly("backup.key");
+  }
+
+  @Test
   void destroyDeletesTheRaftLogAndLeavesOtherFilesInTheDataDirectory() throws IOException {
     var disk = root.resolve("disk");
     var identity =
