@@ -19,6 +19,7 @@ import dev.cairn.benchmarks.regions.SplitBenchmark;
 import dev.cairn.benchmarks.sql.SqlBenchmark;
 import dev.cairn.benchmarks.throughput.BrBenchmark;
 import dev.cairn.benchmarks.throughput.BulkBenchmark;
+import dev.cairn.benchmarks.throughput.EncryptionBenchmark;
 import dev.cairn.benchmarks.throughput.LargeBenchmark;
 import dev.cairn.benchmarks.throughput.OverloadBenchmark;
 import dev.cairn.benchmarks.throughput.PauseBenchmark;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Option;
       SustainedYcsbBenchmark.class,
       RawBenchmark.class,
       SustainedBenchmark.class,
+      EncryptionBenchmark.class,
       BulkBenchmark.class,
       BrBenchmark.class,
       PauseBenchmark.class,
