@@ -152,7 +152,8 @@ public final class PdServer implements AutoCloseable {
               config.extension().security().encryption());
       var routes = new ArrayList<>(extraRoutes);
       routes.add(
-          StatusRoutes.json("/pd/api/v1/encryption", () -> encryption.status(config.name())));
+          StatusRoutes.json(
+              "/pd/api/v1/encryption", query -> encryption.report(config.name(), query)));
       var encrypted = new Env(env.clock(), env.random(), encryption.disk(), env.loops());
       var server = start(encrypted, config, routes, timing, encryption, resources);
       started = true;

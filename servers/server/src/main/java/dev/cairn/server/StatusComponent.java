@@ -57,7 +57,8 @@ final class StatusComponent implements AutoCloseable {
       routes.addAll(ReadyRoutes.of(readiness));
       routes.add(StatusRoutes.status());
       routes.add(TlsRoute.of("", tls));
-      routes.add(StatusRoutes.json("/encryption", () -> encryption.status("")));
+      var keys = StatusRoutes.json("/encryption", query -> encryption.report("", query));
+      routes.add(tls.isMutual() ? keys.guarded() : keys);
       routes.add(RevocationRoute.of("", cluster.revocations()));
       routes.addAll(SettingsRoutes.of(context.settings(), checked.format()::active));
       routes.addAll(DebugRoutes.all());

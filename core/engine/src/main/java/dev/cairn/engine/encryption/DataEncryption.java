@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// turning off   mark CONVERTING, decrypt the files, mark PLAINTEXT, delete KEYS
 /// ```
 ///
-/// The methods throw [CairnException]. Only [#disk] and [#status] are thread-safe.
+/// The methods throw [CairnException]. Only [#disk] and [#report] are thread-safe.
 public final class DataEncryption implements AutoCloseable {
   private final Env env;
   private final EncryptedPaths paths;
@@ -53,10 +53,18 @@ public final class DataEncryption implements AutoCloseable {
           "data directory " + paths.dataDir() + " is encrypted, but has no file KEYS");
     }
     keyFileRevision = file == null ? "" : file.revision();
+    if (file != null && state == EncryptionState.PLAINTEXT && !hasEncryptedFiles()) {
+      // A conversion ended before its first file, or after its last.
+      file = null;
+    }
     keys =
         file == null && !settings.isOn()
             ? null
             : new DataKeyManager(env, paths.dataDir(), settings, file);
+  }
+
+  private boolean hasEncryptedFiles() throws IOException {
+    return paths.list(env.disk()).stream().anyMatch(file -> file.keyId().isPresent());
   }
 
   /// Checks the settings, and gets the master key and the data keys.
@@ -92,7 +100,11 @@ public final class DataEncryption implements AutoCloseable {
     prepare();
     var manager = keys;
     if (manager == null) {
+      deleteKeyFile();
       return;
+    }
+    if (state != wantedState()) {
+      checkRaftLogBelongsHere();
     }
     if (settings.isOn()) {
       manager.rotateIfDue();
@@ -105,6 +117,12 @@ public final class DataEncryption implements AutoCloseable {
       rotation = loop;
       loop.execute(() -> manager.rotateOn(loop));
     } else {
+      deleteKeyFile();
+    }
+  }
+
+  private void deleteKeyFile() throws IOException {
+    if (!keyFileRevision.isEmpty()) {
       env.disk().delete(paths.dataDir().resolve(KeyFile.NAME));
       env.disk().syncDirectory(paths.dataDir());
     }
@@ -169,7 +187,7 @@ public final class DataEncryption implements AutoCloseable {
   }
 
   private void convert(LockedDirectory directory, DataKeyRing ring) throws IOException {
-    checkRaftLogIsPresent();
+
     if (state != EncryptionState.CONVERTING && env.disk().exists(paths.raftLog())) {
       // Preallocated space is zeros in both forms, so it must not be converted.
       SegmentRaftLog.trim(diskIn(state), paths.raftLog());
@@ -179,15 +197,24 @@ public final class DataEncryption implements AutoCloseable {
     mark(directory, wantedState());
   }
 
-  /// Its volume may be unmounted, or its setting wrong. The log would then stay in the old form.
-  private void checkRaftLogIsPresent() throws IOException {
-    if (env.disk().list(paths.engine()).stream().anyMatch(name -> name.endsWith(".sst"))
-        && env.disk().list(paths.raftLog()).stream().noneMatch(SegmentRaftLog::isLogFile)) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID,
-          "cannot convert %s, because its Raft log is not in %s"
-              .formatted(paths.dataDir(), paths.raftLog()));
+  /// Its volume may be unmounted, or its setting wrong. The real log would then stay in the old
+  /// form, or another server's would be encrypted with these keys.
+  private void checkRaftLogBelongsHere() throws IOException {
+    var engineFiles = env.disk().list(paths.engine());
+    boolean hasLog = env.disk().list(paths.raftLog()).stream().anyMatch(SegmentRaftLog::isLogFile);
+    if (hasLog && !engineFiles.contains("CURRENT")) {
+      throw cannotConvert(
+          "it has no data, so the Raft log in " + paths.raftLog() + " belongs to another server");
     }
+    if (!hasLog && engineFiles.stream().anyMatch(name -> name.endsWith(".sst"))) {
+      throw cannotConvert("its Raft log is not in " + paths.raftLog());
+    }
+  }
+
+  private CairnException cannotConvert(String reason) {
+    return new CairnException(
+        ErrorCode.CONFIG_INVALID,
+        "cannot change the encryption of " + paths.dataDir() + ": " + reason);
   }
 
   private void mark(LockedDirectory directory, EncryptionState next) throws IOException {
@@ -195,18 +222,29 @@ public final class DataEncryption implements AutoCloseable {
     state = next;
   }
 
-  /// Reads the header of every file, so it blocks on the disk.
+  /// Reads the header of every file, and so blocks on the disk, unless `query` is `summary`.
   ///
   /// @param member the name of the PD member; empty for a store
-  public EncryptionStatus status(String member) {
+  public Record report(String member, String query) {
+    return query.equals("summary") ? summary(member) : status(member);
+  }
+
+  private EncryptionStatus.Summary summary(String member) {
     var now = state;
     var method =
         now == wantedState() ? settings.dataEncryptionMethod().settingName() : "converting";
+    var masterKey = keys == null || now == EncryptionState.PLAINTEXT ? "" : keys.masterName();
+    return new EncryptionStatus.Summary(member, method, masterKey);
+  }
+
+  EncryptionStatus status(String member) {
+    var summary = summary(member);
     try {
       var files = paths.list(env.disk());
-      return keys == null || now == EncryptionState.PLAINTEXT
-          ? EncryptionStatus.of(member, method, "", List.of(), files)
-          : EncryptionStatus.of(member, method, keys.masterName(), keys.ring().all(), files);
+      return EncryptionStatus.of(
+          summary,
+          keys == null || summary.masterKey().isEmpty() ? List.of() : keys.ring().all(),
+          files);
     } catch (IOException e) {
       throw LockedDirectory.diskFailure(paths.dataDir(), e);
     }

@@ -19,6 +19,9 @@ import java.util.stream.Collectors;
 /// @param unencryptedBytes the size of the files without an intact header
 public record EncryptionStatus(
     String member, String method, String masterKey, List<KeyUsage> keys, long unencryptedBytes) {
+  /// The part that is known without reading any file, for callers that poll.
+  public record Summary(String member, String method, String masterKey) {}
+
   /// One data key and the files that it protects.
   ///
   /// @param created in ISO 8601
@@ -26,8 +29,7 @@ public record EncryptionStatus(
       String id, String method, String created, boolean current, long files, long bytes) {}
 
   /// @param keys the last one is current
-  static EncryptionStatus of(
-      String member, String method, String masterKey, List<DataKey> keys, List<StoredFile> files) {
+  static EncryptionStatus of(Summary summary, List<DataKey> keys, List<StoredFile> files) {
     var sizes =
         files.stream()
             .collect(
@@ -51,6 +53,10 @@ public record EncryptionStatus(
       }
     }
     return new EncryptionStatus(
-        member, method, masterKey, usage, sizes.getOrDefault(OptionalLong.empty(), none).getSum());
+        summary.member(),
+        summary.method(),
+        summary.masterKey(),
+        usage,
+        sizes.getOrDefault(OptionalLong.empty(), none).getSum());
   }
 }

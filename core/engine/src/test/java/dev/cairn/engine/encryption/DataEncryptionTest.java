@@ -241,4 +241,24 @@ final class DataEncryptionTest extends ServerFixture {
   private static String currentKey(EncryptionStatus status) {
     return status.keys().getLast().id();
   }
+
+  @Test
+  void theRaftLogOfAnotherServerIsNotConverted() throws IOException {
+    run("");
+    var neighbour = Files.move(data(), home.resolve("neighbour"));
+    lock().close();
+    assertRefusedUnchanged(ON + key, "belongs to another server");
+    disk.deleteRecursively(data());
+    Files.move(neighbour, data());
+    run("");
+  }
+
+  @Test
+  void keysThatProtectNothingAreNotNeededAfterTheSettingsAreReverted() throws IOException {
+    run("");
+    interruptAfter(1, ON + key);
+    assertThat(data().resolve("KEYS")).exists();
+    run("");
+    assertThat(data().resolve("KEYS")).doesNotExist();
+  }
 }

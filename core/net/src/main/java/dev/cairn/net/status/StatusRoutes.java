@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// The routes that every server process has.
@@ -34,13 +35,13 @@ public final class StatusRoutes {
   }
 
   /// A route that returns a record as JSON, with its components' names in snake case.
-  public static StatusRoute json(String path, Supplier<Record> content) {
+  public static StatusRoute json(String path, Function<String, Record> byQuery) {
     return new StatusRoute(
         path,
-        _ -> {
+        query -> {
           var mapper =
               new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
-          return StatusReply.json(mapper.valueToTree(content.get()).toString());
+          return StatusReply.json(mapper.valueToTree(byQuery.apply(query)).toString());
         });
   }
 
