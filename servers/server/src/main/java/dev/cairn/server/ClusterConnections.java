@@ -22,6 +22,7 @@ final class ClusterConnections implements AutoCloseable {
   private final PdClient pd;
   private final Revocations revocations;
   private final Teardown teardown;
+  private volatile boolean hasCaughtUp;
 
   /// The PD client accepts only `clusterId`, or the first cluster that it meets if that is 0.
   ClusterConnections(
@@ -70,6 +71,12 @@ final class ClusterConnections implements AutoCloseable {
           exchange.catchUpOrThrow();
           return revocations;
         });
+    hasCaughtUp = true;
+  }
+
+  /// Whether a caller's key may have been revoked while this store was down.
+  boolean mayMissRevocations() {
+    return tls.isMutual() && !hasCaughtUp;
   }
 
   ChannelPool channels() {

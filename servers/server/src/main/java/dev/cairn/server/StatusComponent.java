@@ -12,6 +12,7 @@ import dev.cairn.net.ready.ReadyRoutes;
 import dev.cairn.net.revocation.RevocationRoute;
 import dev.cairn.net.status.StatusAddress;
 import dev.cairn.net.status.StatusGuard;
+import dev.cairn.net.status.StatusReply;
 import dev.cairn.net.status.StatusRoute;
 import dev.cairn.net.status.StatusRoutes;
 import dev.cairn.net.status.StatusServer;
@@ -22,6 +23,7 @@ import dev.cairn.server.grpc.access.StorePermissions;
 import dev.cairn.server.ready.StoreChecks;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,7 @@ final class StatusComponent implements AutoCloseable {
       routes.addAll(DebugRoutes.all());
       routes.add(StatusRoutes.metrics(context.metrics()));
       routes.add(StatusRoutes.live(livenessProblems));
+      routes.replaceAll(route -> readOnlyWhile(cluster::mayMissRevocations, route));
       var server =
           StatusServer.start(
               new StatusAddress(listen.host(), listen.port(), "--status-addr"),
@@ -75,6 +78,28 @@ final class StatusComponent implements AutoCloseable {
       address = new HostPort(server.address().host(), server.address().port());
       teardown = opened.transfer();
     }
+  }
+
+  private static StatusRoute readOnlyWhile(BooleanSupplier mayMissRevocations, StatusRoute route) {
+    var change = route.changing();
+    if (change == null) {
+      return route;
+    }
+    var refusal =
+        StatusReply.text(
+            503, "the store accepts no change until it has the revoked keys from PD\n");
+    return route.with(
+        new StatusRoute.Handler() {
+          @Override
+          public StatusReply answer(String body) {
+            return mayMissRevocations.getAsBoolean() ? refusal : change.answer(body);
+          }
+
+          @Override
+          public StatusReply answerTidb(String body) {
+            return mayMissRevocations.getAsBoolean() ? refusal : change.answerTidb(body);
+          }
+        });
   }
 
   /// The registered routes, each as an HTTP method and a path.

@@ -6,11 +6,16 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.access.CertificateNames;
 import dev.cairn.net.tls.Credentials;
 import dev.cairn.net.tls.KeyHashes;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /// The key that an argument of `cairn cert revoke` stands for.
 ///
@@ -49,6 +54,27 @@ record RevocationTarget(String key, String name, boolean isForClients) {
     var leaf = leaves.getFirst();
     return new RevocationTarget(
         KeyHashes.of(leaf), CertificateNames.commonName(leaf), excludesServers(leaf));
+  }
+
+  /// The keys of the unexpired certificates that renewals of `name` have replaced, by their files.
+  static Map<Path, String> replacedKeys(String name, Path directory) {
+    var disk = SystemEnv.create().disk();
+    var replaced = directory.resolve("replaced");
+    var keys = new TreeMap<Path, String>();
+    try {
+      for (var file : disk.list(replaced)) {
+        if (file.matches(Pattern.quote(name) + "-\\p{XDigit}+\\.pem")) {
+          var old =
+              Credentials.readCertificates(replaced.resolve(file).toString(), disk).getFirst();
+          if (old.getNotAfter().toInstant().isAfter(Instant.now())) {
+            keys.put(replaced.resolve(file), KeyHashes.of(old));
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, "cannot list " + replaced + ": " + e, e);
+    }
+    return keys;
   }
 
   private static boolean excludesServers(X509Certificate certificate) {

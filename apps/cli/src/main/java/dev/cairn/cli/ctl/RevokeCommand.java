@@ -63,7 +63,28 @@ public final class RevokeCommand extends CliCommand {
       if (!target.isForClients()) {
         requireUnused(target.key(), servers);
       }
+      requireUnambiguous(servers);
       return revoke(target, servers);
+    }
+  }
+
+  /// After a renewal, a name means the new key, although it is usually the old one that has leaked.
+  private void requireUnambiguous(List<TlsRoutesClient> servers) {
+    var earlier = RevocationTarget.replacedKeys(certificate, directory);
+    if (earlier.isEmpty()) {
+      return;
+    }
+    for (var answer : TlsRoutesClient.askAll(servers, TlsRoutesClient::revoked)) {
+      var revoked = answer.value();
+      if (revoked != null) {
+        earlier.values().removeIf(revoked::contains);
+      }
+    }
+    if (!earlier.isEmpty()) {
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID,
+          "nothing was revoked: '%s' has several valid keys. Name a file: %s has the current key, and %s the earlier ones"
+              .formatted(certificate, directory.resolve(certificate + ".pem"), earlier.keySet()));
     }
   }
 

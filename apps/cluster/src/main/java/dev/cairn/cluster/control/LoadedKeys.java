@@ -67,7 +67,7 @@ public final class LoadedKeys {
   /// plaintext data, and absent if the server does not answer.
   public Optional<String> masterKeyId(Server server) {
     try {
-      return Optional.of(get(Target.of(server), "/encryption").path("master_key").asText());
+      return Optional.of(get(Target.of(server), "/encryption?summary").path("master_key").asText());
     } catch (IOException _) {
       return Optional.empty();
     }
@@ -138,7 +138,7 @@ public final class LoadedKeys {
     var wanted = topology.encryption();
     var target = Target.of(server);
     try {
-      var loaded = get(target, "/encryption");
+      var loaded = get(target, "/encryption?summary");
       if (loaded.isMissingNode()) {
         return wanted.masterKey() == null ? Optional.empty() : tooOld(target, "encrypt");
       }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /// A small file of `key=value` lines, replaced atomically through a temporary file. Supports one
 /// writer at a time.
 public record LineFile(Disk disk, Path directory, String name) {
-  private static final int BYTES_MAX = 1 << 20;
+  private static final int BYTES_MAX = 64 << 20;
 
   /// The full path of the file.
   public Path path() {

@@ -17,7 +17,7 @@ public final class RevocationRoute {
   /// What precedes [#PATH] on a PD member.
   public static final String PD_PREFIX = "/pd/api/v1";
 
-  /// Keeps the file within the size that can be read.
+  /// Bounds the file and the exchanges.
   private static final int KEYS_MAX = 5_000;
 
   private static final int CLOSE_SECONDS_MAX = 5;

@@ -11,8 +11,10 @@ import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.GoExamples;
+import dev.cairn.it.cluster.Http;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.Openssl;
+import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.tls.Credentials;
 import dev.cairn.net.tls.KeyHashes;
 import java.io.IOException;
@@ -76,7 +78,11 @@ final class RevocationIT {
     }
   }
 
-  private void keysInUseAreRefused() {
+  private void keysInUseAreRefused() throws IOException {
+    Files.copy(
+        home.resolve("leaked.pem"),
+        Files.createDirectory(home.resolve("replaced")).resolve("late-1f.pem"));
+    assertFails(revoke("late"), "several valid keys", "late-1f.pem");
     assertFails(revoke("server"), "in use by PD member", "store ", "cairn cert renew");
     assertFails(revoke("admin"), "in use by this command");
     assertFails(revoke("ca"), "is a CA");
@@ -247,6 +253,16 @@ final class RevocationIT {
     cluster.servers().forEach(CairnProcess::kill);
     store.start();
     assertRefusesLateOnceOpen(cluster.statusAddresses.getLast());
+    try (var http =
+        new Http(
+            cluster.authority.sslContext("admin"), RealCluster.DEADLINE, RealCluster.DEADLINE)) {
+      for (var path : List.of("/config", "/tls/revoked")) {
+        assertThat(
+                http.send("POST", "https://" + cluster.statusAddresses.getLast() + path, "{}")
+                    .body())
+            .contains("accepts no change until");
+      }
+    }
     cluster.pds.getFirst().start();
     assertRefusesLateOnceOpen(cluster.peerAddresses.getFirst());
     assertRefusesLateOnceOpen(cluster.pdAddresses.getFirst());

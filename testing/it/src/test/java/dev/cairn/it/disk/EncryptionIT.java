@@ -68,6 +68,14 @@ final class EncryptionIT {
 
   @Test
   void onlyEncryptionKeepsUserDataOutOfEveryFile() throws IOException {
+    RealCluster.awaiting("the format level of ingests and blob files")
+        .until(() ->
+            cluster.stores().stream()
+                .allMatch(store ->
+                    store
+                        .process()
+                        .output()
+                        .contains("store activated the cluster's format level")));
     load("1");
     killAll();
     var found = filesWith(MARKER);
