@@ -28,6 +28,7 @@ spec:
             spec:
               type: object
               required: [image]
+              x-kubernetes-validations: [{rule: "self.tls || !has(self.ca)", message: ca needs tls}]
               properties:
                 image: {type: string, minLength: 1}
                 tls:
@@ -51,6 +52,51 @@ spec:
                     retention: {type: string}
                     rate-limit: {x-kubernetes-int-or-string: true}
                     flush-interval: {type: string}
+                ca:
+                  type: object
+                  properties:
+                    generation: {type: integer, format: int32, minimum: 1, maximum: 1000000, default: 1}
+                    clientDelay: {type: string, default: 10m}
+                encryption:
+                  type: object
+                  required: [masterKey]
+                  properties:
+                    method: {type: string, enum: [aes128-ctr, aes192-ctr, aes256-ctr, plaintext], default: aes256-ctr}
+                    dataKeyRotationPeriod: {type: string}
+                    masterKey:
+                      type: object
+                      oneOf: [{required: [secret]}, {required: [kms]}]
+                      properties:
+                        secret:
+                          type: object
+                          required: [name]
+                          properties:
+                            name: {type: string, maxLength: 253, pattern: '^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$'}
+                            key: {type: string, minLength: 1, default: master.key}
+                        kms:
+                          type: object
+                          required: [keyId, region]
+                          properties:
+                            keyId: {type: string, pattern: '^[\w:/-]+$'}
+                            region: {type: string, minLength: 1}
+                            endpoint: {type: string, default: ""}
+                    previousMasterKey:
+                      type: object
+                      oneOf: [{required: [secret]}, {required: [kms]}]
+                      properties:
+                        secret:
+                          type: object
+                          required: [name]
+                          properties:
+                            name: {type: string, maxLength: 253, pattern: '^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$'}
+                            key: {type: string, minLength: 1, default: master.key}
+                        kms:
+                          type: object
+                          required: [keyId, region]
+                          properties:
+                            keyId: {type: string, pattern: '^[\w:/-]+$'}
+                            region: {type: string, minLength: 1}
+                            endpoint: {type: string, default: ""}
                 env:
                   type: array
                   default: []

@@ -32,6 +32,8 @@ public final class CairnCluster extends CustomResource<CairnCluster.Spec, CairnC
       boolean paused,
       @Nullable Map<String, String> backup,
       @Nullable List<String> replace,
+      @Nullable Authority ca,
+      @Nullable EncryptionSpec encryption,
       Servers pd,
       Servers store,
       Servers edge) {
@@ -51,6 +53,28 @@ public final class CairnCluster extends CustomResource<CairnCluster.Spec, CairnC
       };
     }
   }
+
+  /// The cluster's CA.
+  ///
+  /// @param generation a higher number than that of the present CA asks for a new one
+  /// @param clientDelay how long applications need to load a changed Secret
+  public record Authority(int generation, String clientDelay) {}
+
+  /// Encryption at rest.
+  public record EncryptionSpec(
+      String method,
+      @Nullable String dataKeyRotationPeriod,
+      KeySource masterKey,
+      @Nullable KeySource previousMasterKey) {}
+
+  /// Where a master key is. Exactly one field is set.
+  public record KeySource(@Nullable SecretEntry secret, @Nullable KmsKey kms) {}
+
+  /// One entry of a Secret in the cluster's namespace.
+  public record SecretEntry(String name, String key) {}
+
+  /// A key in AWS KMS.
+  public record KmsKey(String keyId, String region, String endpoint) {}
 
   /// The servers of one kind.
   public record Servers(

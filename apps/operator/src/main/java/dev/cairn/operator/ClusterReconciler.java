@@ -10,7 +10,9 @@ import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,15 +23,18 @@ public final class ClusterReconciler implements Reconciler<CairnCluster> {
   private static final Duration BUSY_INTERVAL = Duration.ofSeconds(1);
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
 
+  private final Map<String, ClientDelay> clientDelays = new ConcurrentHashMap<>();
+
   @Override
   public UpdateControl<CairnCluster> reconcile(CairnCluster cluster, Context<CairnCluster> context)
       throws IOException {
     var conditions = new Conditions(cluster);
     var objects = new ServerObjects(context.getClient(), new Manifests(cluster));
+    var clientDelay = clientDelays.computeIfAbsent(cluster.getMetadata().getName(), _ -> new ClientDelay(System::nanoTime));
     var directory = TempDirectory.create("cairn-operator-");
     boolean isBusy = false;
     try {
-      isBusy = new Reconciliation(objects, conditions).run(directory);
+      isBusy = new Reconciliation(objects, conditions, clientDelay).run(directory);
     } catch (CairnException | KubernetesClientException e) {
       var message = ErrorLine.of(e);
       conditions.set("Ready", false, "StepFailed", message);

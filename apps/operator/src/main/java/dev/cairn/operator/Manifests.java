@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.backup.schedule.BackupSchedule;
 import dev.cairn.base.config.ConfigSource;
+import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.cert.CertificateDirectory;
+import dev.cairn.cluster.control.Encryption;
 import dev.cairn.cluster.control.TomlText;
 import dev.cairn.cluster.control.Topology;
 import dev.cairn.cluster.plan.Server;
@@ -37,6 +39,7 @@ import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
@@ -62,6 +65,20 @@ record Manifests(CairnCluster cluster) {
   private static final String KIND = "cairn.dev/kind";
   private static final String HOME = "/cairn";
   private static final long USER = 1000;
+  private static final int OWNER_AND_GROUP_READ = 0b100_100_000;
+  private static final int STARTUP_PROBES = 300;
+
+  /// 30 days, since the time to encrypt or decrypt a server's files depends on their size.
+  private static final int CONVERSION_STARTUP_PROBES = 1_296_000;
+
+  /// The Secret of [MasterKeys].
+  String keySecretName() {
+    return name() + "-keys-in-use";
+  }
+
+  boolean isOwn(HasMetadata object) {
+    return name().equals(object.getMetadata().getLabels().get(CLUSTER));
+  }
 
   String name() {
     return cluster.getMetadata().getName();
@@ -176,6 +193,12 @@ record Manifests(CairnCluster cluster) {
     return secret.build();
   }
 
+  static Map<String, String> files(Secret secret) {
+    var files = new HashMap<>(secret.getData());
+    files.replaceAll((_, data) -> new String(Base64.getDecoder().decode(data), UTF_8));
+    return files;
+  }
+
   ConfigMap config(Server server, String config, String record) {
     return new ConfigMapBuilder()
         .withMetadata(owned(server.name()).build())
@@ -185,6 +208,7 @@ record Manifests(CairnCluster cluster) {
   }
 
   Pod pod(Server server, Template template, String claim, String pdFlag) {
+    var keys = KeySettings.of(template);
     var pod =
         new PodSpecBuilder()
             .withHostname(server.name())
@@ -195,7 +219,7 @@ record Manifests(CairnCluster cluster) {
             .withNodeSelector(template.nodeSelector())
             .withTolerations(template.tolerations())
             .withTopologySpreadConstraints(zoneSpread(server.kind()))
-            .withContainers(container(server, template, pdFlag));
+            .withContainers(container(server, template, keys, pdFlag));
     pod.withNewSecurityContext()
         .withRunAsNonRoot(true)
         .withRunAsUser(USER)
@@ -227,6 +251,9 @@ record Manifests(CairnCluster cluster) {
         .withName(server.name())
         .endConfigMap()
         .endVolume();
+    if (keys.hasKeyFile()) {
+      mountKeys(pod);
+    }
 
     return new PodBuilder()
         .withMetadata(
@@ -236,6 +263,22 @@ record Manifests(CairnCluster cluster) {
                 .build())
         .withSpec(pod.build())
         .build();
+  }
+
+  private void mountKeys(PodSpecBuilder pod) {
+    pod.addNewVolume()
+        .withName(Encryption.KEY_DIRECTORY)
+        .withNewSecret()
+        .withSecretName(keySecretName())
+        .withDefaultMode(OWNER_AND_GROUP_READ)
+        .endSecret()
+        .endVolume();
+    pod.editFirstContainer()
+        .addNewVolumeMount()
+        .withName(Encryption.KEY_DIRECTORY)
+        .withMountPath(HOME + "/" + Encryption.KEY_DIRECTORY)
+        .endVolumeMount()
+        .endContainer();
   }
 
   /// A preference, because a requirement would exclude nodes without a zone, and could keep a Pod
@@ -249,7 +292,8 @@ record Manifests(CairnCluster cluster) {
         .build();
   }
 
-  private Container container(Server server, Template template, String pdFlag) {
+  private Container container(Server server, Template template, KeySettings keys, String pdFlag) {
+    int startupProbes = keys.mayConvertFiles() ? CONVERSION_STARTUP_PROBES : STARTUP_PROBES;
     var container =
         new ContainerBuilder()
             .withName(CONTAINER)
@@ -262,7 +306,7 @@ record Manifests(CairnCluster cluster) {
             .withResources(template.resources())
             .withTerminationMessagePolicy("FallbackToLogsOnError")
             .withReadinessProbe(probe(server, "/ready?level=full", 3))
-            .withStartupProbe(probe(server, "/livez", 300))
+            .withStartupProbe(probe(server, "/livez", startupProbes))
             .withLivenessProbe(probe(server, "/livez", 30));
     container
         .withNewSecurityContext()
@@ -326,6 +370,14 @@ record Manifests(CairnCluster cluster) {
 
   static String label(Server.Kind kind) {
     return kind.name().toLowerCase(Locale.ROOT);
+  }
+
+  static Duration duration(String field, String text) {
+    try {
+      return DurationText.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, field + " must be " + e.getMessage(), e);
+    }
   }
 
   private static TomlTable toml(String field, String text) {

@@ -123,8 +123,11 @@ final class PodPlatform implements Platform {
     distribute(server, claim(server));
   }
 
+  /// With TLS, [CertificateSecrets] has written the Secret. Without, the Pod mounts an empty one.
   private void distribute(Server server, String claim) {
-    objects.apply(Manifests.secret(manifests.owned(server.name()), topology.credentials(server)));
+    if (topology.certificates() == null) {
+      objects.apply(Manifests.secret(manifests.owned(server.name()), Map.of()));
+    }
     objects.annotateClaim(claim, Manifests.FILES, inspection().files(server));
   }
 

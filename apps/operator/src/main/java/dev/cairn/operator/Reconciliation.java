@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import dev.cairn.cluster.cert.CertificateDirectory;
 import dev.cairn.cluster.control.Controller;
+import dev.cairn.cluster.control.LoadedKeys;
 import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.plan.Replacement;
 import dev.cairn.cluster.plan.Step;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,14 +26,16 @@ final class Reconciliation {
   private final Manifests manifests;
   private final CairnCluster.Spec spec;
   private final Conditions conditions;
+  private final ClientDelay clientDelay;
   private final Nodes nodes;
   private final List<Fault> faults = new ArrayList<>();
 
-  Reconciliation(ServerObjects objects, Conditions conditions) {
+  Reconciliation(ServerObjects objects, Conditions conditions, ClientDelay clientDelay) {
     this.objects = objects;
     this.manifests = objects.manifests();
     this.spec = manifests.cluster().getSpec();
     this.conditions = conditions;
+    this.clientDelay = clientDelay;
     this.nodes = new Nodes(objects.client());
   }
 
@@ -45,15 +49,28 @@ final class Reconciliation {
     if (spec.tls()) {
       secrets.renew(topology);
     }
+    var masterKeys = new MasterKeys(objects);
+    var encryption = masterKeys.load();
+    topology = topology.withEncryption(encryption);
     var platform = new PodPlatform(objects, topology, nodes, refusals);
     try (var controller = new Controller(topology, platform)) {
       var seen = controller.observe();
       var goal = new ResourceGoal(spec, platform, controller);
-      var step = report(goal.next(seen), seen, platform.inspection());
+      var planned = goal.next(seen);
+      if (planned instanceof Step.Done) {
+        planned = awaitKeys(secrets, controller.loadedKeys(), seen).orElse(planned);
+      }
+      var step = report(planned, seen, platform.inspection());
       if (spec.paused()) {
         return false;
       }
+      masterKeys.deliver(encryption);
       platform.maintain(seen.instances());
+      if (step instanceof Step.Done) {
+        masterKeys.forgetOthers(encryption, platform.inspection().inventory());
+      } else if (step.equals(AuthorityRollout.NEXT_PHASE)) {
+        secrets.enterNextPhase();
+      }
       if (step instanceof Step.Done || step instanceof Step.Blocked) {
         return false;
       }
@@ -63,6 +80,14 @@ final class Reconciliation {
       controller.execute(step, seen, goal);
       return true;
     }
+  }
+
+  /// What is left once all Pods are up to date and ready: to replace the CA, and to see that the
+  /// servers have loaded their keys.
+  private Optional<Step> awaitKeys(CertificateSecrets secrets, LoadedKeys loaded, Observation seen) {
+    return spec.tls()
+        ? secrets.rollout(clientDelay).next(() -> loaded.awaitAuthorities(seen.cluster())).or(loaded::awaitTopology)
+        : loaded.awaitTopology();
   }
 
   private Map<String, String> keepPodsRunning() {

@@ -32,10 +32,25 @@ record ResourceGoal(CairnCluster.Spec spec, PodPlatform platform, Controller con
           .<Step>map(reason -> new Step.Wait(server.name() + ": " + reason))
           .orElse(step);
     }
+    if (step instanceof Step.Act(var action, _)
+        && (action == Action.MOVE_LEADERS || action == Action.STOP)) {
+      return refuseEncryptionByOldImage().orElse(step);
+    }
     int incomplete = seen.cluster().underReplicated();
     return step instanceof Step.Done && incomplete > 0 && spec.hasReplacements()
         ? new Step.Wait("Regions that lack a replica: " + incomplete)
         : step;
+  }
+
+  /// If the image stays the same, the running servers show whether it can encrypt.
+  private Optional<Step> refuseEncryptionByOldImage() {
+    boolean keepsImage =
+        inspection().inventory().installations().stream()
+            .map(Installation::record)
+            .allMatch(record -> record != null && record.template().image().equals(spec.image()));
+    return spec.encryption() != null && keepsImage
+        ? controller.loadedKeys().awaitTopology().filter(Step.Blocked.class::isInstance)
+        : Optional.empty();
   }
 
   /// A claim that never had data, as with a wrong storage class, is given up without PD.

@@ -1,5 +1,6 @@
 package dev.cairn.operator;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.control.Topology;
@@ -8,6 +9,7 @@ import dev.cairn.operator.ServerRecord.Data;
 import dev.cairn.tools.io.ErrorLine;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -106,6 +108,7 @@ record ServerObjects(KubernetesClient client, Manifests manifests) {
     var old = existing(pod);
     if (old == null) {
       save(record.with(hasData ? Data.PRESENT : Data.NONE));
+      noteMasterKey(record);
       client.resource(pod).create();
       log.atInfo()
           .addKeyValue("server", server.name())
@@ -113,6 +116,15 @@ record ServerObjects(KubernetesClient client, Manifests manifests) {
           .log("Pod created");
     } else if (Pods.isFinished(old)) {
       client.resource(pod).delete();
+    }
+  }
+
+  private void noteMasterKey(ServerRecord record) {
+    var id = KeySettings.of(record.template()).masterKeyId();
+    if (!id.isEmpty()) {
+      editClaim(
+          record.claim(),
+          metadata -> metadata.getAnnotations().merge(VolumeKeys.ANNOTATION, id, VolumeKeys::add));
     }
   }
 
@@ -147,11 +159,26 @@ record ServerObjects(KubernetesClient client, Manifests manifests) {
     client.resource(object).fieldManager("cairn").forceConflicts().serverSideApply();
   }
 
+  /// Leaves the Secret with exactly these files, in one write. [#apply] would keep a file that
+  /// someone else has written, as by restoring a backup.
+  void replaceSecret(ObjectMetaBuilder metadata, Map<String, String> files) {
+    var secret = Manifests.secret(metadata, files);
+    var old = existing(secret);
+    if (old == null) {
+      client.resource(secret).create();
+      return;
+    }
+    var patch = JsonNodeFactory.instance.objectNode();
+    var data = patch.putObject("data");
+    old.getData().keySet().forEach(data::putNull);
+    secret.getData().forEach(data::put);
+    client.resource(old).patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString());
+  }
+
   /// Refuses an object of the same name that belongs to something else.
   private <T extends HasMetadata> @Nullable T existing(T object) {
     var found = client.resource(object).get();
-    if (found != null
-        && !manifests.name().equals(found.getMetadata().getLabels().get(Manifests.CLUSTER))) {
+    if (found != null && !manifests.isOwn(found)) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
           "the "

@@ -95,7 +95,7 @@ final class OperatedCluster extends OperatedResource {
   /// The files of the Secret that the operator has issued for this role.
   TlsConfig credentials(String role) throws IOException {
     var directory = home.resolve("client-" + role);
-    kubelet.mountSecret("db-client-" + role, directory);
+    kubelet.secrets.mount("db-client-" + role, directory);
     return new TlsConfig(
         directory + "/ca.crt", directory + "/tls.crt", directory + "/tls.key", List.of());
   }

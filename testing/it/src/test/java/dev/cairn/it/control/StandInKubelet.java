@@ -23,7 +23,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +33,7 @@ import javax.net.ssl.SSLContext;
 /// Runs each Pod's command on a host of a [Network]. Volumes are directories, and an image is a
 /// command line. Each Pod gets a node of its own, in the zone of its number.
 final class StandInKubelet implements AutoCloseable {
+  final SecretMounts secrets;
   private final KubernetesClient client;
   private final Network network;
   private final Map<String, List<String>> images;
@@ -53,12 +53,14 @@ final class StandInKubelet implements AutoCloseable {
     tls.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
     this.probes = new Http(tls, Duration.ofSeconds(5), Duration.ofSeconds(5));
     this.client = client;
+    this.secrets = new SecretMounts(client);
     this.network = network;
     this.images = images;
   }
 
-  /// Brings the processes and the Pods' statuses up to date.
+  /// Brings the mounted Secrets, the processes and the Pods' statuses up to date.
   void sync() {
+    secrets.update();
     var pods =
         client.pods().list().getItems().stream()
             .filter(pod -> !deadNodes.contains(pod.getSpec().getNodeName()))
@@ -274,7 +276,7 @@ final class StandInKubelet implements AutoCloseable {
 
   private void mount(Volume volume, Path at) throws IOException {
     if (volume.getSecret() != null) {
-      mountSecret(volume.getSecret().getSecretName(), at);
+      secrets.mount(volume.getSecret().getSecretName(), at);
     } else if (volume.getConfigMap() != null) {
       for (var file :
           client
@@ -288,14 +290,6 @@ final class StandInKubelet implements AutoCloseable {
     } else {
       Files.createSymbolicLink(
           at, Files.createDirectories(volume(volume.getPersistentVolumeClaim().getClaimName())));
-    }
-  }
-
-  void mountSecret(String name, Path at) throws IOException {
-    for (var file : client.secrets().withName(name).require().getData().entrySet()) {
-      Files.write(
-          Files.createDirectories(at).resolve(file.getKey()),
-          Base64.getDecoder().decode(file.getValue()));
     }
   }
 
