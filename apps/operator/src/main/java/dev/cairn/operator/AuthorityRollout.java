@@ -54,7 +54,8 @@ record AuthorityRollout(
     return clients.hasPassed(directory.read("ca.pem"), delay)
         ? Optional.empty()
         : Optional.of(
-            new Step.Wait("applications have " + DurationText.of(delay) + " to load their Secrets"));
+            new Step.Wait(
+                "applications have " + DurationText.of(delay) + " to load their Secrets"));
   }
 
   private static Step inPhase(Phase phase, Step step) {

@@ -30,7 +30,9 @@ public final class ClusterReconciler implements Reconciler<CairnCluster> {
       throws IOException {
     var conditions = new Conditions(cluster);
     var objects = new ServerObjects(context.getClient(), new Manifests(cluster));
-    var clientDelay = clientDelays.computeIfAbsent(cluster.getMetadata().getName(), _ -> new ClientDelay(System::nanoTime));
+    var clientDelay =
+        clientDelays.computeIfAbsent(
+            cluster.getMetadata().getName(), _ -> new ClientDelay(System::nanoTime));
     var directory = TempDirectory.create("cairn-operator-");
     boolean isBusy = false;
     try {

@@ -84,9 +84,13 @@ final class Reconciliation {
 
   /// What is left once all Pods are up to date and ready: to replace the CA, and to see that the
   /// servers have loaded their keys.
-  private Optional<Step> awaitKeys(CertificateSecrets secrets, LoadedKeys loaded, Observation seen) {
+  private Optional<Step> awaitKeys(
+      CertificateSecrets secrets, LoadedKeys loaded, Observation seen) {
     return spec.tls()
-        ? secrets.rollout(clientDelay).next(() -> loaded.awaitAuthorities(seen.cluster())).or(loaded::awaitTopology)
+        ? secrets
+            .rollout(clientDelay)
+            .next(() -> loaded.awaitAuthorities(seen.cluster()))
+            .or(loaded::awaitTopology)
         : loaded.awaitTopology();
   }
 

@@ -107,7 +107,7 @@ final class ManifestsTest {
     return Template.wanted(spec, Server.Kind.STORE, "key = 1\n");
   }
 
-  private static Manifests manifests(String storeSettings, String backup) {
+  static Manifests manifests(String storeSettings, String backup) {
     var yaml =
         """
         apiVersion: cairn.dev/v1alpha1

@@ -1,5 +1,6 @@
 package dev.cairn.it.control;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,6 +9,7 @@ import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.operator.CairnCluster;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -16,7 +18,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
@@ -148,7 +153,11 @@ abstract class OperatedResource implements AutoCloseable {
   }
 
   private String operatorLog() {
-    return operator == null ? "" : "=== the operator\n" + operator.logTail(60);
+    return operatorLog(60);
+  }
+
+  final String operatorLog(int lines) {
+    return operator == null ? "" : "=== the operator\n" + operator.logTail(lines);
   }
 
   /// Fails if it does not exist.
@@ -164,6 +173,36 @@ abstract class OperatedResource implements AutoCloseable {
     client.pods().withName(name).delete();
     await("another " + name, () -> assertThat(pod(name).getMetadata().getUid()).isNotEqualTo(old));
     return pod(name);
+  }
+
+  /// The Secret's files. Fails if it does not exist.
+  final Map<String, String> secret(String name) {
+    var secret = client.secrets().withName(name).get();
+    assertThat(secret).as(name).isNotNull();
+    var files = new HashMap<>(secret.getData());
+    files.replaceAll((_, data) -> new String(Base64.getDecoder().decode(data), UTF_8));
+    return files;
+  }
+
+  /// Creates the Secret, or replaces all its files.
+  final void writeSecret(String name, Map<String, String> files) {
+    var data = new HashMap<>(files);
+    data.replaceAll((_, text) -> Base64.getEncoder().encodeToString(text.getBytes(UTF_8)));
+    var old = client.secrets().withName(name).get();
+    if (old == null) {
+      var secret = new SecretBuilder().withNewMetadata().withName(name).endMetadata();
+      client.resource(secret.withData(data).build()).create();
+    } else {
+      old.setData(data);
+      client.resource(old).update();
+    }
+  }
+
+  final void deleteSecretAndAwaitNewKey(String name, String file) {
+    var old = secret(name).get(file);
+    client.secrets().withName(name).delete();
+    await("the Secret " + name, () -> assertThat(secret(name)).containsKey(file));
+    assertThat(secret(name).get(file)).isNotEqualTo(old);
   }
 
   /// The image of each Pod, in the order of their names.

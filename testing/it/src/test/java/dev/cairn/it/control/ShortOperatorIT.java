@@ -11,9 +11,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class ShortOperatorIT {
   @RegisterExtension static final NetworkExtension NETWORK = new NetworkExtension();
   private static final String ADDED_STORE = OperatedCluster.hostName("db-store-3");
+  private static final Map<String, String> MASTER_KEY = Map.of("master.key", "a1".repeat(32));
 
   @Test
-  void deploysGrowsShrinksAndChangesTheImageWithoutAClientError() throws Exception {
+  void deploysGrowsShrinksAndChangesImageAndKeysWithoutAClientError() throws Exception {
     var network = NETWORK.network();
     var images = Map.of("old", Builds.current(), "new", Builds.current());
     try (var api = new FakeApiServer(network.home());
@@ -30,8 +31,13 @@ final class ShortOperatorIT {
         grow(cluster, pd);
         shrinkOnlyAfterTheDrain(cluster, pd);
         refuseAnInvalidSpec(cluster);
+        refuseAMissingMasterKey(cluster);
         replacePodsOneAtATime(cluster);
+        assertThat(pd.get("/encryption").path("method").asText()).isEqualTo("aes256-ctr");
         pd.assertNoLeadersAreEvicted();
+        refuseAnOverwrittenMasterKey(cluster);
+        cluster.deleteSecretAndAwaitNewKey("db-client-app", "tls.key");
+        replaceTheCa(cluster);
         load.verify();
       }
     }
@@ -66,12 +72,42 @@ final class ShortOperatorIT {
     cluster.awaitWithoutPodEvents("Blocked", "True", "cannot be set");
   }
 
+  private static void refuseAMissingMasterKey(OperatedCluster cluster) {
+    cluster.patch(
+        "{'pd': {'config': ''}, 'encryption': {'masterKey': {'secret': {'name': 'key'}}}}");
+    cluster.awaitWithoutPodEvents("Blocked", "True", "the Secret key does not exist");
+  }
+
   private static void replacePodsOneAtATime(OperatedCluster cluster) {
-    cluster.patch("{'pd': {'config': ''}}");
+    cluster.writeSecret("key", MASTER_KEY);
     cluster.awaitReady();
     assertThat(cluster.images()).hasSize(4).containsOnly("new");
     assertThat(cluster.takeRollingRestart())
         .startsWith("db-pd-0")
         .containsExactlyInAnyOrder("db-pd-0", "db-store-0", "db-store-1", "db-store-2");
+  }
+
+  private static void refuseAnOverwrittenMasterKey(OperatedCluster cluster) {
+    cluster.writeSecret("key", Map.of("master.key", "b2".repeat(32)));
+    cluster.awaitWithoutPodEvents("Blocked", "True", "lacks the master key");
+    cluster.writeSecret("key", MASTER_KEY);
+  }
+
+  private static void replaceTheCa(OperatedCluster cluster) throws Exception {
+    var old = cluster.secret("db-client-app");
+    cluster.kubelet.secrets.pauseUpdates("db-store-2");
+    cluster.patch("{'ca': {'generation': 2, 'clientDelay': '10s'}}");
+    cluster.awaitWithoutPodEvents("Ready", "False", "phase trust: db-store-2 has not loaded");
+    assertThat(cluster.secret("db-client-app")).containsEntry("tls.crt", old.get("tls.crt"));
+
+    try (var oldAdmin = cluster.pdAdmin()) {
+      cluster.kubelet.secrets.resumeUpdates();
+      cluster.awaitWithoutPodEvents("Ready", "True", "");
+      assertThat(oldAdmin.hasLeader()).as("an answer for the old CA's certificate").isFalse();
+    }
+    try (var newAdmin = cluster.pdAdmin()) {
+      assertThat(newAdmin.hasLeader()).isTrue();
+    }
+    assertThat(cluster.secret("db-client-app").get("ca.crt")).doesNotContain(old.get("ca.crt"));
   }
 }
