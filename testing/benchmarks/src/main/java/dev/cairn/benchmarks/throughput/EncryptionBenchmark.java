@@ -67,7 +67,7 @@ public final class EncryptionBenchmark extends Benchmark {
 
       // Empties the memtables, and leaves a cache for the indexes and a few percent of the data.
       for (var store : cluster.stores()) {
-        cluster.run("ctl compact --host " + store.address());
+        cluster.run("ctl --host " + store.address() + " compact");
       }
       cluster.run("ctl config set --store all rocksdb.write-buffer-limit 8MiB");
       cluster.run("ctl config set --store all storage.block-cache.capacity 16MiB");

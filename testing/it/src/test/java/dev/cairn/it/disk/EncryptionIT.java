@@ -141,7 +141,7 @@ final class EncryptionIT {
         raw.put(key, value(64 << 10));
         client.raw().put(key, raw.get(key));
       }
-      Ctl.run(cluster, "compact", "--host", survivor.address()).assertSuccess();
+      Ctl.run(cluster, "--host", survivor.address(), "compact").assertSuccess();
       victim.wipe();
       cluster.start();
       Ctl.checkRegionsWithoutMerges(cluster).assertSuccess();
@@ -152,9 +152,10 @@ final class EncryptionIT {
 
   private void ingest(String prefix) {
     var lines = new StringBuilder("key,value\n");
-    for (int i = 1000; i < 2500; i++) {
+    // An import begins with 4,096 ordinary writes.
+    for (int i = 1000; i < 6000; i++) {
       var key = prefix + "imported" + i;
-      raw.put(key, value(1000));
+      raw.put(key, value(100));
       lines.append(key).append(',').append(raw.get(key)).append('\n');
     }
     cairn("import", "--raw", write("import.csv", lines.toString()).toString());
