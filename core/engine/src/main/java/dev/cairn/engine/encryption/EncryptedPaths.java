@@ -21,8 +21,9 @@ import java.util.regex.Pattern;
 /// @param raftLog the Raft log's directory, which may also have other files
 /// @param others the names of further files and directories in `dataDir`
 public record EncryptedPaths(Path dataDir, Path engine, Path raftLog, List<String> others) {
-  /// RocksDB writes these without its Env.
-  private static final Pattern PLAINTEXT_IN_ENGINE = Pattern.compile("LOCK|LOG|LOG\\.old\\.\\d+");
+  /// RocksDB writes its lock and log without its Env. The store's disk probe overwrites its file.
+  private static final Pattern PLAINTEXT_IN_ENGINE =
+      Pattern.compile("\\.disk-probe|LOCK|LOG|LOG\\.old\\.\\d+");
 
   /// A file that is not empty.
   ///

@@ -113,7 +113,11 @@ final class EncryptionIT {
     var partial = Ctl.run(cluster, "encryption");
     assertThat(partial.code()).isOne();
     assertThat(partial.output()).contains("unknown", "aes128-ctr");
-    cluster.members().forEach(member -> assertHasNoKey(member.process().output()));
+    for (var member : cluster.members()) {
+      var output = member.process().output();
+      assertHasNoKey(output);
+      assertThat(output.lines().filter(line -> line.contains("key stream twice"))).isEmpty();
+    }
   }
 
   /// Splits, transactions, functions, blob files, an ingest, a kill and a snapshot.
@@ -242,7 +246,7 @@ final class EncryptionIT {
   /// Also sees files that exist only for a moment, such as those of snapshots.
   private Set<String> searchDuring(Runnable action) {
     var found = new TreeSet<String>();
-    var running = CompletableFuture.runAsync(action);
+    var running = CompletableFuture.runAsync(action, Thread::startVirtualThread);
     RealCluster.awaiting("the load")
         .atMost(RealCluster.DEADLINE.multipliedBy(5))
         .pollInterval(Duration.ofMillis(250))
