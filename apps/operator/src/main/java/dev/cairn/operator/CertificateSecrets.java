@@ -69,8 +69,9 @@ final class CertificateSecrets {
   void renew(Topology topology) {
     var clients = clients(topology);
     var servers = spec.paused() ? List.<Server>of() : topology.servers();
-    clients.forEach(name -> replaceKeyIfDeleted(clientSecretName(name), "client-" + name));
-    servers.forEach(server -> replaceKeyIfDeleted(server.name(), Topology.certificateName(server)));
+    clients.forEach(name -> replaceKeyUnlessPublished(clientSecretName(name), "client-" + name));
+    servers.forEach(
+        server -> replaceKeyUnlessPublished(server.name(), Topology.certificateName(server)));
     topology.prepareCredentials();
     clients.forEach(name -> directory.ensure("client-" + name, name, List.of()));
     save();
@@ -125,11 +126,10 @@ final class CertificateSecrets {
       return;
     }
     try {
-      var signer = CertificateDirectory.parse(pem.getBytes(UTF_8)).getFirst();
-      var history = new AuthorityReplacement(directory).history();
-      if (!history.contains(CertificateDirectory.keyHash(signer))) {
+      var authorities = CertificateDirectory.parse(pem.getBytes(UTF_8));
+      if (new AuthorityReplacement(directory).isOlderThan(authorities)) {
         throw invalid(
-            "the Secret %s has a CA that the Secret %s does not know; restore the latest %s"
+            "the Secret %s has a later CA than the Secret %s; restore the latest %s"
                 .formatted(secret, secretName(), secretName()));
       }
     } catch (CertificateException _) {
@@ -148,8 +148,13 @@ final class CertificateSecrets {
     return clients;
   }
 
-  private void replaceKeyIfDeleted(String secret, String certificate) {
-    if (!stored.containsKey(secret) && directory.has(certificate)) {
+  /// A key that its Secret no longer has may have leaked or been revoked: the Secret was deleted,
+  /// or NAME-ca was restored from an older backup.
+  private void replaceKeyUnlessPublished(String secret, String certificate) {
+    if (directory.has(certificate)
+        && !stored
+            .getOrDefault(secret, Map.of())
+            .containsValue(directory.read(certificate + ".key"))) {
       directory.renew(certificate, CertificateDirectory.VALIDITY);
     }
   }

@@ -180,4 +180,17 @@ public record AuthorityReplacement(CertificateDirectory directory) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, problem);
     }
   }
+
+  /// Whether a server's `ca.pem` with these CAs is from a later phase than this directory, or from
+  /// another cluster. Its first CA is the one that signs.
+  public boolean isOlderThan(List<X509Certificate> authorities) {
+    if (authorities.isEmpty()) {
+      return false;
+    }
+    var history = history();
+    int theirs = history.indexOf(CertificateDirectory.keyHash(authorities.getFirst()));
+    int ours = history.indexOf(directory.authorityHashes().getFirst());
+    boolean hasDroppedOldOne = authorities.size() == 1 && phase() == Phase.REISSUE;
+    return theirs < 0 || theirs > ours || (theirs == ours && hasDroppedOldOne);
+  }
 }

@@ -52,19 +52,8 @@ record CertificateCheck(
     return errors;
   }
 
-  /// The first CA in a `ca.pem` signs.
   private boolean hasLaterAuthority(Server server) {
-    var authorities = installed.apply(server).authorities();
-    if (authorities.isEmpty()) {
-      return false;
-    }
-    var history = new AuthorityReplacement(directory).history();
-    int theirs = history.indexOf(keyHash(authorities.getFirst()));
-    int ours = history.indexOf(directory.authorityHashes().getFirst());
-    boolean hasDroppedOldOne =
-        authorities.size() == 1
-            && new AuthorityReplacement(directory).phase() == AuthorityReplacement.Phase.REISSUE;
-    return theirs < 0 || theirs > ours || (theirs == ours && hasDroppedOldOne);
+    return new AuthorityReplacement(directory).isOlderThan(installed.apply(server).authorities());
   }
 
   private boolean acceptsNewFiles(Server server) {

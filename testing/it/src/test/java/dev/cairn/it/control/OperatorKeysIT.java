@@ -132,6 +132,7 @@ final class OperatorKeysIT {
 
   private static void revokeLeakedKeys(OperatedCluster cluster, Host client, Path home)
       throws Exception {
+    var backup = cluster.secret("db-ca");
     var server = cluster.secret("db-store-0").get("server.pem");
     var admin = cluster.secret("db-client-admin").get("tls.crt");
     cluster.kubelet.secrets.pauseUpdates("db-store-0");
@@ -146,8 +147,11 @@ final class OperatorKeysIT {
       revoke(cluster, client, Files.writeString(home.resolve("admin.pem"), admin));
       assertThat(leaked.hasLeader()).isFalse();
     }
+    cluster.writeSecret("db-ca", backup);
     cluster.patch("{'ca': {'clientDelay': '10m'}}");
     cluster.awaitWithoutPodEvents("Ready", "True", "");
+    assertThat(cluster.secret("db-store-0")).doesNotContainValue(server);
+    assertThat(cluster.secret("db-client-admin")).doesNotContainValue(admin);
   }
 
   private static void revoke(OperatedCluster cluster, Host client, Path certificate)
