@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Loads, rotates and saves the data keys of one directory. A key is durable before any file uses
-/// it, and is never removed. Use it from one thread at a time, except for [#ring] and [#masterName].
+/// it, and is never removed. Use it from one thread at a time, except for [#ring] and
+/// [#masterName].
 final class DataKeyManager {
   private static final Logger log = LoggerFactory.getLogger(DataKeyManager.class);
   private static final Duration CHECK_INTERVAL_MAX = Duration.ofMinutes(1);

@@ -109,7 +109,9 @@ final class EncryptionIT {
           assertThat(client.<Optional<String>>transact(txn -> txn.get(key))).contains(value));
     }
     Ctl.checkRegionsWithoutMerges(cluster).assertSuccess();
-    assertThat(victim.process().stop(RealCluster.DEADLINE)).isZero();
+    assertThat(victim.process().stop(RealCluster.DEADLINE))
+        .as("the exit code of SIGTERM")
+        .isEqualTo(143);
     var partial = Ctl.run(cluster, "encryption");
     assertThat(partial.code()).isOne();
     assertThat(partial.output()).contains("unknown", "aes128-ctr");
