@@ -139,7 +139,7 @@ final class ConfigTable {
   private static String source(Class<?> type) {
     var file = type.getNestHost().getName().replace('.', '/') + ".java";
     return read(
-        Stream.of("core/base", "apps/cli", "servers/pd", "servers/server")
+        Stream.of("core/base", "core/engine", "apps/cli", "servers/pd", "servers/server")
             .map(module -> Path.of("../..", module, "src/main/java", file))
             .filter(Files::exists)
             .findFirst()
