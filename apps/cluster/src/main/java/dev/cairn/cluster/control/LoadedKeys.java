@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.cluster.cert.AuthorityReplacement;
 import dev.cairn.cluster.cert.CertificateDirectory;
 import dev.cairn.cluster.plan.ClusterState;
 import dev.cairn.cluster.plan.Server;

@@ -2,7 +2,6 @@ package dev.cairn.engine.encryption;
 
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Default;
-import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.cipher.EncryptionMethod;
 import java.time.Duration;
 
