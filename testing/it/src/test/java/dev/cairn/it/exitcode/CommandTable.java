@@ -38,6 +38,8 @@ final class CommandTable {
           entry("cert issue", "needs no cluster"),
           entry("cert renew", "needs no cluster"),
           entry("cert list", "needs no cluster"),
+          entry("cert revoke", "needs mutual TLS: RevocationIT"),
+          entry("cert revoked", "needs mutual TLS: RevocationIT"),
           entry("backup list", "needs no cluster: FullBackupTest"),
           entry("backup verify", "needs no cluster: FullBackupTest"),
           entry("log truncate", "needs no cluster: LogBackupCommandTest"),
@@ -127,6 +129,8 @@ final class CommandTable {
     return List.of(
         report("diagnostics $OUT/bundle.zip", (c, _) -> metricsPages(c, "bundle.zip") == 4),
         report("ctl region --check", (c, out) -> c.allStoresAreUp() && out.contains("3 replicas")),
+        report(
+            "ctl encryption", (c, out) -> c.allStoresAreUp() && matches(out, "pd-1 .* plaintext")),
         report("ctl top --interval 1 --rounds 1", (c, _) -> c.allStoresAreUp()),
         report("ctl config show --store $STORE1", (c, out) -> out.contains(c.store(1).address())),
         report("raw get r/old", (c, out) -> out.equals(c.raw("r/old") + "\n")),
