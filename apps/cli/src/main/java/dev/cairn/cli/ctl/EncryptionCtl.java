@@ -38,7 +38,13 @@ final class EncryptionCtl extends CtlSubcommand {
       add(store.describe(), () -> statusOf(store));
     }
     show(reports, table);
-    return reports.valueStream().anyMatch(report -> report.has("error")) ? Exit.FAILED : Exit.OK;
+    long unknown = reports.valueStream().filter(report -> report.has("error")).count();
+    if (unknown > 0) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "%d of %d servers did not report their encryption".formatted(unknown, reports.size()));
+    }
+    return Exit.OK;
   }
 
   private JsonNode statusOf(JsonNode member) {
