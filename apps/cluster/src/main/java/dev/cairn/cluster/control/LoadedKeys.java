@@ -51,9 +51,9 @@ public final class LoadedKeys {
             .map(server -> checkCertificates(server, false).or(() -> checkEncryption(server))));
   }
 
-  /// Empty once the next phase of an [AuthorityReplacement] is safe for the servers: all have
-  /// reported the directory's current files, also those that only PD lists. It is [Step.Blocked]
-  /// for a release that cannot report them.
+  /// Empty once the next phase of a CA replacement is safe for the servers: all have reported the
+  /// directory's current files, also those that only PD lists. It is [Step.Blocked] for a release
+  /// that cannot report them.
   public Optional<Step> awaitAuthorities(ClusterState cluster) {
     if (!cluster.isKnown()) {
       return waitFor(cluster.outage());

@@ -24,8 +24,8 @@ public record EncryptionSettings(
     return dataEncryptionMethod != EncryptionMethod.PLAINTEXT;
   }
 
-  /// Checks the settings together, without reading a key. Throws [CairnException] with
-  /// CONFIG_INVALID.
+  /// Checks the settings together, without reading a key. Throws
+  /// [dev.cairn.base.error.CairnException] with CONFIG_INVALID.
   public void check() {
     if (!isOn()) {
       return;
