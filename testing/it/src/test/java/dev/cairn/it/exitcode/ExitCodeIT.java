@@ -38,7 +38,8 @@ final class ExitCodeIT {
   private static final String DENIED = "permission denied";
   private static final String NO_FAILURE = "(?!)";
   private static final String NO_ANSWER =
-      "(?i)unreachable|unavailable|no response|did not answer|in time|timed out|timeout";
+      "(?i)unreachable|unavailable|no response|did not answer|in time|timed out|timeout"
+          + "|no timestamp within";
 
   /// After one failure, later rows of its sequence may be refused for lack of its effect.
   private static final String ANY_ERROR = "(?m)^cairn: \\S";
