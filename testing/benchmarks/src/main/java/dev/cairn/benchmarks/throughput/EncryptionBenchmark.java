@@ -71,7 +71,7 @@ public final class EncryptionBenchmark extends Benchmark {
       }
       cluster.run("ctl config set --store all rocksdb.write-buffer-limit 8MiB");
       cluster.run("ctl config set --store all storage.block-cache.capacity 16MiB");
-      var gets = BenchRun.of(workspace, half, half, load + " --gets 100 --no-load");
+      var gets = BenchRun.of(workspace, half, half, load + " --gets 100");
       System.out.printf("%-10s puts %s; gets %s%n", method, describe(puts), describe(gets));
       return new Rates(puts.perSecond(), gets.perSecond());
     }
