@@ -39,7 +39,9 @@ public record Credentials(
 
   /// Reads and validates the files. Throws [CairnException] (CONFIG_INVALID) naming the file that
   /// is missing or invalid.
-  static Credentials read(TlsConfig config, Disk disk) {
+  ///
+  /// @param previous the last result, whose key need not be tested against its certificate again
+  static Credentials read(TlsConfig config, Disk disk, Credentials previous) {
     var authorities =
         config.caPath().isEmpty()
             ? List.<X509Certificate>of()
@@ -61,7 +63,8 @@ public record Credentials(
                   leaf.getNotAfter().toInstant()),
           notValidNow);
     }
-    if (!keyMatches(key, chain.get(0))) {
+    boolean isTested = key.equals(previous.key) && chain.equals(previous.chain);
+    if (!isTested && !keyMatches(key, chain.get(0))) {
       throw invalid(
           "the private key in %s does not match the certificate in %s"
               .formatted(config.keyPath(), config.certPath()),

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -46,10 +46,10 @@ public final class Tls implements AutoCloseable {
   private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(14);
 
   /// TLS disabled.
-  public static final Tls NONE = new Tls(TlsConfig.NONE, () -> Credentials.NONE, null);
+  public static final Tls NONE = new Tls(TlsConfig.NONE, UnaryOperator.identity(), null);
 
   private final TlsConfig config;
-  private final Supplier<Credentials> loader;
+  private final UnaryOperator<Credentials> loader;
   private final @Nullable Loop loop;
   private final AdvancedTlsX509KeyManager keyManager = new AdvancedTlsX509KeyManager();
   private final AdvancedTlsX509TrustManager caTrustManager;
@@ -66,14 +66,14 @@ public final class Tls implements AutoCloseable {
   private boolean reloadFailing;
   private @Nullable Instant lastWarning;
 
-  private Tls(TlsConfig config, Supplier<Credentials> loader, @Nullable Loop loop) {
+  private Tls(TlsConfig config, UnaryOperator<Credentials> loader, @Nullable Loop loop) {
     this.config = config;
     this.loader = loader;
     this.loop = loop;
     try {
       this.caTrustManager = trustManager(List.of());
       this.clientTrustManager = trustManager(config.certAllowedCn());
-      this.credentials = loader.get();
+      this.credentials = loader.apply(Credentials.NONE);
       install(credentials);
     } catch (IOException | GeneralSecurityException e) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, "cannot initialize TLS: " + e, e);
@@ -101,7 +101,7 @@ public final class Tls implements AutoCloseable {
     var loop = env.loops().open("tls", onFatal);
     boolean opened = false;
     try {
-      var tls = new Tls(config, () -> Credentials.read(config, env.disk()), loop);
+      var tls = new Tls(config, previous -> Credentials.read(config, env.disk(), previous), loop);
       loop.schedule(
           reloadInterval, () -> tls.reloadPeriodically(loop, reloadInterval, env.clock()));
       opened = true;
@@ -116,7 +116,9 @@ public final class Tls implements AutoCloseable {
   /// Loads the certificates for a client, without a thread; see [#refresh]. Throws like [#open].
   public static Tls once(TlsConfig config) {
     var disk = SystemEnv.create().disk();
-    return config.isOn() ? new Tls(config, () -> Credentials.read(config, disk), null) : NONE;
+    return config.isOn()
+        ? new Tls(config, previous -> Credentials.read(config, disk, previous), null)
+        : NONE;
   }
 
   private void install(Credentials loaded) throws IOException, GeneralSecurityException {
@@ -181,7 +183,7 @@ public final class Tls implements AutoCloseable {
   /// Reloads the certificates if the files have changed.
   synchronized void reload() {
     try {
-      var loaded = loader.get();
+      var loaded = loader.apply(credentials);
       if (!loaded.equals(credentials)) {
         if (hasIdentity() && isRevoked(loaded.chain().get(0))) {
           throw new CertificateException("the key of " + config.certPath() + " is revoked");
@@ -246,6 +248,11 @@ public final class Tls implements AutoCloseable {
   /// The certificates currently in use.
   public Credentials credentials() {
     return credentials;
+  }
+
+  /// Presents the current certificate of this process.
+  public KeyManager keyManager() {
+    return keyManager;
   }
 
   /// The trust manager that verifies client certificates and their common names.

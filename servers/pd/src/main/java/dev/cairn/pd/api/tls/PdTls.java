@@ -2,6 +2,7 @@ package dev.cairn.pd.api.tls;
 
 import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.client.ClientFactoryOptions;
+import com.linecorp.armeria.client.ClientTlsConfig;
 import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.client.WebClientBuilder;
 import com.linecorp.armeria.client.endpoint.EndpointGroup;
@@ -16,6 +17,7 @@ import dev.cairn.net.tls.Credentials;
 import dev.cairn.net.tls.Tls;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContextBuilder;
 import java.net.URI;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -74,9 +76,16 @@ public final class PdTls implements AutoCloseable {
           certificates,
           ServerTlsConfig.builder()
               .clientAuth(clientAuth)
-              .tlsCustomizer(context -> context.trustManager(tls.clientCheck()))
+              .tlsCustomizer(context -> withoutKeyStore(context).trustManager(tls.clientCheck()))
               .build());
     }
+  }
+
+  /// Armeria builds a context on the event loop whenever no open connection has one. Netty would
+  /// put the key into a PKCS #12 key store for it, which is slow by design. On a busy machine each
+  /// client could give up before that ends, and the next would cause the same work.
+  private SslContextBuilder withoutKeyStore(SslContextBuilder context) {
+    return context.keyManager(tls.keyManager());
   }
 
   /// A client for the member at `pd`. The URL's scheme is ignored, as a stored URL may predate a
@@ -110,7 +119,11 @@ public final class PdTls implements AutoCloseable {
                 (ChannelPipeline pipeline) -> tls.connections().watch(pipeline.channel()))
             .http2GracefulShutdownTimeout(DRAIN_TIMEOUT)
             .pingInterval(pingInterval);
-    return (tls.isOn() ? builder.tlsProvider(certificates) : builder).build();
+    if (tls.isOn()) {
+      builder.tlsProvider(
+          certificates, ClientTlsConfig.builder().tlsCustomizer(this::withoutKeyStore).build());
+    }
+    return builder.build();
   }
 
   @Override
