@@ -12,6 +12,7 @@ import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.Member;
+import dev.cairn.it.cluster.PauseMonitor;
 import dev.cairn.it.cluster.RealCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +47,7 @@ final class DashboardIT {
           "backup",
           "feeds");
   private static final Path SCREENSHOTS = Path.of("target", "dashboard");
+  private static final int DISTURBED_TESTS_MAX = 3;
   private static final String MARKUP_KEY = "<img src=x onerror=alert(1)>";
   private static final String MARKUP_LABEL = "<marquee>r1</marquee>";
   private static final String WRITTEN_KEY = "orders/42";
@@ -84,7 +87,10 @@ final class DashboardIT {
   @AutoClose
   private static SkewedLoad load;
 
+  private static int disturbedTests;
+
   private final RealCluster cluster = CLUSTER.cluster();
+  @AutoClose private PauseMonitor monitor;
 
   @BeforeAll
   static void splitLoadAndStartTheBrowser() {
@@ -106,21 +112,42 @@ final class DashboardIT {
                 .allMatch(pd ->
                     pd.status("/ready?level=full") == 200
                         && pd.status("/dashboard/api/overview") == 200));
+    monitor = new PauseMonitor(cluster);
   }
 
   @AfterEach
-  void theConsoleHasNoErrors(TestInfo test) {
+  void theConsoleHasNoErrors(TestInfo test, TestReporter reporter) throws InterruptedException {
     browser.saveScreenshot(
         SCREENSHOTS.resolve(test.getTestMethod().orElseThrow().getName() + ".png"));
     browser.open("about:blank");
-    assertThat(browser.takeErrors()).isEmpty();
+    assertThat(takeErrorsExceptOfAPause(reporter)).isEmpty();
+  }
+
+  /// A busy machine can leave PD without a leader for a moment. It then answers 503, which Chromium
+  /// logs although the page handles it.
+  private List<String> takeErrorsExceptOfAPause(TestReporter reporter) throws InterruptedException {
+    var errors = browser.takeErrors();
+    var others =
+        errors.stream()
+            .filter(error -> !error.matches(".*/dashboard/api/.*status of 503.*"))
+            .toList();
+    if (others.size() < errors.size()) {
+      var disturbance = monitor.disturbance();
+      assertThat(disturbance).as("a cause of %s", errors).isPresent();
+      reporter.publishEntry("exemption", "PD answered 503 during " + disturbance.orElseThrow());
+      assertThat(++disturbedTests)
+          .as("tests with that exemption")
+          .isLessThanOrEqualTo(DISTURBED_TESTS_MAX);
+    }
+    return others;
   }
 
   @Test
-  void aStoresFailureAndRecoveryAreShownAndSurviveAPdFailover() {
+  void aStoresFailureAndRecoveryAreShownAndSurviveAPdFailover(TestReporter reporter)
+      throws InterruptedException {
     assertAKilledStoreTurnsUnhealthyAndRecovers();
     browser.open("about:blank");
-    assertThat(browser.takeErrors()).isEmpty();
+    assertThat(takeErrorsExceptOfAPause(reporter)).isEmpty();
     assertThePageKeepsItsHistoryWhenItsPdLeaderDies();
   }
 
@@ -232,12 +259,16 @@ final class DashboardIT {
 
   /// Also shows that the other tests would notice a violation.
   @Test
-  void theContentSecurityPolicyBlocksAnInlineStyle() {
+  void theContentSecurityPolicyBlocksAnInlineStyle(TestReporter reporter)
+      throws InterruptedException {
     open(follower(), "overview");
     browser.run("document.body.setAttribute('style', 'display: none')");
     assertThat(browser.run("return getComputedStyle(document.body).display").asText())
         .isNotEqualTo("none");
-    assertThat(browser.takeErrors()).singleElement().asString().contains("Content Security Policy");
+    assertThat(takeErrorsExceptOfAPause(reporter))
+        .singleElement()
+        .asString()
+        .contains("Content Security Policy");
   }
 
   @Test
