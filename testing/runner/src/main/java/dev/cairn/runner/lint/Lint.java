@@ -36,7 +36,9 @@ public final class Lint {
 
   /// Uses the Error Prone options of this checkout.
   public Lint(Path checkout) throws IOException {
-    checks = String.join(" ", Files.readAllLines(checkout.resolve("build/errorprone.options")));
+    checks =
+        Files.readString(checkout.resolve("build/errorprone.options"))
+            .replaceAll("(?m)^#.*|\\R", " ");
   }
 
   /// The errors and warnings in the module's main and test code.
