@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Two PD members and two stores as processes, with mutual TLS and no roles. They share the
+/// Two PD members in this JVM and two store processes, with mutual TLS and no roles. They share the
 /// certificate `server`. Each Raft group needs both of its members.
 final class RevocationCluster implements AutoCloseable {
   final Openssl authority;
@@ -54,6 +54,7 @@ final class RevocationCluster implements AutoCloseable {
               "--addr=" + storeAddresses.get(i),
               "--status-addr=" + statusAddresses.get(i)));
     }
+    pds.forEach(CairnProcess::runInProcess);
   }
 
   static String freeAddress() {

@@ -28,7 +28,8 @@ public final class PauseMonitor implements DisturbanceMonitor {
   private volatile boolean hasPaused;
   private volatile boolean isClosed;
 
-  private PauseMonitor(RealCluster cluster) {
+  /// Starts to watch.
+  public PauseMonitor(RealCluster cluster) {
     this.cluster = cluster;
     this.electionsBefore = electionLines();
     this.prober = Thread.ofPlatform().name("pause-monitor").daemon().start(this::probe);

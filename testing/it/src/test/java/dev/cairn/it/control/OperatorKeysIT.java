@@ -61,19 +61,29 @@ final class OperatorKeysIT {
     }
   }
 
-  private static void replaceTheCaAcrossARestart(OperatedCluster cluster) {
+  private static void replaceTheCaAcrossARestart(OperatedCluster cluster) throws Exception {
     var backup = cluster.secret("db-ca");
+    var old = cluster.secret("db-client-app");
+    cluster.kubelet.secrets.pauseUpdates("db-store-2");
     cluster.patch("{'ca': {'generation': 7, 'clientDelay': '1h'}}");
+    cluster.awaitWithoutPodEvents("Ready", "False", "phase trust: db-store-2 has not loaded");
+    assertThat(cluster.secret("db-client-app")).containsEntry("tls.crt", old.get("tls.crt"));
+    cluster.kubelet.secrets.resumeUpdates();
     cluster.awaitWithoutPodEvents("Ready", "False", "phase trust: applications have 1h");
     var trusted = cluster.secret("db-client-app").get("ca.crt");
 
-    cluster.killOperator();
-    cluster.kubelet.secrets.pauseUpdates("db-store-2");
-    cluster.patch("{'ca': {'clientDelay': '10s'}}");
-    cluster.startOperator(Builds.current());
-    cluster.awaitWithoutPodEvents("Ready", "False", "phase reissue: db-store-2 has not loaded");
-    cluster.kubelet.secrets.resumeUpdates();
-    cluster.awaitWithoutPodEvents("Ready", "True", "");
+    try (var oldAdmin = cluster.pdAdmin()) {
+      assertThat(oldAdmin.hasLeader()).isTrue();
+      cluster.killOperator();
+      cluster.kubelet.secrets.pauseUpdates("db-store-2");
+      cluster.patch("{'ca': {'clientDelay': '10s'}}");
+      cluster.startOperator(Builds.current());
+      cluster.awaitWithoutPodEvents("Ready", "False", "phase reissue: db-store-2 has not loaded");
+      cluster.kubelet.secrets.resumeUpdates();
+      cluster.awaitWithoutPodEvents("Ready", "True", "");
+      assertThat(oldAdmin.hasLeader()).as("an answer for the old CA's certificate").isFalse();
+    }
+    assertThat(cluster.secret("db-client-app").get("ca.crt")).doesNotContain(old.get("ca.crt"));
     var latest = cluster.secret("db-ca");
     assertThat(trusted).isEqualTo(backup.get("ca.pem") + latest.get("ca.pem"));
     assertThat(latest).doesNotContainKey("ca.key.next");

@@ -37,7 +37,7 @@ final class ShortOperatorIT {
         pd.assertNoLeadersAreEvicted();
         refuseAnOverwrittenMasterKey(cluster);
         cluster.deleteSecretAndAwaitNewKey("db-client-app", "tls.key");
-        replaceTheCa(cluster);
+
         load.verify();
       }
     }
@@ -91,23 +91,5 @@ final class ShortOperatorIT {
     cluster.writeSecret("key", Map.of("master.key", "b2".repeat(32)));
     cluster.awaitWithoutPodEvents("Blocked", "True", "lacks the master key");
     cluster.writeSecret("key", MASTER_KEY);
-  }
-
-  private static void replaceTheCa(OperatedCluster cluster) throws Exception {
-    var old = cluster.secret("db-client-app");
-    cluster.kubelet.secrets.pauseUpdates("db-store-2");
-    cluster.patch("{'ca': {'generation': 2, 'clientDelay': '10s'}}");
-    cluster.awaitWithoutPodEvents("Ready", "False", "phase trust: db-store-2 has not loaded");
-    assertThat(cluster.secret("db-client-app")).containsEntry("tls.crt", old.get("tls.crt"));
-
-    try (var oldAdmin = cluster.pdAdmin()) {
-      cluster.kubelet.secrets.resumeUpdates();
-      cluster.awaitWithoutPodEvents("Ready", "True", "");
-      assertThat(oldAdmin.hasLeader()).as("an answer for the old CA's certificate").isFalse();
-    }
-    try (var newAdmin = cluster.pdAdmin()) {
-      assertThat(newAdmin.hasLeader()).isTrue();
-    }
-    assertThat(cluster.secret("db-client-app").get("ca.crt")).doesNotContain(old.get("ca.crt"));
   }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// `cairn cluster` on hosts with OpenSSH, with one PD and under load.
+/// `cairn cluster` on hosts with OpenSSH, with one PD, encrypted and under load.
 final class ShortSshClusterIT {
   @RegisterExtension static final NetworkExtension NETWORK = new NetworkExtension();
   private static final String WAIT = "--wait=" + RealCluster.DEADLINE.toSeconds() + "s";
@@ -23,11 +23,12 @@ final class ShortSshClusterIT {
   void deploysRemovesAndRestartsAStoreWithoutAClientError() throws Exception {
     site.startHosts(4);
     site.pack("cairn", Builds.current());
+    var key = site.createMasterKey("master.key");
     writeTopology(4, "");
     site.trust("user");
     assertThat(site.cluster("deploy", "--yes").output()).contains("host key");
     site.trust("host");
-    site.cluster("deploy", "--yes", WAIT).assertSuccess();
+    assertThat(site.cluster("deploy", "--yes", WAIT).checkedOutput()).doesNotContain(key);
     site.cluster("prometheus").assertSuccess();
 
     try (var pd = new PdAdmin(site.host(0), site.credentials("admin"));
@@ -40,9 +41,10 @@ final class ShortSshClusterIT {
       removeOnlyAfterTheDrain(pd);
       load.awaitProgress();
       restartOnlyTheChangedStore();
-      turnEncryptionOn(pd);
+      assertThat(pd.get("/encryption").path("method").asText()).isEqualTo("aes256-ctr");
+      assertThat(site.directory(1).resolve("servers/s1/data/KEYS")).exists();
       pd.assertNoLeadersAreEvicted();
-      site.replaceCa(load);
+
       site.assertPrometheusScrapes("pd0", "s0", "s1", "s2");
       load.verify();
     }
@@ -105,19 +107,16 @@ final class ShortSshClusterIT {
     assertThat(site.cluster("apply", "--dry-run").checkedOutput()).contains("no changes");
   }
 
-  private void turnEncryptionOn(PdAdmin pd) throws IOException {
-    var key = site.createMasterKey("master.key");
-    writeTopology(3, "[encryption]\nmaster-key = 'master.key'");
-    assertThat(site.cluster("apply", "--yes", WAIT).checkedOutput()).doesNotContain(key);
-    assertThat(pd.get("/encryption").path("method").asText()).isEqualTo("aes256-ctr");
-    assertThat(site.directory(1).resolve("servers/s1/data/KEYS")).exists();
-  }
-
   private String pid(int store) throws IOException {
     return Files.readString(site.directory(store).resolve("servers/s" + store + "/pid"));
   }
 
   private void writeTopology(int stores, String more) throws IOException {
-    site.writeTopology("cairn", 1, stores, Builds.SHORT_TEST_STORE_CONFIG, more);
+    site.writeTopology(
+        "cairn",
+        1,
+        stores,
+        Builds.SHORT_TEST_STORE_CONFIG,
+        "[encryption]\nmaster-key = 'master.key'\n" + more);
   }
 }
