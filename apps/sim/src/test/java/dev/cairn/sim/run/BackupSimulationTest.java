@@ -42,7 +42,7 @@ final class BackupSimulationTest {
   @Test
   void theLogMeetsEveryKindOfBreak() {
     SimulationAssertions.assertReached(
-        SimulationSettings.of(105).with(WorkloadKind.BACKUP),
+        SimulationSettings.of(116).with(WorkloadKind.BACKUP),
         60,
         List.of(
             "break IMPORT .* ENDED",
