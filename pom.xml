@@ -50,9 +50,10 @@
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <!-- The first three keep JDK 25 quiet about the simulator, JNI (RocksDB) and Unsafe (Netty). Only Linux knows the last. -->
     <test.jvm.args>--add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:MetaspaceSize=128m -Xms256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.args>
-    <!-- Less inlining shortens the warm-up, as in the launcher. The modules with long simulations clear this. -->
-    <test.jit.args>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6</test.jit.args>
-    <!-- For modules whose tests mostly start servers, where the optimizing compiler costs more than it saves. -->
+    <!-- Less inlining shortens the warm-up, as in the launcher. -->
+    <test.jit.inlining>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6</test.jit.inlining>
+    <test.jit.args>${test.jit.inlining}</test.jit.args>
+    <!-- For modules whose tests are short or mostly start servers, where the optimizing compiler costs more than it saves. -->
     <test.jit.c1>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit.c1>
     <!-- The default test tier, as JUnit tag expressions; the profiles below select the others (docs/internals/testing.md). -->
     <unit.tags>!(full | soak)</unit.tags>

@@ -4,7 +4,10 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.cairn</groupId><artifactId>cairn</artifactId><version>0.4.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>cairn-sim</artifactId>
-  <properties><test.jit.args/></properties>
+  <properties>
+    <!-- Each workload and mutant has other hot methods, so optimizing them early takes more time than it saves. -->
+    <test.jit.args>${test.jit.inlining} -XX:Tier4InvocationThreshold=30000 -XX:Tier4MinInvocationThreshold=4000 -XX:Tier4CompileThreshold=90000</test.jit.args>
+  </properties>
   <dependencies>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-cdc</artifactId></dependency>
