@@ -2,9 +2,11 @@ package dev.cairn.client;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.client.internal.TxnContext;
+import dev.cairn.client.policy.Durations;
 import dev.cairn.client.routing.ScanCursor;
 import dev.cairn.client.txn.ScanOverlay;
 import dev.cairn.client.txn.Transaction;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// keys optimistically, so that it cannot overwrite a change that the scan missed.
 ///
 /// Snapshot reads allow write skew: two transactions that each read what the other writes may both
-/// commit. Lock the keys to prevent that.
+/// commit. To prevent that, lock the keys or use [Transactions#beginSerializable].
 public final class KvTransaction extends KvReader implements AutoCloseable {
   private final Transaction transaction;
   private final boolean isPessimistic;
@@ -50,15 +52,24 @@ public final class KvTransaction extends KvReader implements AutoCloseable {
   private volatile boolean isFinished;
   private @Nullable RuntimeException failure;
 
-  KvTransaction(TxnContext context, boolean isPessimistic) {
+  KvTransaction(TxnContext context, Transaction transaction, boolean isPessimistic) {
     super(context);
-    this.transaction = context.client().begin();
+    this.transaction = transaction;
     this.isPessimistic = isPessimistic;
   }
 
   /// The timestamp of its snapshot. Takes the snapshot if that has not happened yet.
   public long startTimestamp() {
     return call("timestamp", transaction::startTs);
+  }
+
+  /// Once `time` has passed from now, a call that would wait for another transaction's lock throws
+  /// `UnavailableException` instead. That includes the commit. The client's timeout still limits
+  /// each call.
+  public void limitLockWaits(Duration time) {
+    checkUsable();
+    Durations.check("time", time);
+    transaction.limitLockWaits(time);
   }
 
   /// Locks a key until the transaction ends, and returns its latest value. Waits for the lock of

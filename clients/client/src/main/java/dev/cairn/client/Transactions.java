@@ -6,7 +6,6 @@ import dev.cairn.client.error.DeadlockException;
 import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.policy.Durations;
 import dev.cairn.client.policy.ReadMode;
-import dev.cairn.client.routing.ClientMetrics;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -33,14 +32,22 @@ public final class Transactions {
   /// Begins an optimistic transaction, which detects conflicts when it commits.
   public KvTransaction begin() {
     context.calls().checkOpen();
-    return new KvTransaction(context, false);
+    return new KvTransaction(context, context.client().begin(), false);
   }
 
   /// Begins a pessimistic transaction, which locks the keys that it reads or writes. Use it for
   /// keys that many transactions change.
   public KvTransaction beginPessimistic() {
     context.calls().checkOpen();
-    return new KvTransaction(context, true);
+    return new KvTransaction(context, context.client().begin(), true);
+  }
+
+  /// Begins an optimistic transaction whose writes commit only if no key or range that it has read
+  /// has changed. That prevents write skew and phantoms. Its reads take no locks, and if it only
+  /// reads, it never conflicts.
+  public KvTransaction beginSerializable() {
+    context.calls().checkOpen();
+    return new KvTransaction(context, context.client().beginSerializable(), false);
   }
 
   /// Runs `body` in an optimistic transaction, commits it and returns the result of `body`.
@@ -58,6 +65,11 @@ public final class Transactions {
     return retryConflicts(this::beginPessimistic, body);
   }
 
+  /// Like [#transact], with a serializable transaction.
+  public <T extends @Nullable Object> T transactSerializable(Function<KvTransaction, T> body) {
+    return retryConflicts(this::beginSerializable, body);
+  }
+
   /// Like [#transact], on a thread of the client.
   public <T> CompletableFuture<T> transactAsync(Function<KvTransaction, T> body) {
     return context.calls().submit(() -> transact(body));
@@ -66,6 +78,11 @@ public final class Transactions {
   /// Like [#transactPessimistic], on a thread of the client.
   public <T> CompletableFuture<T> transactPessimisticAsync(Function<KvTransaction, T> body) {
     return context.calls().submit(() -> transactPessimistic(body));
+  }
+
+  /// Like [#transactSerializable], on a thread of the client.
+  public <T> CompletableFuture<T> transactSerializableAsync(Function<KvTransaction, T> body) {
+    return context.calls().submit(() -> transactSerializable(body));
   }
 
   /// Like [#transact], for a body without a result.
@@ -78,6 +95,17 @@ public final class Transactions {
     var unused = transactPessimistic(withResult(body));
   }
 
+  /// Like [#transactSerializable], for a body without a result.
+  public void executeSerializable(Consumer<KvTransaction> body) {
+    var unused = transactSerializable(withResult(body));
+  }
+
+  /// Starts the timeout and the backoff of [#transact], for a framework that begins and commits the
+  /// transactions itself.
+  public ConflictRetries newRetries() {
+    return new ConflictRetries(context);
+  }
+
   private static Function<KvTransaction, Boolean> withResult(Consumer<KvTransaction> body) {
     return transaction -> {
       body.accept(transaction);
@@ -87,9 +115,7 @@ public final class Transactions {
 
   private <T extends @Nullable Object> T retryConflicts(
       Supplier<KvTransaction> begin, Function<KvTransaction, T> body) {
-    var router = context.router();
-    var deadline = router.deadlineIn(context.timeout());
-    var backoff = router.backoff();
+    var retries = newRetries();
     while (true) {
       var transaction = begin.get();
       try (transaction) {
@@ -97,13 +123,11 @@ public final class Transactions {
         commitUnlessFinished(transaction);
         return result;
       } catch (ConflictException | DeadlockException e) {
-        var delay = backoff.next();
+
         // The conflict of another transaction in `body` says nothing about this one.
-        if (!e.equals(transaction.failure()) || deadline.remaining().compareTo(delay) <= 0) {
+        if (!e.equals(transaction.failure()) || !retries.awaitNextAttempt()) {
           throw e;
         }
-        router.metrics().onRetry(ClientMetrics.RetryLevel.TRANSACTION);
-        context.cluster().pause(delay);
       }
     }
   }

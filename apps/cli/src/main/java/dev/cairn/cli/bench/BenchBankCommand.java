@@ -51,6 +51,14 @@ public final class BenchBankCommand extends CliCommand {
       description = "Use pessimistic locks instead of retrying after a conflict.")
   private boolean lock;
 
+  @Option(names = "--serializable", description = "Use serializable transactions.")
+  private boolean serializable;
+
+  @Option(
+      names = "--extra-read",
+      description = "Each transfer also reads a third account, which it does not write.")
+  private boolean extraRead;
+
   @Option(
       names = "--duration",
       paramLabel = "TIME",
@@ -76,7 +84,8 @@ public final class BenchBankCommand extends CliCommand {
     try (var cluster = flags.connectForLoad();
         var transport = new RemoteTxnCluster(cluster)) {
       var client = RemoteTxnCluster.client(transport, config);
-      var benchmark = new BankBenchmark(client, callers, accounts, lock, this::note, quiet);
+      var kind = new BankBenchmark.Transfers(lock, serializable, extraRead);
+      var benchmark = new BankBenchmark(client, callers, accounts, kind, this::note, quiet);
       return benchmark.run(time, this::say) ? Exit.OK : Exit.FAILED;
     }
   }

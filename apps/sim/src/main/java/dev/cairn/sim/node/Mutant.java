@@ -70,7 +70,9 @@ public enum Mutant {
   BREAK_ENDS_EARLY("a break in history ends before its effect"),
   BREAKS_FORGOTTEN("a new PD leader forgets the breaks in history"),
   ABANDONED_BREAK_DROPPED("PD drops a break whose store is silent, instead of ending it"),
-  LOG_IGNORES_BREAKS("the log backup ignores the breaks in history");
+  LOG_IGNORES_BREAKS("the log backup ignores the breaks in history"),
+  READS_NOT_VALIDATED("serializable transactions validate no reads, which allows write skew"),
+  RANGES_NOT_VALIDATED("only the keys that a scan has found are validated, which allows phantoms");
 
   private final String description;
   private final boolean needsTransactions;

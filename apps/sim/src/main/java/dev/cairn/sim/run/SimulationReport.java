@@ -59,7 +59,8 @@ public final class SimulationReport {
               stats.operations(),
               stats.unknown());
       case FUNCTION -> String.format(Locale.ROOT, "%,d increments", stats.transactions());
-      case TXN, FEED, LOCK -> String.format(Locale.ROOT, "%,d transactions", stats.transactions());
+      case TXN, FEED, LOCK, SERIALIZABLE ->
+          String.format(Locale.ROOT, "%,d transactions", stats.transactions());
       case SAGA ->
           String.format(Locale.ROOT, "%,d sagas and TCC transactions", stats.transactions());
       case BACKUP ->

@@ -64,6 +64,9 @@ public record SimulationSettings(
     if (other == Mutant.RECEIPT_LOST || other == Mutant.READS_UNCHECKED) {
       return WorkloadKind.FUNCTION;
     }
+    if (other == Mutant.READS_NOT_VALIDATED || other == Mutant.RANGES_NOT_VALIDATED) {
+      return WorkloadKind.SERIALIZABLE;
+    }
     if (other.needsFeeds()) {
       return WorkloadKind.FEED;
     }

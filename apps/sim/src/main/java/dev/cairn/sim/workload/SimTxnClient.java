@@ -45,8 +45,26 @@ final class SimTxnClient {
   static Transactions publicApi(Workload.Client client, SimTxnCluster cluster, Duration lockTtl) {
     var random = client.random();
     var config = randomConfig(random, Duration.ofMillis(random.logUniform(500, 5_000)), lockTtl);
+    return publicApi(client, cluster, config);
+  }
+
+  private static Transactions publicApi(
+      Workload.Client client, SimTxnCluster cluster, TxnConfig config) {
     var env = Objects.requireNonNull(client.machine().process()).env();
     return new Transactions(TxnContext.of(cluster, env.clock(), env.random(), config));
+  }
+
+  /// The public API with its default protocols, whose commits are in the order of real time.
+  static Transactions linearizablePublicApi(Workload.Client client) {
+    var random = client.random();
+    var config =
+        new TxnConfig(
+            Duration.ofMillis(random.logUniform(500, 20_000)),
+            Duration.ofMillis(random.logUniform(300, 3_000)),
+            TxnConfig.DEFAULT.asyncCommitKeysMax(),
+            /* onePhase= */ true,
+            /* linearizable= */ true);
+    return publicApi(client, new SimTxnCluster(client, false), config);
   }
 
   private static TxnConfig randomConfig(SeededRandom random, Duration timeout, Duration lockTtl) {

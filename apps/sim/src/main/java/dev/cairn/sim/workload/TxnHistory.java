@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class TxnHistory {
   private final List<BankChecker.BalanceRead> balanceReads = new ArrayList<>();
   private final List<ListTransaction> lists = new ArrayList<>();
-  private final List<ListTransaction> lockedLists = new ArrayList<>();
+  private final List<ListTransaction> serializableLists = new ArrayList<>();
   private final List<LockLossChecker.LockLoss> lockLosses = new ArrayList<>();
   private final AtomicInteger numbers = new AtomicInteger();
 
@@ -27,12 +27,16 @@ final class TxnHistory {
 
   TxnListAppendWorkload newListWorkload(Workload.Client client, boolean pessimistic) {
     return new TxnListAppendWorkload(
-        client, pessimistic, pessimistic ? lockedLists : lists, lockLosses, numbers);
+        client, pessimistic, pessimistic ? serializableLists : lists, lockLosses, numbers);
+  }
+
+  SerializableWorkload newSerializableWorkload(Workload.Client client) {
+    return new SerializableWorkload(client, serializableLists, numbers);
   }
 
   /// The number of recorded reads and transactions.
   int size() {
-    return balanceReads.size() + lists.size() + lockedLists.size();
+    return balanceReads.size() + lists.size() + serializableLists.size();
   }
 
   /// Returns the first anomaly of any checker. `isGraceful` means that all leader changes were
@@ -42,7 +46,7 @@ final class TxnHistory {
             BankChecker.findAnomaly(balanceReads, TxnBankWorkload.TOTAL),
             LockLossChecker.findAnomaly(isGraceful ? lockLosses : List.of()),
             CycleChecker.findAnomaly(lists, IsolationModel.SNAPSHOT_ISOLATION),
-            CycleChecker.findAnomaly(lockedLists, IsolationModel.STRICT_SERIALIZABLE))
+            CycleChecker.findAnomaly(serializableLists, IsolationModel.STRICT_SERIALIZABLE))
         .flatMap(Optional::stream)
         .findFirst();
   }

@@ -18,7 +18,9 @@ public enum WorkloadKind {
   /// A counter under a lock whose holders stall.
   LOCK,
   /// Counters whose `add` calls are retried and repeated.
-  FUNCTION;
+  FUNCTION,
+  /// Serializable transactions with gets, locks and scans.
+  SERIALIZABLE;
 
   /// The value of `--workload`, such as `txn`.
   public String label() {

@@ -84,6 +84,8 @@ public final class WorkloadRunner {
           startLocks(random.logUniform(THINK_MIN_SAGA_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
       case FUNCTION ->
           startFunctions(random.logUniform(THINK_MIN_NANOS, THINK_MAX_NANOS) * slowdown);
+      case SERIALIZABLE ->
+          startSerializable(random.logUniform(THINK_MIN_TXN_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
       case SAGA ->
           startSagas(random.logUniform(THINK_MIN_SAGA_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
     }
@@ -172,6 +174,19 @@ public final class WorkloadRunner {
       spawn(process, txnHistory.newBankWorkload(client(machine, think)));
       spawn(process, txnHistory.newListWorkload(client(machine, think), random.nextBoolean(0.5)));
     }
+    startGc(think);
+  }
+
+  private void startSerializable(long think) {
+    for (var machine : cluster.clients()) {
+      spawn(
+          machine.start(cluster::reportException),
+          histories.transactional().newSerializableWorkload(client(machine, think)));
+    }
+    startGc(think);
+  }
+
+  private void startGc(long think) {
     var first = cluster.clients().getFirst();
     spawn(
         Objects.requireNonNull(first.process()),

@@ -101,7 +101,7 @@ enum Detector {
           SAFE_POINT_IGNORED ->
           EnumSet.of(BANK);
       case GUARD_NOT_ASKED -> EnumSet.of(BANK, APPEND_ORDER);
-      case READ_WITHOUT_LOCK -> EnumSet.of(NO_CYCLE);
+      case READ_WITHOUT_LOCK, READS_NOT_VALIDATED, RANGES_NOT_VALIDATED -> EnumSet.of(NO_CYCLE);
       case LOCKS_LEFT_BEHIND -> EnumSet.of(LOCKS_KEPT);
       case PAST_FORGOTTEN -> EnumSet.of(RECORD_INDEX_CHECK);
       case UNDETERMINED_AS_STALE -> EnumSet.of(NO_ABORTED_READ);

@@ -105,6 +105,7 @@ final class MutantsTest {
       case ABANDONED_BREAK_DROPPED -> new Bound(60, Set.of());
       case LOG_IGNORES_BREAKS -> new Bound(40, Set.of(FaultKind.TRANSFER, FaultKind.KILL));
       case LOCK_NOT_GUARDED, RECEIPT_LOST, READS_UNCHECKED -> new Bound(5, Set.of());
+      case READS_NOT_VALIDATED, RANGES_NOT_VALIDATED -> new Bound(20, Set.of());
       case ROLLBACK_LOST -> new Bound(30, Set.of(FaultKind.LOSS, FaultKind.PAUSE));
     };
   }
@@ -149,7 +150,7 @@ final class MutantsTest {
     }
     // GC takes time to remove a version that a reader needs.
     boolean isShort =
-        settings.workload() == WorkloadKind.TXN
+        Set.of(WorkloadKind.TXN, WorkloadKind.SERIALIZABLE).contains(settings.workload())
             && bound(mutant).faults().isEmpty()
             && mutant != Mutant.SAFE_POINT_IGNORED;
     return isShort ? settings.withLength(SHORT_RUN) : settings;
@@ -243,6 +244,16 @@ final class MutantsTest {
     assertThat(List.of(Detector.STORE_FAILURE, "no unexpected exception"))
         .map(invariant -> new Violation(invariant, "store1: NullPointerException", List.of()))
         .noneMatch(crash -> Detector.detects(mutant, crash));
+  }
+
+  /// G2 is the class of write skew and phantoms, which snapshot isolation allows.
+  @Tag("full")
+  @ParameterizedTest
+  @EnumSource(names = {"READS_NOT_VALIDATED", "RANGES_NOT_VALIDATED"})
+  void onlyValidationPreventsWriteSkewAndPhantoms(Mutant mutant) {
+    var result = assertDetected(mutant);
+    assertThat(result.violation().orElseThrow().invariant()).startsWith("G2");
+    assertCleanWithoutTheMutant(result);
   }
 
   @Test

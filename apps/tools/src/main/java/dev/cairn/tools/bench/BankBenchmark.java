@@ -16,25 +16,30 @@ public final class BankBenchmark {
   private final TxnClient client;
   private final int callers;
   private final int accounts;
-  private final boolean lock;
+  private final Transfers kind;
   private final Consumer<String> progress;
   private final boolean quiet;
 
+  /// The kind of transaction that a transfer is.
+  ///
+  /// @param lock whether it uses pessimistic locks
+  /// @param extraRead whether it also reads a third account
+  public record Transfers(boolean lock, boolean serializable, boolean extraRead) {}
+
   /// Creates a benchmark.
   ///
-  /// @param lock whether transfers use pessimistic locks
   /// @param quiet whether to omit the progress line of each second
   public BankBenchmark(
       TxnClient client,
       int callers,
       int accounts,
-      boolean lock,
+      Transfers kind,
       Consumer<String> progress,
       boolean quiet) {
     this.client = client;
     this.callers = callers;
     this.accounts = accounts;
-    this.lock = lock;
+    this.kind = kind;
     this.progress = progress;
     this.quiet = quiet;
   }
@@ -43,7 +48,7 @@ public final class BankBenchmark {
   /// right. Throws [CairnException] if no transfer committed.
   public boolean run(Duration time, Consumer<String> report) throws InterruptedException {
     // The timestamp makes the keys unique to this run.
-    var load = new BankWorkload(client, "bench-bank/%d/".formatted(client.now()), accounts, lock);
+    var load = new BankWorkload(client, "bench-bank/%d/".formatted(client.now()), accounts, kind);
     load.createAccounts();
     progress.accept("created %d accounts".formatted(accounts));
     var run = new Run(load);

@@ -24,7 +24,7 @@ final class BankWorkload {
   private final TxnClient client;
   private final ByteString prefix;
   private final int accounts;
-  private final boolean pessimistic;
+  private final BankBenchmark.Transfers transfers;
 
   enum Result {
     COMMITTED,
@@ -35,12 +35,12 @@ final class BankWorkload {
   }
 
   /// @param prefix a key prefix that nothing else uses
-  /// @param pessimistic whether transfers use pessimistic locks
-  BankWorkload(TxnClient client, String prefix, int accounts, boolean pessimistic) {
+
+  BankWorkload(TxnClient client, String prefix, int accounts, BankBenchmark.Transfers transfers) {
     this.client = client;
     this.prefix = ByteString.copyFromUtf8(prefix);
     this.accounts = accounts;
-    this.pessimistic = pessimistic;
+    this.transfers = transfers;
   }
 
   private ByteString account(int number) {
@@ -91,12 +91,15 @@ final class BankWorkload {
     int from = random.nextInt(accounts);
     int to = (from + 1 + random.nextInt(accounts - 1)) % accounts;
     long amount = random.nextLong(1, AMOUNT_MAX + 1);
-    var transaction = client.begin();
+    var transaction = transfers.serializable() ? client.beginSerializable() : client.begin();
+    if (transfers.extraRead()) {
+      var _ = transaction.get(account(random.nextInt(accounts)));
+    }
     var source = account(from);
     var target = account(to);
     long sourceBalance;
     long targetBalance;
-    if (pessimistic) {
+    if (transfers.lock()) {
       if (!(transaction.lock(List.of(source, target)) instanceof LockOutcome.Locked(var values))) {
         transaction.rollback();
         return Result.CONFLICT;

@@ -47,6 +47,9 @@ import org.jspecify.annotations.Nullable;
 /// | few | async commit | all locks are written |
 /// | many | 2PC | the primary key is committed, at a timestamp from PD |
 ///
+/// A transaction whose reads need validation always uses 2PC, because the other protocols commit
+/// before the client knows the commit ts.
+///
 /// Every request is retried if its response is lost. The outcome is unknown only if a request that
 /// could have committed the transaction is unanswered when retries end.
 final class Committer {
@@ -90,12 +93,14 @@ final class Committer {
     this.sender = sender;
     this.regions = new RegionGroups(sender);
     this.resolver = resolver;
-    this.config = config;
+    this.config = plan.validator() == null ? config : config.withTwoPhaseCommit();
     this.heartbeater = heartbeater;
     this.plan = plan;
-    this.isAsync = plan.mutations().size() <= config.asyncCommitKeysMax();
+    this.isAsync = plan.mutations().size() <= this.config.asyncCommitKeysMax();
     this.isTwoPhase = !isAsync;
-    this.minCommitTs = plan.startTs() + 1;
+    // Readers wait for a lock without min_commit_ts instead of pushing it. Each push would cause
+    // another validation, so a transaction might never commit a key that is read often.
+    this.minCommitTs = plan.validator() == null ? plan.startTs() + 1 : 0;
   }
 
   /// Gets a start ts and immediately prewrites `keys`.
@@ -161,7 +166,7 @@ final class Committer {
       if (needsTsFromPd) {
         minCommitTs = sender.timestamp(deadline) + 1;
       }
-      if (plan.bytes() > RegionGroups.REQUEST_BYTES_MAX) {
+      if (plan.bytes() > RegionGroups.REQUEST_BYTES_MAX || plan.validator() != null) {
         heartbeater.start(plan.primary());
       }
       regions.forEachRegion(
@@ -359,8 +364,12 @@ final class Committer {
     }
     for (var error : response.getErrorsList()) {
       for (var lock : LockInfos.holders(error.getLocked())) {
-        if (mustYield(lock, resolver.resolve(lock, 0, deadline))) {
+        var status = resolver.resolve(lock, 0, deadline);
+        if (mustYield(lock, status)) {
           return fail(error);
+        }
+        if (status instanceof TxnStatus.Alive) {
+          plan.lockWaits().check(lock.getKey());
         }
       }
     }
@@ -408,6 +417,7 @@ final class Committer {
         sender.sleepBeforeRetry(backoff.next(), deadline);
         ts = sender.timestamp(deadline);
       }
+      validateReads(ts, deadline);
       while (true) {
         var location = sender.locate(stored, deadline);
         boolean wasUndetermined = mayBeCommitted;
@@ -432,7 +442,12 @@ final class Committer {
           // A reader pushed min_commit_ts above this commit ts, so earlier attempts cannot succeed
           // either.
           mayBeCommitted = false;
+          if (plan.validator() != null) {
+            // Two validations that push each other must not repeat in step.
+            sender.sleepBeforeRetry(backoff.next(), deadline);
+          }
           ts = sender.timestamp(deadline);
+          validateReads(ts, deadline);
           continue;
         }
         mayBeCommitted = wasUndetermined || attempt.isUndetermined();
@@ -441,6 +456,13 @@ final class Committer {
       }
     } catch (CairnException error) {
       return mayBeCommitted || hasUndeterminedRequests() ? unknown(error) : rollBackAsync(error);
+    }
+  }
+
+  private void validateReads(long ts, CallDeadline deadline) {
+    var validator = plan.validator();
+    if (validator != null) {
+      validator.validate(ts, deadline);
     }
   }
 

@@ -7,6 +7,7 @@ import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.client.txn.RegionGroups.Next;
 import dev.cairn.client.txn.RegionGroups.RegionAction;
 import dev.cairn.net.txn.LockInfos;
+import dev.cairn.net.txn.TxnStatus;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ final class PessimisticLocker {
   private final LockResolver resolver;
   private final TxnHeartbeater heartbeater;
   private final long startTs;
+  private final LockWaitLimit lockWaits;
   private final Set<ByteString> held = ConcurrentHashMap.newKeySet();
 
   /// All keys requested, including those whose response was lost.
@@ -42,12 +44,17 @@ final class PessimisticLocker {
   private @Nullable ByteString primary;
 
   PessimisticLocker(
-      RegionRequestSender sender, LockResolver resolver, TxnHeartbeater heartbeater, long startTs) {
+      RegionRequestSender sender,
+      LockResolver resolver,
+      TxnHeartbeater heartbeater,
+      long startTs,
+      LockWaitLimit lockWaits) {
     this.sender = sender;
     this.regions = new RegionGroups(sender);
     this.resolver = resolver;
     this.heartbeater = heartbeater;
     this.startTs = startTs;
+    this.lockWaits = lockWaits;
   }
 
   Set<ByteString> held() {
@@ -101,6 +108,7 @@ final class PessimisticLocker {
       return Next.DONE;
     }
     var primaryKey = Objects.requireNonNull(primary, "set before the first lock");
+    boolean hasConflicted = false;
     while (true) {
       var attempt =
           sender.sendOnce(
@@ -121,6 +129,11 @@ final class PessimisticLocker {
       if (!error.hasConflict() || deadline.expired()) {
         return onKeyError(error, failure, deadline);
       }
+      // A store ends a wait with a write conflict, so a series of them is one long wait.
+      if (hasConflicted) {
+        lockWaits.check(error.getConflict().getKey());
+      }
+      hasConflicted = true;
       // On a write conflict, retry with a new for_update_ts. Backing off would let other writers
       // starve this one.
       forUpdateTs.accumulateAndGet(sender.timestamp(deadline), Math::max);
@@ -131,7 +144,8 @@ final class PessimisticLocker {
       List<ByteString> keys, ByteString primaryKey, CallDeadline deadline) {
     long ts = forUpdateTs.get();
     // The store must respond before the request times out.
-    long waitMillis = Math.min(WAIT_MILLIS_MAX, sender.attemptTimeout(deadline).toMillis() / 2 + 1);
+    var wait = lockWaits.shorten(sender.attemptTimeout(deadline).dividedBy(2));
+    long waitMillis = Math.min(WAIT_MILLIS_MAX, wait.toMillis() + 1);
     var request =
         PessimisticLockRequest.newBuilder()
             .setPrimaryLock(primaryKey)
@@ -150,7 +164,9 @@ final class PessimisticLocker {
       KeyError error, AtomicReference<@Nullable CairnException> failure, CallDeadline deadline) {
     if (error.hasLocked()) {
       for (var lock : LockInfos.holders(error.getLocked())) {
-        var unused = resolver.resolve(lock, 0, deadline);
+        if (resolver.resolve(lock, 0, deadline) instanceof TxnStatus.Alive) {
+          lockWaits.check(lock.getKey());
+        }
       }
       return Next.RETRY;
     }

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Consumer;
 import kvproto.kvrpcpb.BatchGetRequest;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetRequest;
@@ -52,6 +53,7 @@ public final class Snapshot {
   private final long timestamp;
   private final long gcSafeUntilNanos;
   private final ReadMode mode;
+  private final Consumer<LockInfo> beforeWait;
 
   /// Start ts of transactions that commit after this snapshot, or never.
   private final Set<Long> resolvedLocks = new ConcurrentSkipListSet<>();
@@ -66,6 +68,17 @@ public final class Snapshot {
       Duration timeout,
       long timestamp,
       Duration gcSafeFor) {
+    this(sender, resolver, timeout, timestamp, gcSafeFor, lock -> {});
+  }
+
+  /// `beforeWait` gets each lock that a read is about to wait for, and may throw instead.
+  Snapshot(
+      RegionRequestSender sender,
+      LockResolver resolver,
+      Duration timeout,
+      long timestamp,
+      Duration gcSafeFor,
+      Consumer<LockInfo> beforeWait) {
     this.sender = sender;
     this.regions = new RegionGroups(sender);
     this.resolver = resolver;
@@ -73,6 +86,7 @@ public final class Snapshot {
     this.timestamp = timestamp;
     this.gcSafeUntilNanos = sender.nanos() + gcSafeFor.toNanos();
     this.mode = ReadMode.LEADER;
+    this.beforeWait = beforeWait;
   }
 
   private Snapshot(Snapshot other, ReadMode mode) {
@@ -83,6 +97,12 @@ public final class Snapshot {
     this.timestamp = other.timestamp;
     this.gcSafeUntilNanos = other.gcSafeUntilNanos;
     this.mode = mode;
+    this.beforeWait = other.beforeWait;
+  }
+
+  /// Reads as if the transaction with this start ts had written nothing.
+  void ignoreLocksOf(long startTs) {
+    resolvedLocks.add(startTs);
   }
 
   /// The same snapshot, read from other replicas.
@@ -280,6 +300,7 @@ public final class Snapshot {
     }
     var status = resolver.resolve(lock, timestamp, deadline);
     if (status instanceof TxnStatus.Alive alive) {
+      beforeWait.accept(lock);
       sender.sleepBeforeRetry(untilExpiry(backoff.next(), alive.remainingTtl()), deadline);
     } else if (status instanceof TxnStatus.Decided decided && decided.isVisibleAt(timestamp)) {
       committedLocks.add(startTs);

@@ -182,7 +182,8 @@ public final class StreamedTransaction implements AutoCloseable {
             resolver,
             config,
             heartbeater,
-            new CommitPlan(startTs, false, primaryPart, primary, Set.of(), 0));
+            new CommitPlan(
+                startTs, false, primaryPart, primary, Set.of(), 0, null, new LockWaitLimit()));
     var outcome = committer.run(sender.deadlineIn(config.timeout()));
     if (outcome instanceof CommitOutcome.Unknown) {
       throw new UndeterminedException(

@@ -6,6 +6,8 @@ import dev.cairn.base.error.Invariant;
 import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.net.channel.Backoff;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// write-only transaction therefore retries write conflicts automatically with a new start ts.
 ///
 /// Two transactions that each read what the other writes may both commit (write skew). To prevent
-/// that, read with [#lock].
+/// that, read with [#lock], or use [TxnClient#beginSerializable].
 ///
 /// A read that times out throws [CairnException]. Not thread-safe; end it with [#commit] or
 /// [#rollback].
@@ -39,6 +41,11 @@ public final class Transaction {
   private final TxnConfig config;
   private final TreeMap<ByteString, Mutation> writeBuffer =
       new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+  private final LockWaitLimit lockWaits = new LockWaitLimit();
+
+  /// Null unless the transaction is serializable.
+  private final @Nullable RecordedReads reads;
+
   private @Nullable StartedState state;
   private boolean ended;
 
@@ -46,10 +53,20 @@ public final class Transaction {
   private record StartedState(
       Snapshot snapshot, TxnHeartbeater heartbeater, PessimisticLocker locks) {}
 
-  Transaction(RegionRequestSender sender, LockResolver resolver, TxnConfig config) {
+  Transaction(
+      RegionRequestSender sender,
+      LockResolver resolver,
+      TxnConfig config,
+      @Nullable RecordedReads reads) {
     this.sender = sender;
     this.resolver = resolver;
     this.config = config;
+    this.reads = reads;
+  }
+
+  /// Once `time` has passed, a call fails instead of waiting for another transaction's lock.
+  public void limitLockWaits(Duration time) {
+    lockWaits.set(sender.deadlineIn(time));
   }
 
   private StartedState ensureStarted() {
@@ -68,9 +85,15 @@ public final class Transaction {
     var heartbeater = new TxnHeartbeater(sender, config.lockTtl(), startTs);
     var started =
         new StartedState(
-            new Snapshot(sender, resolver, config.timeout(), startTs, Snapshot.GC_LIFE_TIME_MIN),
+            new Snapshot(
+                sender,
+                resolver,
+                config.timeout(),
+                startTs,
+                Snapshot.GC_LIFE_TIME_MIN,
+                lock -> lockWaits.check(lock.getKey())),
             heartbeater,
-            new PessimisticLocker(sender, resolver, heartbeater, startTs));
+            new PessimisticLocker(sender, resolver, heartbeater, startTs, lockWaits));
     state = started;
     return started;
   }
@@ -83,13 +106,25 @@ public final class Transaction {
   /// Returns the value of a key, or empty if it does not exist.
   public Optional<ByteString> get(ByteString key) {
     var buffered = writeBuffer.get(key);
-    return buffered == null ? ensureStarted().snapshot().get(key) : value(buffered);
+    if (buffered != null) {
+      return value(buffered);
+    }
+    var value = ensureStarted().snapshot().get(key);
+    if (reads != null) {
+      reads.addKey(key, value.orElse(null));
+    }
+    return value;
   }
 
   /// Returns the values of the keys that exist; faster than separate gets.
   public Map<ByteString, ByteString> getAll(Collection<ByteString> keys) {
     var others = keys.stream().filter(key -> !writeBuffer.containsKey(key)).toList();
     var found = new HashMap<>(ensureStarted().snapshot().getAll(others));
+    if (reads != null) {
+      for (var key : others) {
+        reads.addKey(key, found.get(key));
+      }
+    }
     for (var key : keys) {
       var buffered = writeBuffer.get(key);
       if (buffered != null) {
@@ -111,8 +146,23 @@ public final class Transaction {
   /// The first `limit` pairs of that range; with `reverse` the last ones, in descending order.
   public List<KvPair> scan(ByteString from, ByteString to, int limit, boolean reverse) {
     var snapshot = ensureStarted().snapshot();
-    return ScanOverlay.merge(
-        writeBuffer, from, to, reverse, limit, count -> snapshot.scan(from, to, count, reverse));
+    var fetched = new ArrayList<KvPair>();
+    var pairs =
+        ScanOverlay.merge(
+            writeBuffer,
+            from,
+            to,
+            reverse,
+            limit,
+            count -> {
+              fetched.addAll(snapshot.scan(from, to, count, reverse));
+              return fetched;
+            });
+    if (reads != null && limit > 0) {
+      var lastKey = pairs.size() < limit ? null : pairs.get(limit - 1).getKey();
+      reads.addScan(from, to, reverse, lastKey, fetched);
+    }
+    return pairs;
   }
 
   /// Buffers a write, which other transactions see only after the commit.
@@ -292,7 +342,9 @@ public final class Transaction {
           writeBuffer,
           PrimaryKeys.choose(writeBuffer.keySet()),
           Set.of(),
-          0);
+          0,
+          validator(startTs, writeBuffer.keySet()),
+          lockWaits);
     }
     var mutations = new TreeMap<>(writeBuffer);
     // Keys that were only locked stay locked until the commit.
@@ -300,8 +352,26 @@ public final class Transaction {
       mutations.computeIfAbsent(key, Transaction::lockOnly);
     }
     mutations.computeIfAbsent(primary, Transaction::lockOnly);
+    // A key may have changed between its read and its lock, which the prewrite does not check.
+    var validator = validator(startTs, Set.of());
     return new CommitPlan(
-        startTs, startedAtCommit, mutations, primary, locks.held(), locks.forUpdateTs());
+        startTs,
+        startedAtCommit,
+        mutations,
+        primary,
+        locks.held(),
+        locks.forUpdateTs(),
+        validator,
+        lockWaits);
+  }
+
+  /// Null if no read needs validation.
+  private @Nullable ReadValidator validator(long startTs, Set<ByteString> checkedByPrewrite) {
+    if (reads == null) {
+      return null;
+    }
+    reads.removeKeys(checkedByPrewrite);
+    return reads.isEmpty() ? null : new ReadValidator(sender, resolver, startTs, reads, lockWaits);
   }
 
   private static Mutation lockOnly(ByteString key) {

@@ -74,7 +74,12 @@ public final class TxnClient {
 
   /// Begins a transaction, which sees everything committed before its first read.
   public Transaction begin() {
-    return new Transaction(sender, resolver, config);
+    return new Transaction(sender, resolver, config, null);
+  }
+
+  /// Like [#begin], but its writes commit only if nothing that it has read has changed.
+  public Transaction beginSerializable() {
+    return new Transaction(sender, resolver, config, new RecordedReads());
   }
 
   /// Returns a new PD timestamp, greater than that of every earlier commit.

@@ -69,6 +69,9 @@ final class Bank {
       boolean crashes = user.random().nextInt(50) == 0;
       int writes = crashes ? user.random().nextInt(4) : InterceptedClient.NO_CRASH;
       try (var transaction = new RecordedTransaction(user, protocol, writes)) {
+        if (transaction.isSerializable()) {
+          var _ = balance(transaction, user.pick(accounts));
+        }
         transfer(user, transaction);
       }
       user.count("transfers");

@@ -10,17 +10,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// A transaction, optimistic or pessimistic at random, that adds its snapshot reads and its commit
-/// to the history. It throws as [KvTransaction] does.
+/// A transaction, optimistic, serializable or pessimistic at random, that adds its snapshot reads
+/// and its commit to the history. It throws as [KvTransaction] does.
 final class RecordedTransaction implements AutoCloseable {
   /// Short, so that abandoned locks expire soon, and those of a slow client sometimes do.
   static final Duration LOCK_TTL = Duration.ofSeconds(1);
+
+  private static final String VALIDATED = "commits: with validated reads";
 
   private final User user;
   private final InterceptedClient client;
   private final Transactions transactions;
   private final boolean isPessimistic;
+  private final boolean isSerializable;
   private final KvTransaction transaction;
+  private final Map<String, String> onlyRead = new TreeMap<>();
   private final Map<String, Optional<String>> writes = new TreeMap<>();
 
   /// A transaction with any protocol, whose client does not crash.
@@ -33,11 +37,16 @@ final class RecordedTransaction implements AutoCloseable {
     this.client = new InterceptedClient(user.client(), writesBeforeCrash);
     this.transactions = client.transactions(fastest, Load.CALL_TIMEOUT, LOCK_TTL);
     this.isPessimistic = user.random().nextInt(5) < 2;
-    this.transaction = isPessimistic ? transactions.beginPessimistic() : transactions.begin();
+    this.isSerializable = !isPessimistic && user.random().nextBoolean();
+    this.transaction =
+        isPessimistic
+            ? transactions.beginPessimistic()
+            : isSerializable ? transactions.beginSerializable() : transactions.begin();
   }
 
   /// Declares that each protocol must commit both kinds of transaction.
   static void expectAllKinds(Progress progress) {
+    progress.expect(VALIDATED);
     for (var protocol : Protocol.values()) {
       progress.expect(event(true, protocol));
       progress.expect(event(false, protocol));
@@ -53,6 +62,7 @@ final class RecordedTransaction implements AutoCloseable {
     var value = transaction.get(key).map(Values::name);
     if (!isPessimistic) {
       var found = value.map(name -> Map.of(key, name)).orElse(Map.of());
+      onlyRead.putAll(found);
       user.history()
           .addSnapshotRead(user.number(), transaction.startTimestamp(), List.of(key), found);
     }
@@ -77,11 +87,21 @@ final class RecordedTransaction implements AutoCloseable {
       long commitTs = transaction.commit();
       user.history().addCommitted(user.number(), commitTs, writes);
       user.progress().count(event(isPessimistic, client.protocol()));
+      onlyRead.keySet().removeAll(writes.keySet());
+      if (isSerializable && !writes.isEmpty() && !onlyRead.isEmpty()) {
+        // What it has read must still be true at its commit.
+        user.history().addSnapshotRead(user.number(), commitTs, onlyRead.keySet(), onlyRead);
+        user.progress().count(VALIDATED);
+      }
       return commitTs;
     } catch (UndeterminedException e) {
       user.history().addUndetermined(user.number(), readTs, writes);
       throw e;
     }
+  }
+
+  boolean isSerializable() {
+    return isSerializable;
   }
 
   InterceptedClient client() {

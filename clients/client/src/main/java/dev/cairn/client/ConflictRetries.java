@@ -1,0 +1,32 @@
+package dev.cairn.client;
+
+import dev.cairn.client.internal.TxnContext;
+import dev.cairn.client.routing.CallDeadline;
+import dev.cairn.client.routing.ClientMetrics;
+import dev.cairn.net.channel.Backoff;
+
+/// Paces the attempts at one transaction, until the timeout of the client has passed. Not
+/// thread-safe.
+public final class ConflictRetries {
+  private final TxnContext context;
+  private final CallDeadline deadline;
+  private final Backoff backoff;
+
+  ConflictRetries(TxnContext context) {
+    this.context = context;
+    this.deadline = context.router().deadlineIn(context.timeout());
+    this.backoff = context.router().backoff();
+  }
+
+  /// Call it after a conflict. Sleeps until the next attempt is due, or returns false if there is
+  /// no time for one.
+  public boolean awaitNextAttempt() {
+    var delay = backoff.next();
+    if (deadline.remaining().compareTo(delay) <= 0) {
+      return false;
+    }
+    context.router().metrics().onRetry(ClientMetrics.RetryLevel.TRANSACTION);
+    context.cluster().pause(delay);
+    return true;
+  }
+}

@@ -1,0 +1,124 @@
+package dev.cairn.client.txn;
+
+import com.google.common.collect.Iterables;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import dev.cairn.client.error.ConflictException;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import kvproto.kvrpcpb.KvPair;
+import org.jspecify.annotations.Nullable;
+
+/// What a serializable transaction has read from its snapshot. It keeps a hash of each result, so
+/// its size does not depend on the values. Not thread-safe.
+final class RecordedReads {
+  /// Limits the values that a validation holds in memory at once.
+  private static final int BATCH_KEYS = 1_024;
+
+  private static final ByteString ZERO_BYTE = ByteString.copyFrom(new byte[1]);
+
+  private final Map<ByteString, HashCode> keys = new LinkedHashMap<>();
+  private final Set<RangeRead> ranges = new LinkedHashSet<>();
+
+  /// A range and all its pairs, in the order of the scan.
+  private record RangeRead(
+      ByteString from, ByteString to, boolean reverse, int count, HashCode hash) {}
+
+  /// `value` is null for a key that does not exist.
+  void addKey(ByteString key, @Nullable ByteString value) {
+    keys.put(key, hash(value));
+  }
+
+  /// Records a scan of the snapshot.
+  ///
+  /// @param lastKey where a limit has ended the result, or null if the range has; nothing beyond it
+  ///   counts as read
+  /// @param fetched the snapshot's pairs, at least up to there
+  void addScan(
+      ByteString from,
+      ByteString to,
+      boolean reverse,
+      @Nullable ByteString lastKey,
+      List<KvPair> fetched) {
+    if (lastKey == null) {
+      ranges.add(new RangeRead(from, to, reverse, fetched.size(), hash(fetched)));
+      return;
+    }
+    var ascending = ByteString.unsignedLexicographicalComparator();
+    var order = reverse ? ascending.reversed() : ascending;
+    var read =
+        fetched.stream().takeWhile(pair -> order.compare(pair.getKey(), lastKey) <= 0).toList();
+    ranges.add(
+        new RangeRead(
+            reverse ? lastKey : from,
+            reverse ? to : lastKey.concat(ZERO_BYTE),
+            reverse,
+            read.size(),
+            hash(read)));
+  }
+
+  /// Drops the reads of keys whose prewrite fails anyway if they have changed.
+  void removeKeys(Set<ByteString> checkedByPrewrite) {
+    keys.keySet().removeAll(checkedByPrewrite);
+  }
+
+  boolean isEmpty() {
+    return keys.isEmpty() && ranges.isEmpty();
+  }
+
+  /// Repeats all reads, and throws [ConflictException] if one has another result.
+  ///
+  /// @param snapshot gives the later snapshot, with the time that is left
+  void validate(Supplier<Snapshot> snapshot) {
+    for (var batch : Iterables.partition(keys.keySet(), BATCH_KEYS)) {
+      var found = snapshot.get().getAll(batch);
+      for (var key : batch) {
+        if (!hash(found.get(key)).equals(keys.get(key))) {
+          throw conflict("key " + KeyErrorMapper.formatKey(key));
+        }
+      }
+    }
+    for (var range : ranges) {
+      var found = snapshot.get().scan(range.from, range.to, range.count + 1, range.reverse);
+      if (!hash(found).equals(range.hash)) {
+        throw conflict(
+            "the range from "
+                + KeyErrorMapper.formatKey(range.from)
+                + " to "
+                + (range.to.isEmpty() ? "the end" : KeyErrorMapper.formatKey(range.to)));
+      }
+    }
+  }
+
+  private static ConflictException conflict(String what) {
+    return new ConflictException(
+        "read conflict: another transaction has changed " + what + " since it was read", null);
+  }
+
+  private static HashCode hash(@Nullable ByteString value) {
+    var hasher = Hashing.sha256().newHasher();
+    if (value != null) {
+      add(hasher, value);
+    }
+    return hasher.hash();
+  }
+
+  private static HashCode hash(List<KvPair> pairs) {
+    var hasher = Hashing.sha256().newHasher();
+    for (var pair : pairs) {
+      add(hasher, pair.getKey());
+      add(hasher, pair.getValue());
+    }
+    return hasher.hash();
+  }
+
+  private static void add(Hasher hasher, ByteString bytes) {
+    hasher.putInt(bytes.size()).putBytes(bytes.toByteArray());
+  }
+}
