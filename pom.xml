@@ -98,6 +98,7 @@
     <picocli.version>4.7.7</picocli.version>
     <uplot.version>1.6.30</uplot.version>
     <jackson.version>2.22.4</jackson.version>
+    <jackson3.version>3.2.4</jackson3.version>
     <awssdk.version>2.59.7</awssdk.version>
     <s3proxy.version>3.0.0</s3proxy.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>

@@ -14,6 +14,8 @@ final class BoundTransaction extends ResourceHolderSupport {
   /// It stays bound during the callbacks that follow a commit or rollback.
   boolean isCompleted;
 
+  boolean mayHaveCommitted;
+
   BoundTransaction(KvTransaction transaction, boolean isReadOnly) {
     this.transaction = transaction;
     this.isReadOnly = isReadOnly;

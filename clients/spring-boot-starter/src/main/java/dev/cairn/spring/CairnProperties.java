@@ -2,6 +2,7 @@ package dev.cairn.spring;
 
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.CairnClientBuilder;
+import java.io.FileNotFoundException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.ResourceUtils;
 
 /// The properties `cairn.*`. They have the meanings and defaults of [CairnClientBuilder]. An
 /// unknown one stops the start, since a misspelt keyspace or TLS file must not go unnoticed.
@@ -22,18 +24,30 @@ public record CairnProperties(
     @Nullable Duration connectTimeout,
     @Nullable Duration requestTimeout,
     @DefaultValue Tls tls) {
-  /// The paths of PEM files.
+  /// PEM files, as paths or `file:` URLs.
   public record Tls(@Nullable String ca, @Nullable String certificate, @Nullable String key) {
     private void applyTo(CairnClientBuilder builder) {
+      // A property cannot be removed, so this is how a test overrides the application's TLS.
+      if ("".equals(ca) && "".equals(certificate) && "".equals(key)) {
+        return;
+      }
       if (certificate == null && key == null) {
-        Optional.ofNullable(ca).map(Path::of).ifPresent(builder::tls);
+        Optional.ofNullable(ca).map(Tls::path).ifPresent(builder::tls);
       } else if (certificate == null || key == null) {
         throw new IllegalArgumentException(
             "set both cairn.tls.certificate and cairn.tls.key, or neither");
       } else if (ca == null) {
-        builder.tlsWithDefaultCas(Path.of(certificate), Path.of(key));
+        builder.tlsWithDefaultCas(path(certificate), path(key));
       } else {
-        builder.tls(Path.of(ca), Path.of(certificate), Path.of(key));
+        builder.tls(path(ca), path(certificate), path(key));
+      }
+    }
+
+    private static Path path(String location) {
+      try {
+        return ResourceUtils.getFile(location).toPath();
+      } catch (FileNotFoundException e) {
+        throw new IllegalArgumentException("cairn.tls needs files: " + e.getMessage(), e);
       }
     }
   }

@@ -6,11 +6,14 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
@@ -29,8 +32,11 @@ import org.springframework.transaction.support.TransactionTemplate;
     })
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnSingleCandidate(CairnClient.class)
+@EnableConfigurationProperties(CairnTransactionProperties.class)
+@Import(AdviceConfiguration.class)
 public final class CairnTransactionAutoConfiguration {
   private static final String NAME = "cairnTransactionManager";
+  private static final String CLASS_PROXIES = "spring.aop.proxy-target-class";
 
   @Bean
   @ConditionalOnMissingBean
@@ -40,7 +46,9 @@ public final class CairnTransactionAutoConfiguration {
 
   private static CairnTransactionManager newManager(
       CairnClient client, ApplicationContext context) {
-    var manager = new CairnTransactionManager(client);
+    var manager =
+        new CairnTransactionManager(
+            client, context.getBean(CairnTransactionProperties.class).mode());
     var timeout = context.getEnvironment().getProperty("spring.transaction.default-timeout");
     if (timeout != null) {
       manager.setDefaultTimeout(
@@ -80,6 +88,13 @@ public final class CairnTransactionAutoConfiguration {
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnMissingBean(AbstractTransactionManagementConfiguration.class)
+  @ConditionalOnProperty(name = CLASS_PROXIES, havingValue = "true", matchIfMissing = true)
   @EnableTransactionManagement(proxyTargetClass = true)
   static final class Annotations {}
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnMissingBean(AbstractTransactionManagementConfiguration.class)
+  @ConditionalOnProperty(name = CLASS_PROXIES, havingValue = "false")
+  @EnableTransactionManagement
+  static final class AnnotationsWithInterfaceProxies {}
 }

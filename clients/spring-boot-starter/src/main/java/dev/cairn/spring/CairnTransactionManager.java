@@ -2,14 +2,15 @@ package dev.cairn.spring;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.CairnClient;
+import dev.cairn.client.KvTransaction;
 import dev.cairn.client.error.ConflictException;
 import dev.cairn.client.error.DeadlockException;
 import dev.cairn.client.error.UndeterminedException;
+import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.transaction.HeuristicCompletionException;
-import org.springframework.transaction.InvalidIsolationLevelException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.UnexpectedRollbackException;
@@ -18,10 +19,14 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.SmartTransactionObject;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/// Runs Spring's transactions on Cairn. They are pessimistic, because Spring does not repeat a
-/// method after a conflict. Read-only ones read a snapshot, without locks.
+/// Runs Spring's transactions on Cairn. By default they are pessimistic, because only a
+/// [RetryOnConflict] method is repeated after a conflict. Read-only ones read a snapshot, without
+/// locks.
 public final class CairnTransactionManager extends AbstractPlatformTransactionManager {
+  private static final int LOCK_WAIT_SECONDS_MAX = 365 * 24 * 3_600;
+
   private final CairnClient client;
+  private final TransactionMode mode;
 
   /// What Spring calls the transaction object: one method's view of the thread's transaction.
   private static final class Participation implements SmartTransactionObject {
@@ -38,7 +43,13 @@ public final class CairnTransactionManager extends AbstractPlatformTransactionMa
   }
 
   public CairnTransactionManager(CairnClient client) {
+    this(client, TransactionMode.PESSIMISTIC);
+  }
+
+  /// Uses `mode` for writing transactions, unless their isolation level is `SERIALIZABLE`.
+  public CairnTransactionManager(CairnClient client, TransactionMode mode) {
     this.client = client;
+    this.mode = Objects.requireNonNull(mode, "mode is null");
   }
 
   @Override
@@ -53,20 +64,33 @@ public final class CairnTransactionManager extends AbstractPlatformTransactionMa
 
   @Override
   protected void doBegin(Object participation, TransactionDefinition definition) {
-    if (definition.getIsolationLevel() == TransactionDefinition.ISOLATION_SERIALIZABLE) {
-      throw new InvalidIsolationLevelException(
-          "Cairn does not offer SERIALIZABLE: a scan locks no range");
-    }
-    boolean isReadOnly = definition.isReadOnly();
-    var bound =
-        new BoundTransaction(
-            isReadOnly ? client.txn().begin() : client.txn().beginPessimistic(), isReadOnly);
+
+    var bound = new BoundTransaction(begin(definition), definition.isReadOnly());
     int timeout = determineTimeout(definition);
     if (timeout != TransactionDefinition.TIMEOUT_DEFAULT) {
       bound.setTimeoutInSeconds(timeout);
     }
+    // With a timeout of zero, the transaction cannot be used at all.
+    if (timeout > 0) {
+      bound.transaction.limitLockWaits(
+          Duration.ofSeconds(Math.min(timeout, LOCK_WAIT_SECONDS_MAX)));
+    }
     ((Participation) participation).bound = bound;
     TransactionSynchronizationManager.bindResource(client, bound);
+    MethodAttempt.onBegin(bound);
+  }
+
+  private KvTransaction begin(TransactionDefinition definition) {
+    if (definition.isReadOnly()) {
+      return client.txn().begin();
+    }
+    boolean isSerializable =
+        definition.getIsolationLevel() == TransactionDefinition.ISOLATION_SERIALIZABLE;
+    return switch (isSerializable ? TransactionMode.SERIALIZABLE : mode) {
+      case PESSIMISTIC -> client.txn().beginPessimistic();
+      case OPTIMISTIC -> client.txn().begin();
+      case SERIALIZABLE -> client.txn().beginSerializable();
+    };
   }
 
   @Override
@@ -87,7 +111,9 @@ public final class CairnTransactionManager extends AbstractPlatformTransactionMa
     try (var transaction = bound.transaction) {
       var unused = bound.unlessTimedOut();
       transaction.commit();
+      bound.mayHaveCommitted = true;
     } catch (UndeterminedException e) {
+      bound.mayHaveCommitted = true;
       throw new HeuristicCompletionException(HeuristicCompletionException.STATE_UNKNOWN, e);
     } catch (ConflictException | DeadlockException e) {
       throw new OptimisticLockingFailureException(e.getMessage(), e);

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// On a class, its tests and nested classes share one cluster and run one at a time. Faults are
 /// repaired after each test; data and splits remain. On a method, the test has its own cluster. A
 /// cluster starts when the first parameter needs it.
+///
+/// On a Spring test class, it also points the `cairn.*` properties of the context at the cluster.
 @Documented
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)

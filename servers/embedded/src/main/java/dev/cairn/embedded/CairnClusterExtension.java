@@ -3,9 +3,9 @@ package dev.cairn.embedded;
 import dev.cairn.client.CairnClient;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -15,7 +15,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
 /// Implements [CairnCluster]. A cluster belongs to the nearest annotated method or class. Uses only
 /// calls that JUnit 5 and 6 both have.
 final class CairnClusterExtension
-    implements ParameterResolver, AfterEachCallback, AfterAllCallback {
+    implements ParameterResolver, BeforeAllCallback, AfterEachCallback, AfterAllCallback {
   private record Owner(ExtensionContext context, CairnCluster annotation) {
     /// The namespace is the owner's own, because a lookup also searches the enclosing contexts.
     ExtensionContext.Store store() {
@@ -23,9 +23,24 @@ final class CairnClusterExtension
           ExtensionContext.Namespace.create(CairnCluster.class, context.getUniqueId()));
     }
 
-    @Nullable EmbeddedCluster cluster() {
-      return store().get(EmbeddedCluster.class, EmbeddedCluster.class);
+    SharedCluster cluster() {
+      var cluster = store().get(SharedCluster.class, SharedCluster.class);
+      if (cluster == null) {
+        var name =
+            context.getTestMethod().isPresent()
+                ? context.getUniqueId()
+                : context.getRequiredTestClass().getName();
+        cluster = SharedCluster.acquire(name, annotation);
+        store().put(SharedCluster.class, cluster);
+      }
+      return cluster;
     }
+  }
+
+  /// Keeps the cluster if Spring replaces its context between two tests.
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    asOwner(context).ifPresent(Owner::cluster);
   }
 
   @Override
@@ -37,12 +52,7 @@ final class CairnClusterExtension
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    var owner = owner(context).orElseThrow();
-    var cluster = owner.cluster();
-    if (cluster == null) {
-      cluster = builder(owner.annotation).start();
-      owner.store().put(EmbeddedCluster.class, cluster);
-    }
+    var cluster = owner(context).orElseThrow().cluster().get();
     return parameter.getParameter().getType() == CairnClient.class ? cluster.client() : cluster;
   }
 
@@ -51,7 +61,10 @@ final class CairnClusterExtension
     closeOwnCluster(context);
     // A test with its own cluster can also reach that of its class, through a field.
     for (var outer = context.getParent(); outer.isPresent(); outer = outer.get().getParent()) {
-      asOwner(outer.get()).map(Owner::cluster).ifPresent(EmbeddedCluster::repair);
+      asOwner(outer.get())
+          .map(Owner::cluster)
+          .flatMap(SharedCluster::ifStarted)
+          .ifPresent(EmbeddedCluster::repair);
     }
   }
 
@@ -62,8 +75,8 @@ final class CairnClusterExtension
 
   private static void closeOwnCluster(ExtensionContext context) {
     asOwner(context)
-        .map(owner -> owner.store().remove(EmbeddedCluster.class, EmbeddedCluster.class))
-        .ifPresent(EmbeddedCluster::close);
+        .map(owner -> owner.store().remove(SharedCluster.class, SharedCluster.class))
+        .ifPresent(SharedCluster::release);
   }
 
   private static Optional<Owner> owner(ExtensionContext context) {
@@ -75,7 +88,7 @@ final class CairnClusterExtension
         .map(annotation -> new Owner(context, annotation));
   }
 
-  private static EmbeddedClusterBuilder builder(CairnCluster annotation) {
+  static EmbeddedClusterBuilder builder(CairnCluster annotation) {
     var builder =
         EmbeddedCluster.builder()
             .stores(annotation.stores())

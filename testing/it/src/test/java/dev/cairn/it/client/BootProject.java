@@ -26,6 +26,14 @@ final class BootProject {
             .replace("CAIRN_VERSION", VERSION));
     copy(resources.resolve("Shop.java"), home.resolve("src/main/java/shop/Shop.java"));
     copy(resources.resolve("ShopTest.java"), home.resolve("src/test/java/shop/ShopTest.java"));
+    var options = Files.readString(resources.resolve("OptionsTest.java"));
+    if (!bootVersion.startsWith("3.")) {
+      options =
+          options
+              .replace("com.fasterxml.jackson.databind", "tools.jackson.databind")
+              .replace("JacksonCodecs", "Jackson3Codecs");
+    }
+    Files.writeString(home.resolve("src/test/java/shop/OptionsTest.java"), options);
     var maven =
         new ProcessBuilder(
                 System.getProperty("it.maven"),
@@ -41,7 +49,7 @@ final class BootProject {
     maven.environment().remove("MAVEN_PROJECTBASEDIR");
     try (var program = ExternalProgram.start(maven)) {
       assertThat(program.awaitSuccess(Duration.ofMinutes(15)))
-          .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0");
+          .contains("Tests run: 10, Failures: 0, Errors: 0, Skipped: 0");
     }
     return home.resolve("target/shop-1.jar");
   }

@@ -108,7 +108,7 @@ final class SpringBootIT {
         "--cairn.pd=" + pdAddress,
         "--cairn.keyspace=DEFAULT",
         "--cairn.connect-timeout=2m",
-        "--cairn.tls.ca=" + home.resolve("ca.pem"),
+        "--cairn.tls.ca=" + home.resolve("ca.pem").toUri(),
         "--cairn.tls.certificate=" + home.resolve("client.pem"),
         "--cairn.tls.key=" + home.resolve("client.key"));
   }

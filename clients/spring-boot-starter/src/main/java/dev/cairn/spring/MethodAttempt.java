@@ -1,0 +1,57 @@
+package dev.cairn.spring;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.error.ConflictException;
+import dev.cairn.client.error.DeadlockException;
+import org.jspecify.annotations.Nullable;
+
+/// One run of a [RetryOnConflict] method, which observes the transactions that its thread begins.
+final class MethodAttempt implements AutoCloseable {
+  private static final ThreadLocal<@Nullable MethodAttempt> INNERMOST = new ThreadLocal<>();
+
+  private final @Nullable MethodAttempt outer = INNERMOST.get();
+  private final @Nullable BoundTransaction ofCaller;
+  private @Nullable BoundTransaction own;
+
+  private MethodAttempt(CairnClient client) {
+    this.ofCaller = BoundTransaction.of(client);
+  }
+
+  static MethodAttempt start(CairnClient client) {
+    var attempt = new MethodAttempt(client);
+    INNERMOST.set(attempt);
+    return attempt;
+  }
+
+  /// A method's own transaction is the first one that begins during it.
+  static void onBegin(BoundTransaction transaction) {
+    for (var attempt = INNERMOST.get();
+        attempt != null && attempt.own == null;
+        attempt = attempt.outer) {
+      attempt.own = transaction;
+    }
+  }
+
+  /// The failure of a method that has joined its caller's transaction marks that for rollback.
+  boolean canRepeatAfter(RuntimeException failure) {
+    return own != null
+        && own.isCompleted
+        && !own.mayHaveCommitted
+        && (ofCaller == null || !ofCaller.isRollbackOnly())
+        && isConflict(failure);
+  }
+
+  private static boolean isConflict(RuntimeException failure) {
+    Throwable cause = failure;
+    while (cause != null && !(cause instanceof CairnException)) {
+      cause = cause.getCause();
+    }
+    return cause instanceof ConflictException || cause instanceof DeadlockException;
+  }
+
+  @Override
+  public void close() {
+    INNERMOST.set(outer);
+  }
+}
