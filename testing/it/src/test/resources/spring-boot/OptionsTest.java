@@ -53,6 +53,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @Import(OptionsTest.Service.class)
 class OptionsTest {
   public interface Methods {
+    @RetryOnConflict
+    default void withoutTransaction(Runnable body) {
+      body.run();
+    }
+
     @Transactional
     default void once(Runnable body) {
       body.run();
@@ -136,6 +141,17 @@ class OptionsTest {
   }
 
   @Test
+  void aSeriesOfTransactionsIsNotRepeated() {
+    Runnable series =
+        () -> {
+          methods.separate(this::conflictOnce);
+          throw new ConflictException("of a second transaction", null);
+        };
+    assertThrows(ConflictException.class, () -> methods.withoutTransaction(series));
+    assertEquals(2, runs);
+  }
+
+  @Test
   void aMethodThatJoinsIsNotRepeated() {
     Runnable conflict =
         () -> {
@@ -180,7 +196,7 @@ class OptionsTest {
       lock.run();
       var failure =
           assertThrows(TransientDataAccessResourceException.class, () -> methods.hurried(lock));
-      assertTrue(failure.getMessage().contains("lock waits"), failure.getMessage());
+      assertTrue(failure.getMessage().contains("lock wait timeout"), failure.getMessage());
     });
   }
 

@@ -64,8 +64,8 @@ public final class KvTransaction extends KvReader implements AutoCloseable {
   }
 
   /// Once `time` has passed from now, a call that would wait for another transaction's lock throws
-  /// `UnavailableException` instead. That includes the commit. The client's timeout still limits
-  /// each call.
+  /// `UnavailableException` instead. That includes the commit, unless a lost response has left its
+  /// outcome unknown. The client's timeout still limits each call.
   public void limitLockWaits(Duration time) {
     checkUsable();
     Durations.check("time", time);

@@ -16,6 +16,9 @@ final class BoundTransaction extends ResourceHolderSupport {
 
   boolean mayHaveCommitted;
 
+  /// Whether those callbacks have ended too.
+  boolean isReleased;
+
   BoundTransaction(KvTransaction transaction, boolean isReadOnly) {
     this.transaction = transaction;
     this.isReadOnly = isReadOnly;

@@ -135,7 +135,7 @@ public final class CairnTransactionManager extends AbstractPlatformTransactionMa
 
   @Override
   protected void doCleanupAfterCompletion(Object participation) {
-    TransactionSynchronizationManager.unbindResource(client);
+    ((BoundTransaction) TransactionSynchronizationManager.unbindResource(client)).isReleased = true;
   }
 
   private static BoundTransaction bound(DefaultTransactionStatus status) {

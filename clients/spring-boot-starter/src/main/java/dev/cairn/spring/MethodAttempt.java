@@ -13,6 +13,7 @@ final class MethodAttempt implements AutoCloseable {
   private final @Nullable MethodAttempt outer = INNERMOST.get();
   private final @Nullable BoundTransaction ofCaller;
   private @Nullable BoundTransaction own;
+  private boolean hasSeveral;
 
   private MethodAttempt(CairnClient client) {
     this.ofCaller = BoundTransaction.of(client);
@@ -24,18 +25,22 @@ final class MethodAttempt implements AutoCloseable {
     return attempt;
   }
 
-  /// A method's own transaction is the first one that begins during it.
+  /// A method's own transaction is the first one that begins during it. A method that begins
+  /// another after that one has ended is not one transaction, and cannot be repeated.
   static void onBegin(BoundTransaction transaction) {
-    for (var attempt = INNERMOST.get();
-        attempt != null && attempt.own == null;
-        attempt = attempt.outer) {
-      attempt.own = transaction;
+    for (var attempt = INNERMOST.get(); attempt != null; attempt = attempt.outer) {
+      if (attempt.own == null) {
+        attempt.own = transaction;
+      } else if (attempt.own.isReleased) {
+        attempt.hasSeveral = true;
+      }
     }
   }
 
   /// The failure of a method that has joined its caller's transaction marks that for rollback.
   boolean canRepeatAfter(RuntimeException failure) {
     return own != null
+        && !hasSeveral
         && own.isCompleted
         && !own.mayHaveCommitted
         && (ofCaller == null || !ofCaller.isRollbackOnly())

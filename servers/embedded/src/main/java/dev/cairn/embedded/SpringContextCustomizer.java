@@ -5,17 +5,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /// Points the Spring Boot starter at the cluster of a [CairnCluster] class. Spring caches contexts
 /// by their customizers, so classes with different clusters get different contexts.
@@ -24,7 +26,7 @@ import org.springframework.util.ClassUtils;
 record SpringContextCustomizer(Class<?> owner, CairnCluster annotation)
     implements ContextCustomizer {
   /// Of the property source.
-  static final String NAME = "@CairnCluster";
+  private static final String NAME = "@CairnCluster";
 
   /// Spring finds it through `spring.factories`.
   static final class Factory implements ContextCustomizerFactory {
@@ -32,6 +34,18 @@ record SpringContextCustomizer(Class<?> owner, CairnCluster annotation)
     public @Nullable ContextCustomizer createContextCustomizer(
         Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
       return of(testClass);
+    }
+  }
+
+  /// A context that reads no `cairn.*` property does not start the cluster.
+  private static final class LazyProperties extends PropertySource<Supplier<Map<String, String>>> {
+    LazyProperties(Supplier<Map<String, String>> properties) {
+      super(NAME, SingletonSupplier.of(properties));
+    }
+
+    @Override
+    public @Nullable String getProperty(String name) {
+      return name.startsWith("cairn.") ? source.get().get(name) : null;
     }
   }
 
@@ -56,10 +70,10 @@ record SpringContextCustomizer(Class<?> owner, CairnCluster annotation)
           ((DefaultSingletonBeanRegistry) context.getBeanFactory())
               .registerDisposableBean(NAME, cluster::release);
           var environment = context.getEnvironment();
-          var properties = properties(cluster, environment.getProperty("cairn.keyspace"));
+          var keyspace = environment.getProperty("cairn.keyspace");
           environment
               .getPropertySources()
-              .addFirst(new MapPropertySource(NAME, Map.copyOf(properties)));
+              .addFirst(new LazyProperties(() -> properties(cluster, keyspace)));
         };
     context.addBeanFactoryPostProcessor(connect);
   }

@@ -89,8 +89,8 @@ final class SerializableWorkload implements Workload {
     }
   }
 
-  /// A lock lets readers push the commit ts. With these mutants it would also cause lost updates,
-  /// which are easier to find than the anomalies that they stand for.
+  /// With these mutants a lock would cause lost updates, which are easier to find than the
+  /// anomalies that they stand for.
   private boolean mayLock() {
     var mutant = client.cluster().mutant();
     return mutant != Mutant.READS_NOT_VALIDATED && mutant != Mutant.RANGES_NOT_VALIDATED;

@@ -304,7 +304,8 @@ final class Committer {
       prewritten.addAndGet(keys.size());
     }
     if (attempt.isUndetermined()) {
-      hasLostResponse = true;
+      // With validation, a prewrite cannot commit the transaction.
+      hasLostResponse = plan.validator() == null;
     } else {
       undetermined.addAndGet(-commitPointCount(keys));
     }
@@ -365,11 +366,12 @@ final class Committer {
     for (var error : response.getErrorsList()) {
       for (var lock : LockInfos.holders(error.getLocked())) {
         var status = resolver.resolve(lock, 0, deadline);
-        if (mustYield(lock, status)) {
-          return fail(error);
-        }
+
         if (status instanceof TxnStatus.Alive) {
           plan.lockWaits().check(lock.getKey());
+        }
+        if (mustYield(lock, status)) {
+          return fail(error);
         }
       }
     }
@@ -442,10 +444,7 @@ final class Committer {
           // A reader pushed min_commit_ts above this commit ts, so earlier attempts cannot succeed
           // either.
           mayBeCommitted = false;
-          if (plan.validator() != null) {
-            // Two validations that push each other must not repeat in step.
-            sender.sleepBeforeRetry(backoff.next(), deadline);
-          }
+
           ts = sender.timestamp(deadline);
           validateReads(ts, deadline);
           continue;

@@ -25,7 +25,7 @@ final class LockWaitLimit {
     var end = deadline;
     if (end != null && end.expired()) {
       throw new UnavailableException(
-          "the transaction's time for lock waits is over, and another transaction holds the lock on key "
+          "lock wait timeout exceeded: another transaction holds the lock on key "
               + KeyErrorMapper.formatKey(lockedKey),
           null);
     }

@@ -35,6 +35,10 @@ final class PessimisticLocker {
   private final TxnHeartbeater heartbeater;
   private final long startTs;
   private final LockWaitLimit lockWaits;
+
+  /// Whether a reader may raise the commit ts instead of waiting for the commit.
+  private final boolean isPushable;
+
   private final Set<ByteString> held = ConcurrentHashMap.newKeySet();
 
   /// All keys requested, including those whose response was lost.
@@ -48,13 +52,15 @@ final class PessimisticLocker {
       LockResolver resolver,
       TxnHeartbeater heartbeater,
       long startTs,
-      LockWaitLimit lockWaits) {
+      LockWaitLimit lockWaits,
+      boolean isPushable) {
     this.sender = sender;
     this.regions = new RegionGroups(sender);
     this.resolver = resolver;
     this.heartbeater = heartbeater;
     this.startTs = startTs;
     this.lockWaits = lockWaits;
+    this.isPushable = isPushable;
   }
 
   Set<ByteString> held() {
@@ -151,7 +157,7 @@ final class PessimisticLocker {
             .setPrimaryLock(primaryKey)
             .setStartVersion(startTs)
             .setForUpdateTs(ts)
-            .setMinCommitTs(ts + 1)
+            .setMinCommitTs(isPushable ? ts + 1 : 0)
             .setLockTtl(heartbeater.lockTtlMillis())
             .setWaitTimeout(waitMillis)
             .setReturnValues(true);

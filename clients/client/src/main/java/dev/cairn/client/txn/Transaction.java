@@ -93,7 +93,8 @@ public final class Transaction {
                 Snapshot.GC_LIFE_TIME_MIN,
                 lock -> lockWaits.check(lock.getKey())),
             heartbeater,
-            new PessimisticLocker(sender, resolver, heartbeater, startTs, lockWaits));
+            new PessimisticLocker(
+                sender, resolver, heartbeater, startTs, lockWaits, reads == null));
     state = started;
     return started;
   }

@@ -21,6 +21,7 @@ import kvproto.kvrpcpb.GetRequest;
 import kvproto.kvrpcpb.GetResponse;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
+import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PessimisticLockRequest;
 import kvproto.kvrpcpb.PessimisticLockResponse;
 import kvproto.kvrpcpb.PrewriteRequest;
@@ -34,7 +35,7 @@ final class ReadValidationTest {
   private final Transactions transactions =
       new Transactions(
           TxnContext.of(cluster, cluster.clock, SystemEnv.create().random(), TxnConfig.DEFAULT));
-  private final KvTransaction txn = transactions.beginSerializable();
+  private KvTransaction txn = transactions.beginSerializable();
 
   @BeforeEach
   void readAKey() {
@@ -164,9 +165,35 @@ final class ReadValidationTest {
     txn.limitLockWaits(Duration.ofSeconds(2));
     assertThatThrownBy(call::run)
         .isInstanceOf(UnavailableException.class)
-        .hasMessageContaining("lock waits");
+        .hasMessageContaining("lock wait timeout");
     assertThat(Duration.ofNanos(cluster.clock.monotonicNanos()))
         .isBetween(Duration.ofSeconds(2), Duration.ofSeconds(3));
     assertThat(cluster.requests(CommitRequest.class)).isEmpty();
+  }
+
+  @Test
+  void theLimitEndsTheRestartsOfAWriteOnlyTransaction() {
+    var lock = lockOf(txn.startTimestamp()).toBuilder();
+    lock.getLockedBuilder().setLockType(Op.PessimisticLock);
+    answer(PrewriteRequest.class, PrewriteResponse.newBuilder().addErrors(lock).build());
+    txn = transactions.begin();
+    txn.put("x", "1");
+    assertWaitsUntilTheLimit(this::writeAndCommit);
+  }
+
+  @Test
+  void readersCannotPushAPessimisticPrimaryEither() {
+    assertThat(txn.getForUpdate("locked")).isEmpty();
+    assertThat(cluster.requests(PessimisticLockRequest.class).getFirst().getMinCommitTs()).isZero();
+  }
+
+  @Test
+  void aPrewriteYieldsToAYoungerLockAlsoAfterALostResponse() {
+    var locked = PrewriteResponse.newBuilder().addErrors(lockOf(transactions.timestamp())).build();
+    cluster.respondWith(_ -> {
+      answer(PrewriteRequest.class, locked);
+      return new Reply.Lost<>();
+    });
+    assertThatThrownBy(this::writeAndCommit).isInstanceOf(ConflictException.class);
   }
 }
