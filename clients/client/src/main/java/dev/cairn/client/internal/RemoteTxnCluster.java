@@ -160,7 +160,17 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
           cluster.transport().send(to.get(i).getStoreId(), rpc.method(), requests.get(i), timeout));
     }
     return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> calls.stream().map(call -> toReply(call.join())).toList());
+        .thenApply(done -> calls.stream().map(call -> toInitialReply(call.join())).toList());
+  }
+
+  /// An exception would leave the outcome of all the requests unknown. The retry reports a
+  /// rejection instead.
+  private static <R> Reply<R> toInitialReply(SendOutcome<R> delivery) {
+    try {
+      return toReply(delivery);
+    } catch (RejectedException notExecuted) {
+      return new Reply.NotSent<>();
+    }
   }
 
   @Override

@@ -15,6 +15,7 @@ import dev.cairn.client.error.DeadlockException;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.client.internal.TxnContext;
+import dev.cairn.client.saga.internal.IdempotentCommits;
 import dev.cairn.client.txn.TxnCluster.Reply;
 import java.time.Duration;
 import java.util.List;
@@ -190,5 +191,16 @@ final class TransactTest {
     assertThat(txn.scan(Range.of("a", "f")))
         .map(KeyValue::toString)
         .containsExactly("a=new", "c=old", "d=new", "e=own");
+  }
+
+  @Test
+  void aRefusedRepetitionLeavesAnUndeterminedCommitUndetermined() {
+    var refusal = failedPrewrite(KeyError.newBuilder().setAbort("writes are fenced").build());
+    cluster.respondWith(request ->
+        request instanceof PrewriteRequest
+            ? (runs == 1 ? new Reply.Lost<>() : refusal)
+            : ScriptedCluster.success(request));
+    assertThatThrownBy(() -> IdempotentCommits.transact(transactions, this::update))
+        .isInstanceOf(UndeterminedException.class);
   }
 }

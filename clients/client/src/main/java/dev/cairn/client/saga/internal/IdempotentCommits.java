@@ -5,6 +5,7 @@ import dev.cairn.client.Transactions;
 import dev.cairn.client.error.ConflictException;
 import dev.cairn.client.error.DeadlockException;
 import dev.cairn.client.error.InterruptedCallException;
+import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.client.internal.TaskThreads;
@@ -39,6 +40,7 @@ public final class IdempotentCommits {
             | UnavailableException
             | ConflictException
             | DeadlockException
+            | RejectedException
             | InterruptedCallException e) {
           undetermined.addSuppressed(e);
         }
