@@ -34,6 +34,7 @@
     <module>apps/cluster</module>
     <module>apps/operator</module>
     <module>apps/gateway</module>
+    <module>apps/http</module>
     <module>testing/testkit</module>
     <module>testing/fuzz</module>
     <module>apps/cli</module>

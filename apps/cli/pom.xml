@@ -23,6 +23,7 @@
       <artifactId>cairn-operator</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-http</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-gateway</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-embedded</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId></dependency>

@@ -17,6 +17,8 @@ import dev.cairn.cli.feed.ReplicateCommand;
 import dev.cairn.cli.feed.WatchCommand;
 import dev.cairn.cli.function.FunctionCommand;
 import dev.cairn.cli.gateway.GatewayCommand;
+import dev.cairn.cli.http.HttpCommand;
+import dev.cairn.cli.http.TokenCommand;
 import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.playground.PlaygroundCommand;
 import dev.cairn.cli.raw.ClusterFlags;
@@ -81,8 +83,10 @@ public final class Main implements Runnable {
           new Subcommand("playground", PlaygroundCommand.class),
           new Subcommand("pd", PdCommand.class),
           new Subcommand("store", StoreCommand.class),
+          new Subcommand("http", HttpCommand.class),
           new Subcommand("cluster", ClusterCommand.class),
           new Subcommand("cert", CertCommand.class),
+          new Subcommand("token", TokenCommand.class),
           new Subcommand("operator", OperatorCommand.class),
           new Subcommand("context", ContextCommand.class),
           new Subcommand("status", StatusCommand.class),

@@ -13,6 +13,7 @@ import dev.cairn.client.routing.RequestPolicy;
 import dev.cairn.client.txn.TxnConfig;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.channel.OnBehalfOf;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.net.tls.TlsConfig;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -50,6 +51,7 @@ public final class CairnClientBuilder {
   private @Nullable MeterRegistry registry;
   private String name = "default";
   private long fenceToken;
+  private @Nullable String caller;
   private boolean allowsDisabledKeyspace;
   private Tracer tracer = TracerProvider.noop().get("");
 
@@ -198,6 +200,14 @@ public final class CairnClientBuilder {
     return this;
   }
 
+  /// For a server that authenticates its own users. Stores then apply the data rights and quotas of
+  /// this name. They refuse all calls unless the client's certificate has the role `proxy`. Stores
+  /// without TLS, and those of release 0.3, ignore the name.
+  public CairnClientBuilder onBehalfOf(String caller) {
+    this.caller = Objects.requireNonNull(caller, "caller is null");
+    return this;
+  }
+
   /// Not a public API. Lets the client's writes pass the write fence that has this token.
   public CairnClientBuilder fenceToken(long fenceToken) {
     this.fenceToken = fenceToken;
@@ -223,7 +233,8 @@ public final class CairnClientBuilder {
             loadTls(),
             new RequestPolicy(requestTimeout, backoff),
             breaker,
-            metrics);
+            metrics,
+            caller == null ? List.of() : List.of(OnBehalfOf.interceptor(caller)));
     var pdTimeout = Collections.max(List.of(timeout, connectWithin));
     var connection =
         ClusterConnection.connect(config, pdTimeout, EventLoops.open("cairn-client-io", ioThreads));

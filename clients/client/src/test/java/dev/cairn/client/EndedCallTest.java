@@ -153,7 +153,8 @@ final class EndedCallTest {
             Tls.NONE,
             RequestPolicy.DEFAULT,
             CircuitBreakerPolicy.DEFAULT,
-            new MicrometerMetrics(cluster.meters, "test"));
+            new MicrometerMetrics(cluster.meters, "test"),
+            List.of());
     var connection =
         ClusterConnection.connect(config, config.timeout(), EventLoops.open("cairn-test", 1));
     connection.close();

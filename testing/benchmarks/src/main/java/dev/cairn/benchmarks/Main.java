@@ -20,6 +20,7 @@ import dev.cairn.benchmarks.sql.SqlBenchmark;
 import dev.cairn.benchmarks.throughput.BrBenchmark;
 import dev.cairn.benchmarks.throughput.BulkBenchmark;
 import dev.cairn.benchmarks.throughput.EncryptionBenchmark;
+import dev.cairn.benchmarks.throughput.HttpBenchmark;
 import dev.cairn.benchmarks.throughput.LargeBenchmark;
 import dev.cairn.benchmarks.throughput.OverloadBenchmark;
 import dev.cairn.benchmarks.throughput.PauseBenchmark;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Option;
       RawBenchmark.class,
       SustainedBenchmark.class,
       EncryptionBenchmark.class,
+      HttpBenchmark.class,
       BulkBenchmark.class,
       BrBenchmark.class,
       PauseBenchmark.class,

@@ -101,6 +101,8 @@ public final class PlaygroundCommand extends CliCommand {
       description = "TOML configuration file for PD.")
   private @Nullable Path pdConfig;
 
+  @Mixin private final PlaygroundHttp http = new PlaygroundHttp();
+
   @Mixin private final TidbOptions tidbOptions = new TidbOptions();
 
   @Option(names = "--separate-processes", description = "Run PD and each store in its own process.")
@@ -137,6 +139,7 @@ public final class PlaygroundCommand extends CliCommand {
         () -> {
           if (stopped.compareAndSet(false, true)) {
             tidb.stop();
+            http.stop();
             if (cluster.isDone()) {
               cluster.join().stop();
             }
@@ -184,7 +187,8 @@ public final class PlaygroundCommand extends CliCommand {
       return Exit.OK;
     }
     var tidbConfig = tidbOptions.toConfig(config);
-    printReady(config, tidbConfig == null ? null : tidb.start(tidbConfig, console()));
+    printReady(
+        config, http.start(config), tidbConfig == null ? null : tidb.start(tidbConfig, console()));
     BackgroundThreads.lowerPriority();
     var cause = awaitFailure(cluster);
     throw new CairnException(
@@ -209,7 +213,7 @@ public final class PlaygroundCommand extends CliCommand {
     }
   }
 
-  private void printReady(PlaygroundConfig config, @Nullable TidbProcess sql) {
+  private void printReady(PlaygroundConfig config, String httpUrl, @Nullable TidbProcess sql) {
     var took = Duration.ofNanos(System.nanoTime() - started);
     say("");
     say(
@@ -219,6 +223,7 @@ public final class PlaygroundCommand extends CliCommand {
     say("");
     say("  dashboard http://" + config.pdAddress() + "/dashboard/");
     say("  PD        " + config.pdAddress() + "   (give this address to clients)");
+    say("  HTTP API  " + httpUrl);
     for (int n = 0; n < stores; n++) {
       var server = config.stores().get(n).server();
       say(
@@ -241,6 +246,7 @@ public final class PlaygroundCommand extends CliCommand {
     }
     say("  ./cairn raw put" + pd + " greeting hello");
     say("  ./cairn raw get" + pd + " greeting");
+    say("  curl " + httpUrl + "/v1/raw/get -d '{\"key\": \"greeting\"}'");
     say("");
     say("Press Ctrl-C to stop.");
   }

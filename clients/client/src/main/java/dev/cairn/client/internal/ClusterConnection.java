@@ -51,7 +51,12 @@ public final class ClusterConnection implements AutoCloseable {
     this.eventLoops = eventLoops;
     this.ownsLoops = ownsLoops;
     this.channels =
-        new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT.with(config.tls()));
+        new ChannelPool(
+            eventLoops,
+            env.loops(),
+            ChannelPool.Config.DEFAULT.with(config.tls()),
+            null,
+            config.interceptors());
     this.calls = new StoreRpcClient(channels);
     this.pd =
         PdClient.openOn(

@@ -4,6 +4,7 @@ import dev.cairn.client.policy.CircuitBreakerPolicy;
 import dev.cairn.client.routing.ClientMetrics;
 import dev.cairn.client.routing.RequestPolicy;
 import dev.cairn.net.tls.Tls;
+import io.grpc.ClientInterceptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +21,8 @@ public record ConnectionConfig(
     Tls tls,
     RequestPolicy requests,
     CircuitBreakerPolicy breaker,
-    ClientMetrics metrics) {
+    ClientMetrics metrics,
+    List<ClientInterceptor> interceptors) {
   /// For commands, benchmarks and drills. They have no circuit breakers, whose open time would
   /// count as downtime of the cluster.
   static ConnectionConfig forTools(List<String> endpoints, Duration timeout, Tls tls) {
@@ -30,7 +32,8 @@ public record ConnectionConfig(
         tls,
         RequestPolicy.DEFAULT,
         CircuitBreakerPolicy.DISABLED,
-        ClientMetrics.NONE);
+        ClientMetrics.NONE,
+        List.of());
   }
 
   /// Half of the time that the first request of a call gets.

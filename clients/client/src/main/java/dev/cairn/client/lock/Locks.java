@@ -106,6 +106,11 @@ public final class Locks {
     return election;
   }
 
+  /// The lock of this name, for a holder that renews it by itself.
+  public ManualLock manual(String name) {
+    return new ManualLock(transactions, lock(name), holder, lease);
+  }
+
   private StoredLock lock(String name) {
     return new StoredLock(transactions, prefix, Names.check("the lock's name", name));
   }

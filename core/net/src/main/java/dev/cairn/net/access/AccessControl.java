@@ -27,6 +27,9 @@ public final class AccessControl implements AutoCloseable {
   private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(10);
   private static final Duration AUDIT_PERIOD = Duration.ofMinutes(1);
 
+  /// How every denial begins. Responses have no field for its kind.
+  public static final String DENIED = "permission denied for ";
+
   /// The key under which a TLS session caches its caller's name.
   private static final String SESSION_NAME = AccessControl.class.getName();
 
@@ -165,7 +168,16 @@ public final class AccessControl implements AutoCloseable {
 
   /// The caller's current role.
   public Role role(Caller caller) {
-    return roles.getOrDefault(caller.name(), Role.NONE);
+    var current = roles;
+    var role = current.getOrDefault(caller.name(), Role.NONE);
+    var proxy = caller.proxy();
+    if (proxy == null) {
+      return role;
+    }
+    return current.getOrDefault(proxy, Role.NONE).permits(Permission.PROXY)
+            && tls.isAllowedName(caller.name())
+        ? role.dataRights()
+        : Role.NONE;
   }
 
   /// Sets the listener that gets the route of each denial. It must not block.
@@ -184,7 +196,7 @@ public final class AccessControl implements AutoCloseable {
   public static String denial(Caller caller, String route, Permission required) {
     var who =
         caller.name().isEmpty() ? "a caller without a certificate name" : "'" + caller.name() + "'";
-    return "permission denied for " + who + ": " + route + " requires " + required.requirement();
+    return DENIED + who + ": " + route + " requires " + required.requirement();
   }
 
   /// Audits an admin action.

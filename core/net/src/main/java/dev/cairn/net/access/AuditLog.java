@@ -106,11 +106,13 @@ final class AuditLog {
         event.caller.address() instanceof InetSocketAddress socket
             ? HostPort.of(socket).toString()
             : "";
-    return line(event.millis)
-        .put("name", event.caller.name())
-        .put("peer", peer)
-        .put("route", event.route)
-        .put("result", event.result);
+    var line =
+        line(event.millis)
+            .put("name", event.caller.name())
+            .put("peer", peer)
+            .put("route", event.route)
+            .put("result", event.result);
+    return event.caller.proxy() == null ? line : line.put("proxy", event.caller.proxy());
   }
 
   private static ObjectNode line(long millis) {

@@ -14,6 +14,8 @@ public enum Permission {
   INSPECT("the admin role or the viewer role"),
   /// The admin or member role. Every call is audited.
   ADMIN("the admin role"),
+  /// The proxy role. For a call on behalf of another name.
+  PROXY("the proxy role, to act for another name"),
   /// The member role. For traffic between the servers.
   MEMBER("the member role");
 

@@ -6,6 +6,7 @@ package dev.cairn.net.access;
 public record Role(Kind kind, KeyspaceSet readable, KeyspaceSet writable) {
   static final Role NONE = new Role(Kind.NONE, KeyspaceSet.NONE, KeyspaceSet.NONE);
   static final Role VIEWER = new Role(Kind.VIEWER, KeyspaceSet.NONE, KeyspaceSet.NONE);
+  static final Role PROXY = new Role(Kind.PROXY, KeyspaceSet.NONE, KeyspaceSet.NONE);
   static final Role ADMIN = new Role(Kind.ADMIN, KeyspaceSet.ALL, KeyspaceSet.ALL);
   static final Role MEMBER = new Role(Kind.MEMBER, KeyspaceSet.ALL, KeyspaceSet.ALL);
 
@@ -17,6 +18,8 @@ public record Role(Kind kind, KeyspaceSet readable, KeyspaceSet writable) {
     CLIENT,
     /// An operator who may look at the cluster, but not at its data.
     VIEWER,
+    /// A server that uses data only on behalf of other names.
+    PROXY,
     /// An operator or a tool.
     ADMIN,
     /// A store or a PD member.
@@ -25,6 +28,13 @@ public record Role(Kind kind, KeyspaceSet readable, KeyspaceSet writable) {
 
   static Role client(KeyspaceSet readOnly, KeyspaceSet readWrite) {
     return new Role(Kind.CLIENT, readOnly.union(readWrite), readWrite);
+  }
+
+  /// What remains of this role when a proxy acts for it.
+  Role dataRights() {
+    return kind == Kind.NONE || kind == Kind.CLIENT
+        ? this
+        : new Role(Kind.CLIENT, readable, writable);
   }
 
   /// Whether the role may use a route. For READ and WRITE the request's keys remain to be checked.
@@ -36,6 +46,7 @@ public record Role(Kind kind, KeyspaceSet readable, KeyspaceSet writable) {
       case WRITE -> !writable.isEmpty();
       case INSPECT -> kind == Kind.VIEWER || permits(Permission.ADMIN);
       case ADMIN -> kind == Kind.ADMIN || kind == Kind.MEMBER;
+      case PROXY -> kind == Kind.PROXY;
       case MEMBER -> kind == Kind.MEMBER;
     };
   }

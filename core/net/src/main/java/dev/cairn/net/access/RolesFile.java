@@ -20,7 +20,7 @@ import org.tomlj.TomlTable;
 ///
 /// ```
 /// file      = "[roles]" { name "=" role }
-/// role      = "member" | "admin" | "viewer" | "read-write" | "read-only" | grants
+/// role      = "member" | "admin" | "viewer" | "proxy" | "read-write" | "read-only" | grants
 /// grants    = table with the optional keys read-write and read-only, each set to keyspaces
 /// keyspaces = "all" | array of keyspace ids
 /// ```
@@ -91,6 +91,7 @@ final class RolesFile {
       case "member" -> Role.MEMBER;
       case "admin" -> Role.ADMIN;
       case "viewer" -> Role.VIEWER;
+      case "proxy" -> Role.PROXY;
       case READ_WRITE -> Role.client(KeyspaceSet.NONE, KeyspaceSet.ALL);
       case READ_ONLY -> Role.client(KeyspaceSet.ALL, KeyspaceSet.NONE);
       default ->
@@ -99,7 +100,7 @@ final class RolesFile {
               name,
               "the role of '"
                   + name
-                  + "' must be \"member\", \"admin\", \"viewer\", \"read-write\", \"read-only\" or a table such as { read-write = [1] }");
+                  + "' must be \"member\", \"admin\", \"viewer\", \"proxy\", \"read-write\", \"read-only\" or a table such as { read-write = [1] }");
     };
   }
 

@@ -14,7 +14,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
-import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
@@ -139,11 +138,7 @@ public final class StatusServer implements AutoCloseable {
     protected void initChannel(Channel connection) {
       var pipeline = connection.pipeline();
       if (tls.isOn()) {
-        tls.connections().watch(connection);
-        var engine = tls.forHttp().createSSLEngine();
-        engine.setUseClientMode(false);
-        engine.setWantClientAuth(true);
-        pipeline.addLast(new SslHandler(engine));
+        tls.secureHttpPort(connection);
       }
       pipeline.addLast(
           new HttpServerCodec(),

@@ -2,6 +2,7 @@ package dev.cairn.net.channel;
 
 import dev.cairn.base.env.Loops;
 import dev.cairn.net.tls.Tls;
+import io.grpc.ClientInterceptor;
 import io.grpc.HttpConnectProxiedSocketAddress;
 import io.grpc.ManagedChannel;
 import io.grpc.ProxyDetector;
@@ -77,6 +78,7 @@ public final class ChannelPool implements AutoCloseable {
   private final @Nullable InetSocketAddress proxy;
   private final @Nullable SslContext sslContext;
   private final Map<ChannelKey, ManagedChannel> channels = new LinkedHashMap<>(16, 0.75f, true);
+  private final List<ClientInterceptor> interceptors;
   private boolean closed;
 
   /// Creates a pool whose connections run on `eventLoops`. `loops` provides threads for DNS
@@ -89,6 +91,17 @@ public final class ChannelPool implements AutoCloseable {
   /// JVM's proxy settings apply.
   public ChannelPool(
       EventLoops eventLoops, Loops loops, Config config, @Nullable InetSocketAddress proxy) {
+    this(eventLoops, loops, config, proxy, List.of());
+  }
+
+  /// The same, with interceptors for all calls.
+  public ChannelPool(
+      EventLoops eventLoops,
+      Loops loops,
+      Config config,
+      @Nullable InetSocketAddress proxy,
+      List<ClientInterceptor> interceptors) {
+    this.interceptors = interceptors;
     this.proxy = proxy;
     this.eventLoops = eventLoops;
     this.loops = loops;
@@ -98,7 +111,7 @@ public final class ChannelPool implements AutoCloseable {
 
   /// A new pool with the same settings on other event loops.
   public ChannelPool on(EventLoops others) {
-    return new ChannelPool(others, loops, config, proxy);
+    return new ChannelPool(others, loops, config, proxy, interceptors);
   }
 
   /// The channel to `host:port`.
@@ -147,6 +160,7 @@ public final class ChannelPool implements AutoCloseable {
         .withOption(
             ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(config.connectTimeout.toMillis()))
         .proxyDetector(proxy == null ? null : through(proxy))
+        .intercept(interceptors)
         .directExecutor()
         .offloadExecutor(task -> loops.spawnOnPlatformThread("resolve-" + address, task))
         .disableRetry()

@@ -19,6 +19,7 @@ import kvproto.cairnpb.QuotaHeartbeatRequest;
 import kvproto.cairnpb.QuotaHeartbeatResponse;
 import kvproto.keyspacepb.KeyspaceGrpc;
 import kvproto.keyspacepb.KeyspaceMeta;
+import kvproto.keyspacepb.KeyspaceState;
 import kvproto.keyspacepb.LoadKeyspaceRequest;
 import kvproto.keyspacepb.LoadKeyspaceResponse;
 import kvproto.metapb.Cluster;
@@ -272,6 +273,11 @@ public final class PdClient implements AutoCloseable {
                 header -> LoadKeyspaceRequest.newBuilder().setHeader(header).setName(name).build(),
                 LoadKeyspaceResponse::getHeader))
         .thenApply(LoadKeyspaceResponse::getKeyspace);
+  }
+
+  /// Whether clients may use the keyspace. Fails like [#keyspace].
+  public CompletableFuture<Boolean> isKeyspaceEnabled(String name) {
+    return keyspace(name).thenApply(meta -> meta.getState() == KeyspaceState.ENABLED);
   }
 
   /// Looks up a store by id.

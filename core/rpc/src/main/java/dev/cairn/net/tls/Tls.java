@@ -9,9 +9,11 @@ import dev.cairn.base.error.ErrorCode;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.grpc.util.AdvancedTlsX509TrustManager;
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -301,6 +303,15 @@ public final class Tls implements AutoCloseable {
     return httpContext.get();
   }
 
+  /// Adds TLS with [#forHttp] to a new connection of a server. A client certificate is optional.
+  public void secureHttpPort(Channel connection) {
+    connections.watch(connection);
+    var engine = forHttp().createSSLEngine();
+    engine.setUseClientMode(false);
+    engine.setWantClientAuth(true);
+    connection.pipeline().addLast(new SslHandler(engine));
+  }
+
   private SSLContext buildForHttp() {
     try {
       var context = SSLContext.getInstance("TLS");
@@ -315,6 +326,11 @@ public final class Tls implements AutoCloseable {
   /// Whether a client with this verified certificate may use restricted routes.
   public boolean isAllowed(X509Certificate client) {
     return isMutual() && CommonNameVerifier.contains(config.certAllowedCn(), client);
+  }
+
+  /// Whether `cert-allowed-cn` admits the name.
+  public boolean isAllowedName(String name) {
+    return config.certAllowedCn().isEmpty() || config.certAllowedCn().contains(name);
   }
 
   @Override

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.access.CertificateNames;
 import dev.cairn.net.access.Permission;
+import dev.cairn.net.channel.OnBehalfOf;
+import dev.cairn.server.grpc.access.RouteAuthorizer;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
@@ -12,6 +14,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +45,16 @@ public record CallerNames(@Nullable AccessControl access) implements ServerInter
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     var session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     var own = session == null ? "" : CertificateNames.peerName(session);
+    if (OnBehalfOf.name(headers) != null) {
+      if (access == null) {
+        call.close(
+            Status.PERMISSION_DENIED.withDescription(
+                "this store has no roles, so no client can act for another name"),
+            new Metadata());
+        return new ServerCall.Listener<>() {};
+      }
+      own = RouteAuthorizer.identify(access, call).name();
+    }
     byte[] forwarded = headers.get(FORWARDED_FOR);
     var name =
         forwarded != null && session != null && isMember(session)

@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.tikv.shade.com.google.protobuf.ByteString;
@@ -74,6 +75,14 @@ final class PlaygroundIT {
       awaitReady(playground);
       Command.cairn(List.of("raw", "put", "--pd=127.0.0.7:2379", "greeting", "hello"))
           .assertSuccess();
+      playground.awaitReady(RealCluster.DEADLINE, () -> playground.output().contains("Ctrl-C"));
+      var curl =
+          Pattern.compile("curl (\\S+) -d '(.*)'")
+              .matcher(playground.output())
+              .results()
+              .findFirst()
+              .orElseThrow();
+      assertThat(Http.post(curl.group(1), curl.group(2)).body()).contains("hello");
       playground.stop(RealCluster.DEADLINE);
       assertThat(playground.output()).contains("raw put --pd 127.0.0.7:2379 greeting hello");
     }

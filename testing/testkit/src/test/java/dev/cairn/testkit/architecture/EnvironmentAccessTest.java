@@ -72,6 +72,8 @@ final class EnvironmentAccessTest {
           "gateway.source.MqttSource",
           "gateway.source.SecretFile",
           "gateway.storage.Tally",
+          // Spring resolves the URLs of TLS files to `File` objects.
+          "spring.CairnProperties",
           // The examples are written as an application would be.
           "examples",
           // The test runner starts and times JVMs.
@@ -83,6 +85,7 @@ final class EnvironmentAccessTest {
           "backup.br.BrCipher",
           "backup.storage.BackupCipher",
           "engine.cipher.SecureBytes",
+          "net.placement.AccessTokens",
           "net.placement.StoreToken");
 
   private static ArchRule rule(String root) {

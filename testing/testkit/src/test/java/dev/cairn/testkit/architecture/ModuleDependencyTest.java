@@ -60,13 +60,14 @@ final class ModuleDependencyTest {
     table.put("tools", Set.of("client", "net", "rpc", "base", "server", "store", "engine"));
     table.put("cluster", Set.of("tools", "backup", "client", "net", "rpc", "base"));
     table.put("operator", Set.of("cluster", "tools", "backup", "client", "net", "rpc", "base"));
+    table.put("http", Set.of("client", "net", "rpc", "base"));
     table.put("gateway", Set.of("client", "net", "rpc", "base"));
     table.put("spring-boot-starter", Set.of("client", "base"));
     table.put("examples", Set.of("client", "base"));
     table.put("runner", Set.of());
     all.addAll(List.of("embedded", "tools"));
     table.put("benchmarks", Set.copyOf(all));
-    all.addAll(List.of("sim", "cluster", "operator", "gateway"));
+    all.addAll(List.of("sim", "cluster", "operator", "gateway", "http"));
     table.put("cli", Set.copyOf(all));
     return table;
   }
@@ -205,7 +206,11 @@ final class ModuleDependencyTest {
     ArchitectureClasses.checkProduct(
         noClasses()
             .that()
-            .resideInAnyPackage("dev.cairn.gateway..", "dev.cairn.spring..", "dev.cairn.examples..")
+            .resideInAnyPackage(
+                "dev.cairn.gateway..",
+                "dev.cairn.http..",
+                "dev.cairn.spring..",
+                "dev.cairn.examples..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("dev.cairn.client.internal.."));

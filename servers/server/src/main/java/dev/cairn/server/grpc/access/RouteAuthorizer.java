@@ -3,6 +3,8 @@ package dev.cairn.server.grpc.access;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.access.Caller;
 import dev.cairn.net.access.Permission;
+import dev.cairn.net.channel.OnBehalfOf;
+import io.grpc.Attributes;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
@@ -18,8 +20,36 @@ import java.util.function.Consumer;
 /// admin calls when they end. Thread-safe.
 public record RouteAuthorizer(AccessControl access, RequestPolicy policy)
     implements ServerInterceptor {
+  private static final Attributes.Key<Caller> DELEGATED = Attributes.Key.create("delegated caller");
+
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    var name = OnBehalfOf.name(headers);
+    if (name == null) {
+      return authorize(call, headers, next);
+    }
+    var proxy = identify(access, call);
+    if (!access.role(proxy).permits(Permission.PROXY)) {
+      var route = call.getMethodDescriptor().getFullMethodName();
+      ErrorResponses.deny(policy.rpcs(), call, access.deny(proxy, route, Permission.PROXY));
+      return new ServerCall.Listener<>() {};
+    }
+    var attributes =
+        call.getAttributes().toBuilder()
+            .set(DELEGATED, new Caller(name, proxy.address(), proxy.name()))
+            .build();
+    var delegated =
+        new SimpleForwardingServerCall<>(call) {
+          @Override
+          public Attributes getAttributes() {
+            return attributes;
+          }
+        };
+    return authorize(delegated, headers, next);
+  }
+
+  private <Q, R> ServerCall.Listener<Q> authorize(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     var route = call.getMethodDescriptor().getFullMethodName();
     var required = policy.permissions().required(route);
@@ -33,12 +63,15 @@ public record RouteAuthorizer(AccessControl access, RequestPolicy policy)
         : next.startCall(call, headers);
   }
 
-  /// The client of a call.
+  /// The client of a call, or the name that a proxy acts for.
   public static Caller identify(AccessControl access, ServerCall<?, ?> call) {
     var attributes = call.getAttributes();
-    return access.identify(
-        attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION),
-        attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    var delegated = attributes.get(DELEGATED);
+    return delegated != null
+        ? delegated
+        : access.identify(
+            attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION),
+            attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
   }
 
   private static <Q, R> ServerCall.Listener<Q> startAudited(

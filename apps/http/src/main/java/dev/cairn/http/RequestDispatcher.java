@@ -1,0 +1,159 @@
+package dev.cairn.http;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.google.common.io.Resources;
+import dev.cairn.http.route.Call;
+import dev.cairn.http.route.Route;
+import dev.cairn.http.route.WatchStream;
+import dev.cairn.http.wire.ApiError;
+import dev.cairn.http.wire.ApiException;
+import dev.cairn.http.wire.Fields;
+import dev.cairn.http.wire.HttpConnection;
+import dev.cairn.http.wire.Json;
+import dev.cairn.http.wire.RequestMemory;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+
+/// Serves the requests of each connection in turn. Thread-safe.
+final class RequestDispatcher {
+  private static final int MEMORY_BYTES = 4 * RequestMemory.BYTES_MAX;
+  private static final int WATCHES_MAX = 256;
+  private static final int OK = 200;
+  private static final String READY = "/ready";
+  private static final String OPENAPI = "/openapi.json";
+
+  private final Map<String, Route> routes = Route.all();
+  private final Semaphore memory = new Semaphore(MEMORY_BYTES);
+  private final Semaphore watches = new Semaphore(WATCHES_MAX);
+  private final Authenticator authenticator;
+  private final CallerClients clients;
+  private final String defaultKeyspace;
+  private final Runnable checkReady;
+
+  RequestDispatcher(
+      Authenticator authenticator,
+      CallerClients clients,
+      String defaultKeyspace,
+      Runnable checkReady) {
+    this.authenticator = authenticator;
+    this.clients = clients;
+    this.defaultKeyspace = defaultKeyspace;
+    this.checkReady = checkReady;
+  }
+
+  /// Blocks until the connection has ended. `onUse` runs whenever it shows that it is not idle.
+  void serve(HttpConnection connection, Runnable onUse) {
+    try (connection) {
+      while (connection.keepsAlive()) {
+        try (var reserved = new RequestMemory(memory)) {
+          dispatch(connection, connection.readHead(), reserved, onUse);
+        } catch (RuntimeException e) {
+          var failure = ApiException.of(e);
+          connection.respond(failure.error().status(), Json.line(failure.toJson()));
+        }
+      }
+    } catch (IOException | ApiException _) {
+      // No further response can be sent.
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void dispatch(
+      HttpConnection connection, HttpRequest request, RequestMemory reserved, Runnable onUse)
+      throws IOException, InterruptedException {
+    onUse.run();
+    authenticator.refuseWebPages(request.headers());
+    // In this character set, each escape is one byte.
+    var target =
+        QueryStringDecoder.builder()
+            .charset(ISO_8859_1)
+            .semicolonIsNormalChar(true)
+            .build(request.uri());
+    var path = target.path();
+    checkMethod(request, path);
+    if (path.equals(READY) || path.equals(OPENAPI)) {
+      connection.readBody(request, reserved);
+      connection.respond(
+          OK,
+          path.equals(READY)
+              ? readiness()
+              : Resources.toByteArray(
+                  Resources.getResource(RequestDispatcher.class, "openapi.json")));
+      return;
+    }
+    var caller = authenticator.caller(request.headers(), connection.session());
+    byte[] body = connection.readBody(request, reserved);
+    var route = routes.get(path);
+    var query = parameters(target, route == null ? WatchStream.PARAMETERS : List.of("keyspace"));
+    try (var client =
+        clients.acquire(caller, query.has("keyspace") ? query.text("keyspace") : defaultKeyspace)) {
+      if (route == null) {
+        Runnable checkCaller =
+            () -> {
+              onUse.run();
+              var _ = authenticator.caller(request.headers(), connection.session());
+            };
+        watch(new WatchStream(client.get(), connection, checkCaller), query, request);
+      } else {
+        var fields = Fields.of(Json.parse(body), route.fields());
+        connection.respond(
+            OK, Json.line(route.handler().apply(new Call(caller, client.get(), fields, reserved))));
+      }
+    }
+  }
+
+  private void checkMethod(HttpRequest request, String path) {
+    boolean isPost = routes.containsKey(path);
+    if (!isPost && !List.of(READY, OPENAPI, WatchStream.PATH).contains(path)) {
+      throw ApiError.NOT_FOUND.because("no such route; " + OPENAPI + " lists them");
+    }
+    var method = isPost ? "POST" : "GET";
+    var given = request.method().name();
+    if (!given.equals(method) && !(given.equals("HEAD") && path.equals(READY))) {
+      throw ApiError.METHOD_NOT_ALLOWED.because(path + " takes " + method);
+    }
+    if (!isPost
+        && (HttpUtil.getContentLength(request, 0L) > 0
+            || HttpUtil.isTransferEncodingChunked(request))) {
+      throw ApiError.BAD_REQUEST.because(path + " takes no body");
+    }
+  }
+
+  private byte[] readiness() {
+    checkReady.run();
+    return Json.line(Json.object());
+  }
+
+  private void watch(WatchStream stream, Fields query, HttpRequest request)
+      throws IOException, InterruptedException {
+    if (!watches.tryAcquire()) {
+      throw ApiError.UNAVAILABLE.because(
+          "this HTTP server already has " + WATCHES_MAX + " watches");
+    }
+    try {
+      stream.serve(query, request.headers().get("last-event-id", ""));
+    } finally {
+      watches.release();
+    }
+  }
+
+  private static Fields parameters(QueryStringDecoder target, List<String> known) {
+    var query = Json.object();
+    target
+        .parameters()
+        .forEach((name, values) -> {
+          if (values.size() > 1) {
+            throw ApiError.BAD_REQUEST.because("the parameter " + name + " occurs twice");
+          }
+          query.set(name, Json.bytes(values.getFirst().getBytes(ISO_8859_1)));
+        });
+    return Fields.of(query, known);
+  }
+}

@@ -1,0 +1,117 @@
+package dev.cairn.http;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.cairn.client.CairnClient;
+import dev.cairn.embedded.EmbeddedCluster;
+import dev.cairn.http.wire.Json;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.tls.Tls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// A server for an embedded cluster, and its caller. Every response is checked against the OpenAPI
+/// document.
+final class TestServer implements AutoCloseable {
+  static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  final OpenApi openApi;
+  private final HttpApiServer server;
+  private final URI url;
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  TestServer(EmbeddedCluster cluster, Duration requestTimeout) throws IOException {
+    server = new HttpApiServer(config(cluster, "127.0.0.1", requestTimeout));
+    url = URI.create(server.start());
+    openApi =
+        new OpenApi(
+            new ObjectMapper().readTree(HttpApiServer.class.getResourceAsStream("openapi.json")));
+  }
+
+  static HttpApiConfig config(EmbeddedCluster cluster, String host, Duration requestTimeout) {
+    var pd = cluster.pdAddresses();
+    return new HttpApiConfig(
+        new HostPort(host, 0),
+        List.of(pd),
+        Tls.NONE,
+        () ->
+            CairnClient.builder(pd)
+                .timeout(PATIENCE)
+                .connectTimeout(PATIENCE)
+                .requestTimeout(PATIENCE),
+        "DEFAULT",
+        PATIENCE,
+        requestTimeout);
+  }
+
+  /// Apostrophes in `body` stand for quotes.
+  JsonNode post(String route, String body) {
+    var request =
+        HttpRequest.newBuilder(url.resolve("/v1/" + route))
+            .POST(BodyPublishers.ofString(body.replace('\'', '"')))
+            .build();
+    var response = http.sendAsync(request, BodyHandlers.ofByteArray()).join();
+    var json = Json.parse(response.body());
+    var schema =
+        response.statusCode() == 200
+            ? openApi.response(request.uri().getPath())
+            : openApi.schema("Error");
+    assertThat(openApi.matches(schema, json)).as("%s fits %s", json, schema).isTrue();
+    return json;
+  }
+
+  JsonNode ok(String route, String body) {
+    var json = post(route, body);
+    assertThat(json.has("error")).as("%s: %s", route, json).isFalse();
+    return json;
+  }
+
+  String error(String route, String body) {
+    return post(route, body).path("error").asText();
+  }
+
+  Stream<String> watch(String query, String lastEventId) {
+    return http.sendAsync(
+            HttpRequest.newBuilder(url.resolve("/v1/watch?" + query))
+                .header("Last-Event-ID", lastEventId)
+                .build(),
+            BodyHandlers.ofLines())
+        .join()
+        .body();
+  }
+
+  /// Sends bytes, in which a line break stands for CR LF.
+  Socket open(String text) throws IOException {
+    var socket = new Socket(InetAddress.getLoopbackAddress(), url.getPort());
+    socket.setSoTimeout((int) PATIENCE.toMillis());
+    socket.getOutputStream().write(text.replace("\n", "\r\n").getBytes(ISO_8859_1));
+    return socket;
+  }
+
+  int status(String text) throws IOException {
+    try (var socket = open(text)) {
+      return Integer.parseInt(
+          new String(socket.getInputStream().readNBytes(12), UTF_8).substring(9));
+    }
+  }
+
+  @Override
+  public void close() {
+    http.shutdownNow();
+    server.close();
+  }
+}

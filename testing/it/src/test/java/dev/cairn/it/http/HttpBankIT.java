@@ -1,0 +1,147 @@
+package dev.cairn.it.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.cairn.http.HttpApiConfig;
+import dev.cairn.http.HttpApiServer;
+import dev.cairn.it.cluster.CairnClients;
+import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.ExternalProgram;
+import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.tls.Tls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The programs of `clients/examples/http`, and the examples of the manual.
+final class HttpBankIT {
+  @TempDir private Path home;
+
+  @BeforeAll
+  static void needsThePrograms() {
+    for (var program : List.of("python3", "node", "curl")) {
+      assumeTrue(ExternalProgram.isInstalled(program), program + " is not installed");
+    }
+  }
+
+  @Test
+  void theBankAndItsWatchSurviveTheLossOfAStoreAndOfAnHttpServer() throws IOException {
+    var address = ProxiedCluster.freeAddress();
+    try (var cluster = new ProxiedCluster(home);
+        var first =
+            new CairnProcess(
+                "http",
+                home.resolve("http.log"),
+                cluster.line("http", "http", "--addr=" + address, "--keyspace=DEFAULT"));
+        var second = cluster.httpServer("http")) {
+      cluster.start(3);
+      first.start();
+      var urls = List.of("https://" + address, second.start());
+      first.awaitReady(RealCluster.DEADLINE, () -> first.output().contains("serving https"));
+      try (var python = bank(cluster, "python3", "bank.py", urls);
+          var node = bank(cluster, "node", "bank.mjs", urls)) {
+        var banks = List.of(python, node);
+        awaitTransfers(banks);
+        leaderOfTheBank(cluster).kill();
+        // Its requests and watches are waiting for the new leader.
+        first.kill();
+        awaitTransfers(banks);
+        banks.forEach(bank -> bank.send("\n"));
+        assertThat(banks)
+            .allSatisfy(bank ->
+                assertThat(bank.awaitSuccess(RealCluster.DEADLINE))
+                    .contains("retrying after", "the total held"));
+      }
+    }
+  }
+
+  private static CairnProcess leaderOfTheBank(ProxiedCluster cluster) {
+    var leader =
+        RealCluster.awaiting("the leader")
+            .until(
+                () ->
+                    cluster.get("region/key/x%00%00%00bank").json().at("/leader/store_id").asLong(),
+                id -> id != 0);
+    return cluster.stores.get(cluster.get("store/" + leader).json().at("/store/address").asText());
+  }
+
+  private static ExternalProgram bank(
+      ProxiedCluster cluster, String program, String file, List<String> urls) {
+    var builder =
+        new ProcessBuilder(
+            program, Path.of("../../clients/examples/http", file).toAbsolutePath().toString());
+    builder.command().addAll(urls);
+    var authority = cluster.authority.file("ca.pem");
+    builder
+        .environment()
+        .putAll(
+            Map.of(
+                "CAIRN_TOKEN",
+                cluster.createToken("inside"),
+                "SSL_CERT_FILE",
+                authority,
+                "NODE_EXTRA_CA_CERTS",
+                authority));
+    return start(builder);
+  }
+
+  private static ExternalProgram start(ProcessBuilder builder) {
+    builder.environment().put("no_proxy", "127.0.0.1");
+    return ExternalProgram.start(builder);
+  }
+
+  private static void awaitTransfers(List<ExternalProgram> banks) {
+    for (var bank : banks) {
+      long done = bank.output().lines().filter(line -> line.startsWith("transfer ")).count();
+      bank.awaitOutput("transfer " + (done + 20) + "\n");
+    }
+  }
+
+  @Test
+  void theManualsExamplesPrintWhatTheySay() throws IOException {
+    var programs =
+        Map.of(
+            "sh",
+            List.of("sh", "-ec"),
+            "python",
+            List.of("python3", "-c"),
+            "js",
+            List.of("node", "--input-type=module", "-e"));
+    var examples =
+        Pattern.compile("(?s)```(\\w+)\n(.*? prints ([^\n]*))\n```")
+            .matcher(Files.readString(Path.of("../../docs/develop/http.md")))
+            .results()
+            .toList();
+    assertThat(examples).hasSameSizeAs(programs.keySet());
+    try (var cluster = new RealCluster(1).inProcess();
+        var server =
+            new HttpApiServer(
+                new HttpApiConfig(
+                    new HostPort("127.0.0.1", 0),
+                    List.of(cluster.pdAddresses()),
+                    Tls.NONE,
+                    () -> CairnClients.patient(cluster.pdAddresses()),
+                    "",
+                    RealCluster.DEADLINE,
+                    RealCluster.DEADLINE))) {
+      cluster.start();
+      var url = server.start();
+      for (var example : examples) {
+        var line = new ArrayList<>(programs.get(example.group(1)));
+        line.add(example.group(2).replace("http://127.0.0.1:8379", url));
+        try (var program = start(new ProcessBuilder(line))) {
+          assertThat(program.awaitSuccess(RealCluster.DEADLINE)).contains(example.group(3));
+        }
+      }
+    }
+  }
+}
