@@ -30,7 +30,7 @@ final class BadRequestsTest {
 
   @BeforeAll
   static void start(EmbeddedCluster cluster) throws IOException {
-    api = new TestServer(cluster, TestServer.PATIENCE);
+    api = new TestServer(cluster, TestServer.DEADLINE);
   }
 
   @ParameterizedTest
@@ -104,7 +104,7 @@ final class BadRequestsTest {
       assertThat(api.status(watch + header + "\n\n")).as(header).isEqualTo(403);
     }
     try (var exposed =
-        new HttpApiServer(TestServer.config(cluster, "192.0.2.1", TestServer.PATIENCE))) {
+        new HttpApiServer(TestServer.config(cluster, "192.0.2.1", TestServer.DEADLINE))) {
       assertThatThrownBy(exposed::start).hasMessageContaining("only on loopback");
     }
   }
@@ -135,7 +135,7 @@ final class BadRequestsTest {
         var socket = impatient.open("GET /v1/watch?prefix=big/&snapshot=true HTTP/1.1\n\n")) {
       assertThat(socket.getInputStream().readNBytes(12)).asString(UTF_8).endsWith("200");
       await()
-          .atMost(TestServer.PATIENCE)
+          .atMost(TestServer.DEADLINE)
           .untilAsserted(() ->
               assertThatThrownBy(() -> socket.getOutputStream().write('\n'))
                   .isInstanceOf(IOException.class));

@@ -36,7 +36,7 @@ final class RoutesTest {
 
   @BeforeAll
   static void start(EmbeddedCluster cluster) throws IOException {
-    api = new TestServer(cluster, TestServer.PATIENCE);
+    api = new TestServer(cluster, TestServer.DEADLINE);
   }
 
   @Test
@@ -177,7 +177,7 @@ final class RoutesTest {
             + api.ok("lock/acquire", "{'name': 'shared', 'lease_seconds': 900}").get("token")
             + "}";
     var write = "{'writes': [{'key': 'guarded', 'value': '1'}], 'lock': " + lock + "}";
-    var locks = Locks.of(client.txn(), "java").withLease(TestServer.PATIENCE);
+    var locks = Locks.of(client.txn(), "java").withLease(TestServer.DEADLINE);
     assertThat(locks.tryAcquire("shared")).isEmpty();
     api.ok("txn/commit", write);
     api.ok("lock/release", lock);

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /// A server for an embedded cluster, and its caller. Every response is checked against the OpenAPI
 /// document.
 final class TestServer implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofMinutes(2);
+  static final Duration DEADLINE = Duration.ofMinutes(2);
 
   final OpenApi openApi;
   private final HttpApiServer server;
@@ -50,11 +50,11 @@ final class TestServer implements AutoCloseable {
         Tls.NONE,
         () ->
             CairnClient.builder(pd)
-                .timeout(PATIENCE)
-                .connectTimeout(PATIENCE)
-                .requestTimeout(PATIENCE),
+                .timeout(DEADLINE)
+                .connectTimeout(DEADLINE)
+                .requestTimeout(DEADLINE),
         "DEFAULT",
-        PATIENCE,
+        DEADLINE,
         requestTimeout);
   }
 
@@ -97,7 +97,7 @@ final class TestServer implements AutoCloseable {
   /// Sends bytes, in which a line break stands for CR LF.
   Socket open(String text) throws IOException {
     var socket = new Socket(InetAddress.getLoopbackAddress(), url.getPort());
-    socket.setSoTimeout((int) PATIENCE.toMillis());
+    socket.setSoTimeout((int) DEADLINE.toMillis());
     socket.getOutputStream().write(text.replace("\n", "\r\n").getBytes(ISO_8859_1));
     return socket;
   }
