@@ -32,6 +32,9 @@ final class LostQuorumIT {
 
   private static final int PAIRS = 120;
 
+  /// PD's default `region-schedule-limit`.
+  private static final int MOVES_MAX = 2048;
+
   @Test
   void unsafeRecoveryRestoresAllRegions(TestReporter reporter, @TempDir Path log) {
     var cluster = CLUSTER.cluster();
@@ -51,6 +54,9 @@ final class LostQuorumIT {
                 .code())
         .isZero();
     long checkpoint = timestamp(cluster);
+    // Balancing could move a replica away between the choice of the stores and their death.
+    Ctl.run(cluster, "config", "set", "region-schedule-limit", "0").assertSuccess();
+    cluster.awaitSettled();
     // Scattering need not leave a Region on every pair of stores.
     var pair = cluster.replicas(ByteString.EMPTY).stream().limit(2).map(Replica::address).toList();
     var failing =
@@ -59,6 +65,7 @@ final class LostQuorumIT {
     var stuck = regionsLosingQuorum(cluster, lost);
     assertThat(stuck).as("Regions with two replicas on stores %s", lost).isNotEmpty();
     failing.forEach(store -> store.process().kill());
+    Ctl.run(cluster, "config", "set", "region-schedule-limit", "" + MOVES_MAX).assertSuccess();
     var left = cluster.stores().stream().filter(store -> !failing.contains(store)).toList();
     RealCluster.awaiting("a store reports Regions without a leader")
         .until(() -> left.stream().anyMatch(store -> store.status("/ready/raft-leaders") == 503));
