@@ -42,6 +42,7 @@ public final class ClusterConnection implements AutoCloseable {
   private final LeaderRoutes regions;
   private final StoreTransport transport;
   private final HedgingSender sender;
+  private final Runnable removeDrainListener;
   private final @Nullable Future<?> tlsReloads;
 
   private ClusterConnection(
@@ -73,6 +74,8 @@ public final class ClusterConnection implements AutoCloseable {
     this.regions = new LeaderRoutes(router, loader, stores, config.timeout());
     this.transport = openTransport();
     this.sender = new HedgingSender(transport, router, timers::after);
+    this.removeDrainListener =
+        config.tls().connections().addDrainListener(transport::leaveDrainedConnections);
     this.tlsReloads = config.tls().isOn() ? scheduleReloads(config.tls(), eventLoops, env) : null;
   }
 
@@ -222,6 +225,7 @@ public final class ClusterConnection implements AutoCloseable {
     if (tlsReloads != null) {
       tlsReloads.cancel(false);
     }
+    removeDrainListener.run();
     timers.close();
     transport.close();
     stores.close();

@@ -15,6 +15,7 @@ public final class TlsConnections {
   private final Tls tls;
   private final Set<WatchedConnection> open = ConcurrentHashMap.newKeySet();
   private final AtomicLong drainCount = new AtomicLong();
+  private final Set<Runnable> drainListeners = ConcurrentHashMap.newKeySet();
 
   TlsConnections(Tls tls) {
     this.tls = tls;
@@ -32,6 +33,19 @@ public final class TlsConnections {
   /// be closed.
   public long drainCount() {
     return drainCount.get();
+  }
+
+  /// Runs `listener` on an event loop whenever [#drainCount] has grown. Returns what ends that.
+  public Runnable addDrainListener(Runnable listener) {
+    if (tls.isOn()) {
+      drainListeners.add(listener);
+    }
+    return () -> drainListeners.remove(listener);
+  }
+
+  private void reportDrain() {
+    drainCount.incrementAndGet();
+    drainListeners.forEach(Runnable::run);
   }
 
   /// Checks every connection on its event loop. Completes when those of revoked keys are closed.
@@ -69,7 +83,7 @@ public final class TlsConnections {
       var connection = new WatchedConnection(tls, atStart, channel, ssl);
       open.add(connection);
       channel.closeFuture().addListener(closed -> open.remove(connection));
-      connection.start(drainCount::incrementAndGet);
+      connection.start(TlsConnections.this::reportDrain);
     }
   }
 }

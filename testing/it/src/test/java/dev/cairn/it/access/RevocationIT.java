@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
+import dev.cairn.client.policy.ReadMode;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.ExternalProgram;
@@ -15,6 +16,7 @@ import dev.cairn.it.cluster.Http;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.Openssl;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.TestSize;
 import dev.cairn.net.tls.Credentials;
 import dev.cairn.net.tls.KeyHashes;
 import java.io.IOException;
@@ -33,18 +35,20 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
 /// Revokes certificates and replaces the CA of a [RevocationCluster]. The steps share one cluster,
 /// since its start takes most of the processor time.
+@Tag("seeded")
 final class RevocationIT {
   private static final List<String> PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
   private static final int WRITERS = 2;
 
   /// Limits the processor time of the load.
-  private static final Duration WRITE_PAUSE = Duration.ofMillis(20);
+  private static final Duration WRITE_PAUSE = Duration.ofMillis(TestSize.of(150, 20));
 
   @TempDir private Path home;
   private RevocationCluster cluster;
@@ -72,9 +76,13 @@ final class RevocationIT {
       underWrites(this::keysAndTheAuthorityAreReplaced);
       revocationsOutlastRestarts();
     } catch (AssertionError | RuntimeException failure) {
-      throw new AssertionError(
-          cluster.servers().map(server -> server.logTail(15)).collect(Collectors.joining("\n\n")),
-          failure);
+      failure.addSuppressed(
+          new AssertionError(
+              cluster
+                  .servers()
+                  .map(server -> server.logTail(15))
+                  .collect(Collectors.joining("\n\n"))));
+      throw failure;
     }
   }
 
@@ -164,6 +172,7 @@ final class RevocationIT {
   private void underWrites(Step step) throws IOException {
     var isDone = new AtomicBoolean();
     try (var client = cluster.client("app")) {
+      useEveryStore(client);
       Runnable write =
           () -> {
             do {
@@ -182,6 +191,13 @@ final class RevocationIT {
       }
       writers.forEach(CompletableFuture::join);
       write.run();
+    }
+  }
+
+  /// Leaves the client with streams that stay idle, as a change of leader does.
+  private static void useEveryStore(CairnClient client) {
+    for (var mode : List.of(ReadMode.LEADER, ReadMode.FOLLOWER)) {
+      assertThat(client.txn().snapshot().withReadMode(mode).get("none")).isEmpty();
     }
   }
 

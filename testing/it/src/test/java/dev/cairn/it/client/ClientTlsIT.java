@@ -6,9 +6,12 @@ import dev.cairn.client.CairnClient;
 import dev.cairn.client.CairnClientBuilder;
 import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.Http;
 import dev.cairn.it.cluster.Openssl;
+import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.port.FreePorts;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,25 +26,20 @@ import org.junit.jupiter.api.io.TempDir;
 final class ClientTlsIT {
   private static final String HOST = "127.0.0.1:";
   private static final String PD = HOST + FreePorts.next();
+  private static final String STATUS = HOST + FreePorts.next();
   private static final List<CairnProcess> PROCESSES = new ArrayList<>();
 
   @TempDir private static Path home;
+  private static Openssl openssl;
 
   @BeforeAll
   static void start() {
-    var openssl = new Openssl(home);
+    openssl = new Openssl(home);
     openssl.issue("server", "cairn");
     openssl.issue("client", "application");
     start("pd", "cacert-path", "--client-urls", "https://" + PD);
     start(
-        "store",
-        "ca-path",
-        "--pd",
-        PD,
-        "--addr",
-        HOST + FreePorts.next(),
-        "--status-addr",
-        HOST + FreePorts.next());
+        "store", "ca-path", "--pd", PD, "--addr", HOST + FreePorts.next(), "--status-addr", STATUS);
     try (var client = trusting(home).connect()) {
 
       client.raw().get("a");
@@ -90,6 +88,29 @@ final class ClientTlsIT {
         assertThat(client.txn().snapshot().get("txn")).contains("2");
       }
     });
+  }
+
+  /// Otherwise the revocation of its old key would make the store warn that it needs a new one.
+  @Test
+  void anIdleClientClosesTheConnectionOfItsOldCertificate() {
+    try (var status =
+            new Http(openssl.sslContext("client"), RealCluster.DEADLINE, RealCluster.DEADLINE);
+        var client = trusting(home).connect()) {
+      client.raw().put("idle", "1");
+      awaitClientConnections(status, 1);
+      openssl.issue("client", "application");
+      awaitClientConnections(status, 0);
+      assertThat(client.raw().get("idle")).contains("1");
+    }
+  }
+
+  private static void awaitClientConnections(Http status, int count) {
+    RealCluster.awaiting("the store's client connections")
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(() ->
+            assertThat(status.send("GET", "https://" + STATUS + "/metrics", "").body().lines())
+                .filteredOn(line -> line.startsWith("cairn_connections{"))
+                .contains("cairn_connections{kind=\"client\"} " + count + ".0"));
   }
 
   @Test

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The connection to one store and its requests in flight. Confined to one event loop, except for
-/// [#send], [#checkRecovery] and [#close].
+/// [#send], [#checkRecovery], [#leaveDrainedConnection] and [#close].
 ///
 /// Raw and transactional requests have separate streams. A store reports an undetermined commit by
 /// ending the stream, which transactions can retry but raw writes cannot.
@@ -132,6 +132,11 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
     }
     held.clear();
     forEachStream(BatchStream::flush);
+  }
+
+  /// An idle stream would keep a connection with the old certificate open. Any thread.
+  void leaveDrainedConnection() {
+    loop.execute(this::replaceStreamsIfDrained);
   }
 
   /// After a change of certificates, new requests must not use the previous connection.

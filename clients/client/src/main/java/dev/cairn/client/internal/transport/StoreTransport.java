@@ -80,6 +80,11 @@ public final class StoreTransport implements AutoCloseable {
     return connection;
   }
 
+  /// Ends the streams from before a change of certificates, once they have no requests.
+  public void leaveDrainedConnections() {
+    connections.values().forEach(StoreConnection::leaveDrainedConnection);
+  }
+
   /// Fails the requests in flight and closes the connections.
   @Override
   public void close() {
