@@ -185,6 +185,30 @@ spec:
                       properties:
                         requests: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
                         limits: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
+                http:
+                  type: object
+                  default: {}
+                  properties:
+                    replicas: {type: integer, minimum: 0, maximum: 200, default: 0}
+                    names: {type: array, default: [], items: {type: string, maxLength: 253, pattern: '^[A-Za-z0-9.:-]+$'}}
+                    config: {type: string, default: ""}
+                    nodeSelector: {type: object, additionalProperties: {type: string}, default: {}}
+                    annotations: {type: object, additionalProperties: {type: string}}
+                    tolerations:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          key: {type: string}
+                          operator: {type: string, enum: [Equal, Exists]}
+                          value: {type: string}
+                          effect: {type: string, enum: [NoSchedule, PreferNoSchedule, NoExecute]}
+                          tolerationSeconds: {type: integer, format: int64}
+                    resources:
+                      type: object
+                      properties:
+                        requests: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
+                        limits: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
             status:
               type: object
               properties:

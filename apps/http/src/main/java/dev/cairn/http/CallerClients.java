@@ -24,6 +24,7 @@ final class CallerClients implements AutoCloseable {
   private static final int CLIENTS_MAX = 256;
 
   private final HttpApiConfig config;
+  private final PdClient pd;
   private final Map<Identity, Shared> clients = new LinkedHashMap<>(16, 0.75f, true);
 
   private final Set<String> disabledKeyspaces = ConcurrentHashMap.newKeySet();
@@ -73,7 +74,8 @@ final class CallerClients implements AutoCloseable {
     }
   }
 
-  CallerClients(HttpApiConfig config) {
+  CallerClients(HttpApiConfig config, PdClient pd) {
+    this.pd = pd;
     this.config = config;
   }
 
@@ -104,7 +106,7 @@ final class CallerClients implements AutoCloseable {
   }
 
   /// A client checks its keyspace only when it connects. Does not block.
-  void refreshKeyspaces(PdClient pd) {
+  void refreshKeyspaces() {
     var names = new HashSet<String>();
     synchronized (clients) {
       clients.keySet().forEach(identity -> names.add(identity.keyspace));
@@ -119,7 +121,9 @@ final class CallerClients implements AutoCloseable {
   }
 
   private CairnClient connect(String caller, String keyspace) {
-    var builder = config.clients().get();
+    // PD's members may have been replaced since the start.
+    var members = pd.memberAddresses();
+    var builder = config.clients().apply(members.isEmpty() ? config.pd() : members);
     if (config.authenticates()) {
       builder.onBehalfOf(caller);
     }

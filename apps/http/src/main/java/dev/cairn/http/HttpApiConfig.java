@@ -5,14 +5,14 @@ import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.Tls;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /// The settings of an [HttpApiServer].
 ///
 /// @param listen port 0 picks a free port
 /// @param tls for the cluster. With mutual TLS it is also used for the port, and callers must
 ///   authenticate
-/// @param clients gives a new builder for the cluster, with the same addresses and TLS files
+/// @param clients gives a new builder for these PD addresses, with the same TLS files
 /// @param keyspace for requests that name none; empty for API V1
 /// @param clusterTimeout of calls to PD
 /// @param requestTimeout how long the headers or the body of a request may take to arrive
@@ -20,7 +20,7 @@ public record HttpApiConfig(
     HostPort listen,
     List<String> pd,
     Tls tls,
-    Supplier<CairnClientBuilder> clients,
+    Function<List<String>, CairnClientBuilder> clients,
     String keyspace,
     Duration clusterTimeout,
     Duration requestTimeout) {

@@ -1,5 +1,6 @@
 package dev.cairn.http;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.SystemEnv;
@@ -18,18 +19,33 @@ import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdClientConfig;
 import dev.cairn.net.revocation.RevocationExchange;
 import dev.cairn.net.revocation.Revocations;
+import dev.cairn.net.status.RuntimeMetrics;
+import dev.cairn.net.status.StatusAddress;
+import dev.cairn.net.status.StatusReply;
+import dev.cairn.net.status.StatusRoute;
+import dev.cairn.net.status.StatusRoutes;
+import dev.cairn.net.status.StatusServer;
+import dev.cairn.net.status.TlsRoute;
+import dev.cairn.net.tls.Tls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The server of the HTTP API. Netty decodes HTTP, and each connection has a virtual thread that
 /// runs its requests on the blocking client.
 public final class HttpApiServer implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(HttpApiServer.class);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
   private static final int CONNECTIONS_MAX = 4_096;
   private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
 
@@ -40,12 +56,58 @@ public final class HttpApiServer implements AutoCloseable {
   /// What [#close] runs, the latest first.
   private final Deque<Runnable> teardown = new ConcurrentLinkedDeque<>();
 
+  private final PrometheusRegistry registry = new PrometheusRegistry();
+  private boolean hasStatusPort;
+
+  /// Throws [ApiException] with the reason why the server is not ready.
+  private volatile Runnable readyCheck = notReady("the HTTP server is starting");
+
   public HttpApiServer(HttpApiConfig config) {
     this.config = config;
   }
 
-  /// Returns the URL once it serves. Throws [CairnException]; close the server then too.
-  public String start() {
+  /// Opens a port for probes and metrics. [#start] then waits for the cluster instead of failing,
+  /// and `/ready` says why.
+  public void serveStatus(HostPort address) {
+    RuntimeMetrics.register(registry);
+    GaugeWithCallback.builder()
+        .name("cairn_ready")
+        .help("1 if /ready returns 200 for this level, otherwise 0")
+        .labelNames("level")
+        .callback(gauge -> gauge.call(readiness().status() == 200 ? 1 : 0, "full"))
+        .register(registry);
+    var routes =
+        List.of(
+            new StatusRoute("/ready", _ -> readiness()),
+            StatusRoutes.live(List::of),
+            StatusRoutes.metrics(registry),
+            TlsRoute.of("", config.tls()));
+    var status =
+        StatusServer.start(
+            new StatusAddress(address.host(), address.port(), "--status-addr"),
+            config.authenticates() ? config.tls() : Tls.NONE,
+            routes,
+            env.loops());
+    teardown.push(status::close);
+    hasStatusPort = true;
+  }
+
+  private StatusReply readiness() {
+    try {
+      readyCheck.run();
+      return StatusReply.text(200, "ok\n");
+    } catch (ApiException e) {
+      return StatusReply.text(e.error().status(), e.getMessage() + "\n");
+    }
+  }
+
+  private static Runnable notReady(String reason) {
+    return () -> {
+      throw ApiError.UNAVAILABLE.because(reason);
+    };
+  }
+
+  private InetSocketAddress listenAddress() {
     var address = new InetSocketAddress(config.listen().host(), config.listen().port());
     if (address.isUnresolved()) {
       throw new CairnException(
@@ -58,6 +120,12 @@ public final class HttpApiServer implements AutoCloseable {
               + config.listen()
               + "; authentication needs a cluster with roles, and --ca-path, --cert-path and --key-path");
     }
+    return address;
+  }
+
+  /// Returns the URL once it serves. Throws [CairnException]; close the server then too.
+  public String start() {
+    var address = listenAddress();
     var eventLoops =
         EventLoops.open(
             "http-io", Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8));
@@ -72,15 +140,16 @@ public final class HttpApiServer implements AutoCloseable {
             channels,
             PdClientConfig.of(config.pd()).withCallTimeout(config.clusterTimeout()));
     teardown.push(pd::close);
-    var clients = new CallerClients(config);
+    var clients = new CallerClients(config, pd);
     teardown.push(clients::close);
-    var _ = PdClient.await(pd.members());
+
     var timer = env.loops().open("http-refresh", fatal::complete);
     teardown.push(timer::close);
     repeat(timer, config.tls()::refresh);
-    repeat(timer, () -> clients.refreshKeyspaces(pd));
+    repeat(timer, clients::refreshKeyspaces);
+    awaitCluster(() -> PdClient.await(pd.members()));
     if (config.authenticates()) {
-      clients.checkThatStoresApplyCallersRights();
+      awaitCluster(clients::checkThatStoresApplyCallersRights);
       var revocations =
           new RevocationExchange(
               Revocations.inMemory(config.tls()),
@@ -89,7 +158,7 @@ public final class HttpApiServer implements AutoCloseable {
               env.loops(),
               fatal::complete);
       teardown.push(revocations::close);
-      revocations.catchUpOrThrow();
+      awaitCluster(revocations::catchUpOrThrow);
     }
     var authenticator =
         new Authenticator(config.authenticates(), new AccessTokens(pd), env.clock());
@@ -97,9 +166,39 @@ public final class HttpApiServer implements AutoCloseable {
         listen(
             address,
             eventLoops,
-            new RequestDispatcher(authenticator, clients, config.keyspace(), () -> checkReady(pd)));
+            new RequestDispatcher(
+                authenticator,
+                clients,
+                config.keyspace(),
+                () -> readyCheck.run(),
+                new HttpMetrics(registry)));
+    readyCheck = () -> checkReady(pd);
     return (config.authenticates() ? "https://" : "http://")
         + new HostPort(config.listen().host(), port);
+  }
+
+  private void awaitCluster(Runnable step) {
+    var logged = "";
+    while (true) {
+      try {
+        step.run();
+        return;
+      } catch (CairnException e) {
+        // The teardown is empty once the server has been closed.
+        if (!hasStatusPort || teardown.isEmpty()) {
+          throw e;
+        }
+        var reason = String.valueOf(e.getMessage());
+        readyCheck = notReady(reason);
+        if (!reason.equals(logged)) {
+          log.atWarn()
+              .addKeyValue("reason", reason)
+              .log("the HTTP server is waiting for the cluster");
+        }
+        logged = reason;
+        Uninterruptibles.sleepUninterruptibly(RETRY_INTERVAL);
+      }
+    }
   }
 
   private static void repeat(Loop timer, Runnable task) {
@@ -124,6 +223,7 @@ public final class HttpApiServer implements AutoCloseable {
     var port = new LimitedPort(ConnectionLimit.ofProcess(), "the HTTP API", CONNECTIONS_MAX);
     teardown.push(port::close);
     teardown.push(port::abortAll);
+    teardown.push(() -> dispatcher.stop(config.clusterTimeout()));
     var initializer =
         new ChannelInitializer<Channel>() {
           @Override
@@ -162,9 +262,10 @@ public final class HttpApiServer implements AutoCloseable {
     return fatal;
   }
 
-  /// Aborts the requests in progress.
+  /// Waits for running requests for at most the cluster timeout, and ends the watches.
   @Override
   public void close() {
+    readyCheck = notReady("the HTTP server is stopping");
     for (var step = teardown.poll(); step != null; step = teardown.poll()) {
       step.run();
     }

@@ -2,6 +2,7 @@ package dev.cairn.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.io.Resources;
 import dev.cairn.http.route.Call;
 import dev.cairn.http.route.Route;
@@ -16,9 +17,11 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /// Serves the requests of each connection in turn. Thread-safe.
 final class RequestDispatcher {
@@ -35,12 +38,16 @@ final class RequestDispatcher {
   private final CallerClients clients;
   private final String defaultKeyspace;
   private final Runnable checkReady;
+  private final HttpMetrics metrics;
+  private final RunningRequests running = new RunningRequests();
 
   RequestDispatcher(
       Authenticator authenticator,
       CallerClients clients,
       String defaultKeyspace,
-      Runnable checkReady) {
+      Runnable checkReady,
+      HttpMetrics metrics) {
+    this.metrics = metrics;
     this.authenticator = authenticator;
     this.clients = clients;
     this.defaultKeyspace = defaultKeyspace;
@@ -54,8 +61,7 @@ final class RequestDispatcher {
         try (var reserved = new RequestMemory(memory)) {
           dispatch(connection, connection.readHead(), reserved, onUse);
         } catch (RuntimeException e) {
-          var failure = ApiException.of(e);
-          connection.respond(failure.error().status(), Json.line(failure.toJson()));
+          respondWithError(connection, e);
         }
       }
     } catch (IOException | ApiException _) {
@@ -63,6 +69,26 @@ final class RequestDispatcher {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /// Refuses new requests, and waits for those that are running, other than watches.
+  void stop(Duration timeout) {
+    running.stop(timeout);
+  }
+
+  private void respondWithError(HttpConnection connection, RuntimeException cause)
+      throws IOException, InterruptedException {
+    var failure = ApiException.of(cause);
+    metrics.count(failure.error());
+    respond(connection, failure.error().status(), failure.toJson());
+  }
+
+  private void respond(HttpConnection connection, int status, JsonNode body)
+      throws IOException, InterruptedException {
+    if (running.isStopping()) {
+      connection.closeAfterResponse();
+    }
+    connection.respond(status, Json.line(body));
   }
 
   private void dispatch(
@@ -103,9 +129,23 @@ final class RequestDispatcher {
         watch(new WatchStream(client.get(), connection, checkCaller), query, request);
       } else {
         var fields = Fields.of(Json.parse(body), route.fields());
-        connection.respond(
-            OK, Json.line(route.handler().apply(new Call(caller, client.get(), fields, reserved))));
+        execute(
+            connection,
+            path,
+            () -> route.handler().apply(new Call(caller, client.get(), fields, reserved)));
       }
+    }
+  }
+
+  private void execute(HttpConnection connection, String path, Supplier<JsonNode> request)
+      throws IOException, InterruptedException {
+    running.begin();
+    try {
+      respond(connection, OK, metrics.time(path, request));
+    } catch (RuntimeException e) {
+      respondWithError(connection, e);
+    } finally {
+      running.end();
     }
   }
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @CairnCluster(stores = 1, apiVersion = ApiVersion.V2)
 @Timeout(600)
+@Tag("full")
 final class BadRequestsTest {
   @AutoClose private static TestServer api;
 
@@ -126,7 +127,6 @@ final class BadRequestsTest {
   }
 
   @Test
-  @Tag("full")
   void aWatcherThatStopsReadingIsDisconnected(EmbeddedCluster cluster) throws IOException {
     for (int i = 0; i < 20; i++) {
       api.ok("txn/put", "{'key': 'big/" + i + "', 'value': '" + "x".repeat(1 << 20) + "'}");

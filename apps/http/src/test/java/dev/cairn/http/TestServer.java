@@ -48,8 +48,8 @@ final class TestServer implements AutoCloseable {
         new HostPort(host, 0),
         List.of(pd),
         Tls.NONE,
-        () ->
-            CairnClient.builder(pd)
+        members ->
+            CairnClient.builder(String.join(",", members))
                 .timeout(DEADLINE)
                 .connectTimeout(DEADLINE)
                 .requestTimeout(DEADLINE),
@@ -107,6 +107,10 @@ final class TestServer implements AutoCloseable {
       return Integer.parseInt(
           new String(socket.getInputStream().readNBytes(12), UTF_8).substring(9));
     }
+  }
+
+  void stopServer() {
+    server.close();
   }
 
   @Override

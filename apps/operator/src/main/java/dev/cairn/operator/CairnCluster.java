@@ -36,7 +36,8 @@ public final class CairnCluster extends CustomResource<CairnCluster.Spec, CairnC
       @Nullable EncryptionSpec encryption,
       Servers pd,
       Servers store,
-      Servers edge) {
+      Servers edge,
+      @Nullable HttpServers http) {
     boolean hasReplacements() {
       return replace != null && !replace.isEmpty();
     }
@@ -50,7 +51,12 @@ public final class CairnCluster extends CustomResource<CairnCluster.Spec, CairnC
         case PD -> pd;
         case STORE -> store;
         case EDGE -> edge;
+        case HTTP -> httpServers().asServers();
       };
+    }
+
+    HttpServers httpServers() {
+      return http == null ? HttpServers.NONE : http;
     }
   }
 
@@ -86,6 +92,25 @@ public final class CairnCluster extends CustomResource<CairnCluster.Spec, CairnC
       Map<String, String> nodeSelector,
       @Nullable List<Toleration> tolerations,
       @Nullable Map<String, String> annotations) {}
+
+  /// The servers of the HTTP API.
+  ///
+  /// @param names further host names and addresses for their certificates
+  public record HttpServers(
+      int replicas,
+      List<String> names,
+      String config,
+      @Nullable ResourceRequirements resources,
+      Map<String, String> nodeSelector,
+      @Nullable List<Toleration> tolerations,
+      @Nullable Map<String, String> annotations) {
+    static final HttpServers NONE = new HttpServers(0, List.of(), "", null, Map.of(), null, null);
+
+    Servers asServers() {
+      return new Servers(
+          replicas, "", null, config, resources, nodeSelector, tolerations, annotations);
+    }
+  }
 
   /// The conditions Available, Ready, Blocked, Degraded and NodesReadable.
   public record Status(List<Condition> conditions) {}

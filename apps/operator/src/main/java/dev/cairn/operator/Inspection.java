@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Compares the servers with the resource, and describes them to the planner. A server counts as
 /// outdated only if the [Rollout] lets it take the wanted template. It changes nothing.
@@ -33,7 +34,7 @@ final class Inspection {
   private final Rollout rollout;
   private final List<Instance> instances = new ArrayList<>();
 
-  private record Status(State state, String detail) {
+  record Status(State state, String detail) {
     Status(State state) {
       this(state, "");
     }
@@ -58,7 +59,11 @@ final class Inspection {
             installed.stream().flatMap(this::member).toList(),
             Template.common(spec.image(), spec.serviceAccountName(), spec.env()));
     installed.forEach(each -> instances.add(instance(each)));
-    topology.servers().forEach(server -> leftover(server).ifPresent(instances::add));
+    topology
+        .withoutHttpServers()
+        .servers()
+        .forEach(server -> leftover(server).ifPresent(instances::add));
+    instances.addAll(new HttpPods(objects, inventory).instances(topology, nodes, refusals));
   }
 
   Inventory inventory() {
@@ -88,7 +93,7 @@ final class Inspection {
 
   /// Why a server without a working template of its own must not start yet.
   Optional<String> reasonToDelayStart(Server server) {
-    return ownRecord(server).isPresent()
+    return server.isHttp() || ownRecord(server).isPresent()
         ? Optional.empty()
         : rollout.blocker(server).map(other -> "it starts once " + other.name() + " is ready");
   }
@@ -224,12 +229,15 @@ final class Inspection {
   }
 
   private Status status(Installation installed) {
-    var pod = installed.pod();
-    if (installed.isLost()) {
-      return new Status(State.LOST);
-    }
+    return installed.isLost()
+        ? new Status(State.LOST)
+        : status(installed.pod(), nodes, refusals.get(installed.server().name()));
+  }
+
+  /// @param refusal why Kubernetes has not created the Pod
+  static Status status(@Nullable Pod pod, Nodes nodes, @Nullable String refusal) {
     if (pod == null) {
-      var refusal = refusals.get(installed.server().name());
+
       return refusal == null ? new Status(State.STOPPED) : new Status(State.FAILING, refusal);
     }
     var outage = nodes.outage(pod);

@@ -57,6 +57,15 @@ final class Inventory {
     return installations.stream().filter(each -> each.server().equals(server)).findAny();
   }
 
+  /// HTTP servers are not among the [#installations].
+  List<ServerRecord> httpRecords() {
+    return records.values().stream().filter(Inventory::isHttp).toList();
+  }
+
+  private static boolean isHttp(ServerRecord record) {
+    return Server.decode(record.identity()).isHttp();
+  }
+
   /// These include the Pods of retired servers, until they have stopped.
   List<Pod> pods() {
     return List.copyOf(pods.values());
@@ -113,6 +122,7 @@ final class Inventory {
   private void addIfClaimIsGone(String name, ServerRecord record) {
     var config = configs.get(name);
     if (!record.retired()
+        && !isHttp(record)
         && config != null
         && config.hasOwnerReferenceFor(clusterUid)
         && installations.stream().noneMatch(each -> each.server().name().equals(name))) {

@@ -40,6 +40,7 @@ import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
@@ -47,6 +48,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.tomlj.TomlTable;
 
@@ -64,7 +66,10 @@ record Manifests(CairnCluster cluster) {
   static final String RECORD_FILE = "record.json";
   private static final String KIND = "cairn.dev/kind";
   private static final String HOME = "/cairn";
+  private static final int HTTP_PORT = 8379;
   private static final long USER = 1000;
+  private static final List<String> COMMAND_WITHOUT_VOLUME =
+      List.of("bash", "-c", "PATH=$PATH:/opt/cairn; exec cairn \"$@\"", "cairn");
   private static final int OWNER_AND_GROUP_READ = 0b100_100_000;
   private static final int STARTUP_PROBES = 300;
 
@@ -97,13 +102,39 @@ record Manifests(CairnCluster cluster) {
                 kind,
                 name,
                 address(kind, name),
-                kind == Server.Kind.PD ? 2380 : 20_180,
+                switch (kind) {
+                  case PD -> 2380;
+                  case STORE, EDGE -> 20_180;
+                  case HTTP -> 8380;
+                },
                 "volume/data",
                 certificates == null ? "" : certificates.fingerprint()),
             settings);
       }
     }
-    return new Topology(servers, toml("spec.roles", spec.roles()), backup(), certificates);
+    return new Topology(
+        servers,
+        toml("spec.roles", spec.roles()),
+        backup(),
+        certificates,
+        Encryption.NONE,
+        httpNames());
+  }
+
+  /// The names of [#httpService] as clients write them, and those of the resource.
+  private List<String> httpNames() {
+    var inNamespace = httpServiceName() + "." + cluster.getMetadata().getNamespace();
+    var own =
+        Stream.of(
+            httpServiceName(),
+            inNamespace,
+            inNamespace + ".svc",
+            inNamespace + ".svc." + cluster.getSpec().clusterDomain());
+    return Stream.concat(own, cluster.getSpec().httpServers().names().stream()).toList();
+  }
+
+  private String httpServiceName() {
+    return name() + "-http";
   }
 
   /// Checked here, so that a mistake is reported also while PD is down.
@@ -145,7 +176,13 @@ record Manifests(CairnCluster cluster) {
             cluster.getMetadata().getNamespace(),
             "svc",
             cluster.getSpec().clusterDomain());
-    return new HostPort(host, kind == Server.Kind.PD ? 2379 : 20_160);
+    return new HostPort(
+        host,
+        switch (kind) {
+          case PD -> 2379;
+          case STORE, EDGE -> 20_160;
+          case HTTP -> HTTP_PORT;
+        });
   }
 
   Service service() {
@@ -155,6 +192,21 @@ record Manifests(CairnCluster cluster) {
         .withClusterIP("None")
         .withPublishNotReadyAddresses(true)
         .addToSelector(CLUSTER, name())
+        .endSpec()
+        .build();
+  }
+
+  /// Spreads connections over the ready HTTP servers.
+  Service httpService() {
+    return new ServiceBuilder()
+        .withMetadata(owned(httpServiceName()).build())
+        .withNewSpec()
+        .withSelector(selector(Server.Kind.HTTP).getMatchLabels())
+        .addNewPort()
+        .withName("https")
+        .withProtocol("TCP")
+        .withPort(HTTP_PORT)
+        .endPort()
         .endSpec()
         .build();
   }
@@ -238,7 +290,9 @@ record Manifests(CairnCluster cluster) {
         .withRequiredDuringSchedulingIgnoredDuringExecution(sameNode)
         .endPodAntiAffinity()
         .endAffinity();
-    pod.addNewVolume().withName("volume").withNewPersistentVolumeClaim(claim, false).endVolume();
+    if (!server.isHttp()) {
+      pod.addNewVolume().withName("volume").withNewPersistentVolumeClaim(claim, false).endVolume();
+    }
     pod.addNewVolume()
         .withName("tls")
         .withNewSecret()
@@ -299,10 +353,9 @@ record Manifests(CairnCluster cluster) {
             .withName(CONTAINER)
             .withImage(template.image())
             .withWorkingDir(HOME)
-            .withCommand(VolumeGuard.COMMAND)
-            .withArgs(server.isPd() ? "pd" : "store", "--config=config/" + CONFIG_FILE, pdFlag)
+            .withCommand(server.isHttp() ? COMMAND_WITHOUT_VOLUME : VolumeGuard.COMMAND)
+            .withArgs(server.command(), "--config=config/" + CONFIG_FILE, pdFlag)
             .withEnv(template.env())
-            .addToEnv(VolumeGuard.variable())
             .withResources(template.resources())
             .withTerminationMessagePolicy("FallbackToLogsOnError")
             .withReadinessProbe(probe(server, "/ready?level=full", 3))
@@ -315,7 +368,22 @@ record Manifests(CairnCluster cluster) {
         .withDrop("ALL")
         .endCapabilities()
         .endSecurityContext();
-    for (var volume : List.of("volume", "tls", "config")) {
+    var volumes = new ArrayList<>(List.of("tls", "config"));
+    if (!server.isHttp()) {
+      container.addToEnv(VolumeGuard.variable());
+      volumes.addFirst("volume");
+    } else {
+      // The Service sends connections to a deleted Pod for a moment.
+      container
+          .withNewLifecycle()
+          .withNewPreStop()
+          .withNewExec()
+          .withCommand("sleep", "5")
+          .endExec()
+          .endPreStop()
+          .endLifecycle();
+    }
+    for (var volume : volumes) {
       container
           .addNewVolumeMount()
           .withName(volume)

@@ -50,6 +50,7 @@ final class PodPlatform implements Platform {
   void maintain(List<Instance> instances) {
     inspection().newRecords().forEach(objects::save);
     objects.apply(manifests.service());
+    http().maintain(topology);
     for (var kind : List.of(Server.Kind.PD, Server.Kind.STORE)) {
       long count = instances.stream().filter(each -> each.server().kind() == kind).count();
       objects.apply(manifests.budget(kind, (int) count));
@@ -63,6 +64,10 @@ final class PodPlatform implements Platform {
 
   @Override
   public void start(Server server, String bootstrap) {
+    if (server.isHttp()) {
+      http().start(topology, server);
+      return;
+    }
     if (server.isPd()
         && inventory().installations().stream().noneMatch(each -> each.server().isPd())) {
       markFounders();
@@ -104,13 +109,17 @@ final class PodPlatform implements Platform {
   @Override
   public void stop(Server server) {
     var pod = client.pods().withName(server.name());
-    if (!inspection().isRunning(server)) {
+    // Several unready HTTP servers would otherwise keep each other from their remedy.
+    boolean isUnreadyHttp =
+        server.isHttp() && inventory().pod(server).filter(Pods::isReady).isEmpty();
+    if (!inspection().isRunning(server) || isUnreadyHttp) {
       pod.delete();
     } else if (!pod.evict()) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED, "the disruption budget does not allow it yet");
     }
-    objects.save(inspection().recordForTurn(server));
+    objects.save(
+        server.isHttp() ? http().wanted(topology, server) : inspection().recordForTurn(server));
   }
 
   @Override
@@ -156,6 +165,10 @@ final class PodPlatform implements Platform {
     if (!topology.settings().containsKey(server)) {
       client.configMaps().withName(server.name()).delete();
     }
+  }
+
+  private HttpPods http() {
+    return new HttpPods(objects, inventory());
   }
 
   private Inventory inventory() {

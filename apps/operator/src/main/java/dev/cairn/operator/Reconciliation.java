@@ -43,9 +43,15 @@ final class Reconciliation {
   ///
   /// @param directory for a temporary copy of the certificates
   boolean run(Path directory) throws IOException {
-    var refusals = keepPodsRunning();
+    var inventory = objects.read();
+    var refusals = keepPodsRunning(inventory);
     var secrets = new CertificateSecrets(objects, new CertificateDirectory(directory));
     var topology = manifests.topology(spec.tls() ? secrets.load() : null);
+    var http = new HttpPods(objects, inventory);
+    boolean mustEnableHttp = topology.hasHttpServers() && !http.areEnabled();
+    if (mustEnableHttp) {
+      topology = topology.withoutHttpServers();
+    }
     if (spec.tls()) {
       secrets.renew(topology);
     }
@@ -60,6 +66,9 @@ final class Reconciliation {
       if (planned instanceof Step.Done) {
         planned = awaitKeys(secrets, controller.loadedKeys(), seen).orElse(planned);
       }
+      if (planned instanceof Step.Done && mustEnableHttp) {
+        planned = controller.loadedKeys().awaitProxySupport().orElse(HttpPods.ENABLE);
+      }
       var step = report(planned, seen, platform.inspection());
       if (spec.paused()) {
         return false;
@@ -70,6 +79,8 @@ final class Reconciliation {
         masterKeys.forgetOthers(encryption, platform.inspection().inventory());
       } else if (step.equals(AuthorityRollout.NEXT_PHASE)) {
         secrets.enterNextPhase();
+      } else if (step.equals(HttpPods.ENABLE)) {
+        http.enable();
       }
       if (step instanceof Step.Done || step instanceof Step.Blocked) {
         return false;
@@ -94,8 +105,7 @@ final class Reconciliation {
         : loaded.awaitTopology();
   }
 
-  private Map<String, String> keepPodsRunning() {
-    var inventory = objects.read();
+  private Map<String, String> keepPodsRunning(Inventory inventory) {
     var refusals = Map.<String, String>of();
     if (!spec.paused()) {
       inventory.installations().forEach(each -> objects.recordProgress(inventory, each));

@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,19 +77,31 @@ record ServerObjects(KubernetesClient client, Manifests manifests) {
     var refusals = new HashMap<String, String>();
     for (var installed : inventory.installations()) {
       var record = installed.record();
-      if (record == null || !installed.needsPod()) {
-        continue;
+      if (record != null && installed.needsPod()) {
+        tryStartPod(record, installed.claimAnnotation(Manifests.BOOTSTRAP), installed.hasData())
+            .ifPresent(refusal -> refusals.put(installed.server().name(), refusal));
       }
-      try {
-        startPod(record, installed.claimAnnotation(Manifests.BOOTSTRAP), installed.hasData());
-      } catch (CairnException | KubernetesClientException e) {
-        if (!ClusterReconciler.needsCorrection(e)) {
-          throw e;
-        }
-        refusals.put(installed.server().name(), ErrorLine.of(e));
+    }
+    for (var record : inventory.httpRecords()) {
+      var server = Server.decode(record.identity());
+      if (inventory.pod(server).map(Pods::isFinished).orElse(true)) {
+        tryStartPod(record, "", false).ifPresent(refusal -> refusals.put(server.name(), refusal));
       }
     }
     return refusals;
+  }
+
+  /// Returns why Kubernetes has refused the Pod.
+  private Optional<String> tryStartPod(ServerRecord record, String bootstrap, boolean hasData) {
+    try {
+      startPod(record, bootstrap, hasData);
+      return Optional.empty();
+    } catch (CairnException | KubernetesClientException e) {
+      if (!ClusterReconciler.needsCorrection(e)) {
+        throw e;
+      }
+      return Optional.of(ErrorLine.of(e));
+    }
   }
 
   /// Creates the Pod, or first deletes a finished one.

@@ -91,7 +91,13 @@ record Template(
       limits.putAll(given.getLimits());
     }
     boolean isPd = kind == Server.Kind.PD;
-    var memory = new Quantity(isPd ? "1Gi" : "8Gi");
+    var memory =
+        new Quantity(
+            switch (kind) {
+              case PD -> "1Gi";
+              case HTTP -> "2Gi";
+              case STORE, EDGE -> "8Gi";
+            });
     var requested = requests.getOrDefault(MEMORY, memory);
     try {
       limits.putIfAbsent(MEMORY, requested.compareTo(memory) > 0 ? requested : memory);

@@ -36,7 +36,11 @@ final class ClusterStatusCommand extends CliCommand {
             server.name(),
             server.kind().name().toLowerCase(Locale.ROOT),
             server.address(),
-            seen.cluster().find(server).map(known -> "" + known.leaders()).orElse("-"),
+            seen.cluster()
+                .find(server)
+                .filter(_ -> !server.isHttp())
+                .map(known -> "" + known.leaders())
+                .orElse("-"),
             problem.isEmpty() ? "ready" : problem);
       }
       table.lines().forEach(this::say);

@@ -8,6 +8,7 @@ import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cluster.control.Controller;
 import dev.cairn.cluster.plan.Goal;
 import dev.cairn.cluster.plan.Observation;
+import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.plan.Step;
 import dev.cairn.cluster.ssh.SshPlatform;
 import dev.cairn.cluster.ssh.TopologyFile;
@@ -61,6 +62,9 @@ abstract class GoalCommand extends TopologyCommand {
       var goal = goal(planned, controller);
       check(goal.next(planned), platform);
       var _ = CheckCommand.requireHealthyHosts(platform, controller, planned, console());
+      if (planned.cluster().isKnown() && planned.missing().stream().anyMatch(Server::isHttp)) {
+        controller.loadedKeys().awaitProxySupport().ifPresent(step -> check(step, platform));
+      }
       if (platform.hasOtherRelease()) {
         note(
             "warning: a finished upgrade cannot be undone, unless you first run 'cairn ctl format-level hold'");

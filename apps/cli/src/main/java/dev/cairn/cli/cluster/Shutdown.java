@@ -41,6 +41,7 @@ record Shutdown(SshPlatform platform, Controller controller, Observation seen) {
     // After an interrupted stop, the flush could not finish.
     if (seen.cluster().isKnown()
         && seen.instances().stream()
+            .filter(instance -> !instance.server().isHttp())
             .map(Instance::state)
             .noneMatch(
                 state -> state == Instance.State.STOPPED || state == Instance.State.STOPPING)) {

@@ -6,12 +6,14 @@ import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.placement.HttpServerList;
 import dev.cairn.net.revocation.RevokedKeys;
 import dev.cairn.net.tls.KeyHashes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -61,10 +63,27 @@ public final class RevokeCommand extends CliCommand {
     try (var http = new JsonHttpClient(cluster.timeout(), tls)) {
       var servers = TlsRoutesClient.ofCluster(cluster.pd(), http);
       if (!target.isForClients()) {
-        requireUnused(target.key(), servers);
+        requireUnused(target.key(), Stream.concat(servers.stream(), httpServers(http)).toList());
       }
       requireUnambiguous(servers);
       return revoke(target, servers);
+    }
+  }
+
+  /// They take revocations from PD, so they are only asked for their keys.
+  private Stream<TlsRoutesClient> httpServers(JsonHttpClient http) {
+    try (var connection = cluster.connect(1)) {
+      return new HttpServerList(connection.pd())
+          .read().entrySet().stream()
+              .map(server ->
+                  new TlsRoutesClient(
+                      "the HTTP server at " + server.getKey(), server::getValue, "", http));
+    } catch (CairnException e) {
+      if (!allowsUnreachable) {
+        throw e;
+      }
+      note("warning: the HTTP servers were not asked whether they use the key: " + e.getMessage());
+      return Stream.empty();
     }
   }
 

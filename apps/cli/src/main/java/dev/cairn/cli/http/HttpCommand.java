@@ -1,12 +1,20 @@
 package dev.cairn.cli.http;
 
-import dev.cairn.cli.log.LogSetup;
+import dev.cairn.base.config.ConfigBinder;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.cli.raw.ClusterFlags;
+import dev.cairn.cli.server.ConfigSourceBuilder;
+import dev.cairn.cli.server.ServerFlags;
 import dev.cairn.cli.server.ServerLifecycle;
 import dev.cairn.cli.terminal.CliCommand;
+import dev.cairn.cli.terminal.Exit;
 import dev.cairn.http.HttpApiConfig;
 import dev.cairn.http.HttpApiServer;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.tls.TlsConfig;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,36 +31,101 @@ public final class HttpCommand extends CliCommand {
       names = "--addr",
       paramLabel = "HOST:PORT",
       description = "Address to listen on. Default: 127.0.0.1:8379.")
-  private String address = "127.0.0.1:" + HttpApiConfig.DEFAULT_PORT;
+  private @Nullable String address;
+
+  @Option(
+      names = "--status-addr",
+      paramLabel = "HOST:PORT",
+      description =
+          "Address for /ready, /livez and /metrics. With it, the server waits for the cluster at its start. Default: none.")
+  private @Nullable String statusAddress;
 
   @Option(
       names = "--keyspace",
       paramLabel = "NAME",
       description = "Keyspace of requests that name none. Default: none, for API V1.")
-  private String keyspace = "";
+  private @Nullable String keyspace;
 
-  @Mixin private final ClusterFlags flags = new ClusterFlags();
+  @Option(
+      names = "--pd",
+      paramLabel = "HOST:PORT[,...]",
+      split = ",",
+      hideParamSyntax = true,
+      description = "PD addresses. Default: 127.0.0.1:2379.")
+  private List<String> pd = List.of("127.0.0.1:2379");
 
-  /// A server for the cluster of these flags, not yet started.
-  public static HttpApiServer newServer(HostPort listen, ClusterFlags flags, String keyspace) {
-    var cluster = flags.resolved();
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      description = "Timeout of a request in the cluster, including retries. Default: 10s.")
+  private @Nullable String timeout;
+
+  @Option(
+      names = "--ca-path",
+      paramLabel = "FILE",
+      description = "CA certificate (PEM) of the cluster and the callers.")
+  private @Nullable String caPath;
+
+  @Option(
+      names = "--cert-path",
+      paramLabel = "FILE",
+      description = "This server's certificate (PEM).")
+  private @Nullable String certPath;
+
+  @Option(
+      names = "--key-path",
+      paramLabel = "FILE",
+      description = "Private key (PEM) for --cert-path.")
+  private @Nullable String keyPath;
+
+  @Mixin private final ServerFlags common = new ServerFlags();
+
+  /// A server that has not started yet.
+  public static HttpApiServer newServer(
+      HostPort listen, List<String> pd, Duration timeout, TlsConfig tls, String keyspace) {
     return new HttpApiServer(
         new HttpApiConfig(
             listen,
-            cluster.pd(),
-            cluster.tls(),
-            cluster::clientBuilder,
+            pd,
+            new ClusterFlags(pd, timeout, tls).tls(),
+            members -> new ClusterFlags(members, timeout, tls).clientBuilder(),
             keyspace,
-            cluster.timeout(),
+            timeout,
             HttpApiConfig.REQUEST_TIMEOUT));
   }
 
   @Override
   public Integer call() {
-    try (var server = newServer(HostPort.parse(address, "--addr"), flags, keyspace)) {
-      LogSetup.toStandardError("info");
+    var settings =
+        ConfigBinder.bind(ConfigRecords.defaults(HttpSettings.class), common.sources(flags()));
+    var listen = HostPort.parse(settings.addr(), "--addr");
+    var status =
+        settings.statusAddr().isEmpty()
+            ? null
+            : HostPort.parse(settings.statusAddr(), "--status-addr");
+    var tls = settings.security().tls();
+    if (!common.report(console(), settings, tls, List.of(), "", "", List.of())) {
+      return Exit.OK;
+    }
+    try (var server = newServer(listen, pd, settings.timeout(), tls, settings.keyspace())) {
+      ServerFlags.startLog(settings.log().level(), settings.log().file(), false, List.of());
+      if (status != null) {
+        server.serveStatus(status);
+      }
       note("serving " + server.start());
       return ServerLifecycle.await(server::close, server.fatal());
     }
+  }
+
+  private ConfigSourceBuilder flags() {
+    return common
+        .settings()
+        .with("--addr", "addr", address)
+        .with("--status-addr", "status-addr", statusAddress)
+        .with("--keyspace", "keyspace", keyspace)
+        .with("--timeout", "timeout", timeout)
+        .with("--ca-path", "security.ca-path", caPath)
+        .with("--cert-path", "security.cert-path", certPath)
+        .with("--key-path", "security.key-path", keyPath);
   }
 }

@@ -3,7 +3,6 @@ package dev.cairn.cli.playground;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.http.HttpCommand;
-import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.http.HttpApiConfig;
 import dev.cairn.http.HttpApiServer;
 import dev.cairn.net.channel.HostPort;
@@ -41,11 +40,15 @@ final class PlaygroundHttp {
   }
 
   private String start(PlaygroundConfig config, int number) {
-    var cluster = new ClusterFlags(List.of(config.pdAddress()), TIMEOUT, TlsConfig.NONE);
+
     var keyspace = config.stores().getFirst().storage().apiVersion() == 2 ? "DEFAULT" : "";
     var started =
         HttpCommand.newServer(
-            HostPort.parse("127.0.0.1:" + number, "--http-port"), cluster, keyspace);
+            HostPort.parse("127.0.0.1:" + number, "--http-port"),
+            List.of(config.pdAddress()),
+            TIMEOUT,
+            TlsConfig.NONE,
+            keyspace);
     server = started;
     return started.start();
   }

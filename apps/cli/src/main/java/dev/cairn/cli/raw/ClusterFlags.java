@@ -72,11 +72,6 @@ public final class ClusterFlags {
     pd = pd.isEmpty() ? List.of(LOCAL_PD) : pd;
   }
 
-  /// A copy that later changes of the saved context do not affect.
-  public ClusterFlags resolved() {
-    return new ClusterFlags(pd(), timeout, tlsConfig(pd()));
-  }
-
   /// PD's addresses.
   public List<String> pd() {
     return pd.isEmpty()

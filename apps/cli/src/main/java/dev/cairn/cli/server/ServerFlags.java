@@ -19,14 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
-/// The configuration and logging flags that a store and PD share.
-final class ServerFlags {
+/// The configuration and logging flags that the servers share.
+public final class ServerFlags {
   private static final Logger log = LoggerFactory.getLogger(ServerFlags.class);
 
   @Option(
       names = {"--config", "-C"},
       paramLabel = "FILE",
-      description = "TOML configuration file, also one written for TiKV or PD. Flags override it.")
+      description =
+          "TOML configuration file. Flags override it. Stores and PD also read the files of TiKV and its PD.")
   private @Nullable Path config;
 
   @Option(
@@ -60,10 +61,10 @@ final class ServerFlags {
       description = "Check the configuration and the TLS and roles files that it names, and exit.")
   private boolean configCheck;
 
-  ServerFlags() {}
+  public ServerFlags() {}
 
   /// The settings of the shared flags, to which a server adds its own.
-  ConfigSourceBuilder settings() {
+  public ConfigSourceBuilder settings() {
     return new ConfigSourceBuilder()
         .with("--set", settings)
         .with("--log-file", "log.file.filename", logFile)
@@ -72,12 +73,12 @@ final class ServerFlags {
   }
 
   /// The file, then `flags`.
-  ConfigSource[] sources(ConfigSourceBuilder flags) {
+  public ConfigSource[] sources(ConfigSourceBuilder flags) {
     return flags.build(config);
   }
 
   /// Reports on a valid configuration as the flags ask, and returns whether to start the server.
-  boolean report(
+  public boolean report(
       Console console,
       Record effective,
       TlsConfig tls,
@@ -103,7 +104,7 @@ final class ServerFlags {
     return !printConfig && !configCheck;
   }
 
-  static void startLog(
+  public static void startLog(
       String level, LogFileConfig file, boolean redacts, Collection<String> withoutEffect) {
     if (file.filename().isEmpty()) {
       LogSetup.toStandardError(level);

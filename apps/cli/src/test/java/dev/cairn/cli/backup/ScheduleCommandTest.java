@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `cairn backup schedule` and `cairn restore point --storage` with a PD and a store.
+@Tag("full")
 final class ScheduleCommandTest {
   private static final Duration DEADLINE = Duration.ofMinutes(3);
 

@@ -15,6 +15,7 @@ import dev.cairn.client.routing.ClientMetrics.RetryLevel;
 import dev.cairn.gateway.Gateway;
 import dev.cairn.gateway.config.GatewayConfig;
 import dev.cairn.gateway.mapping.Mapping;
+import dev.cairn.http.HttpMetrics;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
 import dev.cairn.server.StoreServer;
@@ -67,6 +68,7 @@ final class MetricsPageTest {
   private static List<Metric> store;
   private static List<Metric> pd;
   private static List<Metric> gateway;
+  private static List<Metric> http;
 
   private record Metric(String name, String type, Set<String> labels, String help) {
     static Metric of(MetricFamilyDescriptor family) {
@@ -127,6 +129,13 @@ final class MetricsPageTest {
                     new Gateway(config, new Mapping(ConfigSource.toml("mapping", ""))), "metrics"));
   }
 
+  @BeforeAll
+  static void readTheRegistryOfTheHttpServer() throws ReflectiveOperationException {
+    var registry = new PrometheusRegistry();
+    var _ = new HttpMetrics(registry);
+    http = registered(registry);
+  }
+
   @Test
   void pageIsUpToDate() throws IOException {
     PAGE.check(page());
@@ -174,6 +183,7 @@ final class MetricsPageTest {
         .replace("{pd}\n", table(pd.stream().filter(metric -> !store.contains(metric))))
         .replace("{both}\n", table(store.stream().filter(pd::contains)))
         .replace("{gateway}\n", table(gateway.stream()))
+        .replace("{http}\n", table(http.stream()))
         .replace("{client}\n", table(clientMetrics()));
   }
 

@@ -10,6 +10,7 @@ import dev.cairn.cluster.plan.Registration;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.placement.HttpServerList;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
@@ -62,6 +63,37 @@ record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
     } catch (CairnException e) {
       return ClusterState.unknown(ErrorLine.of(e));
     }
+  }
+
+  ClusterState withHttpServers(ClusterState cluster, HttpServerList list) {
+    try (var probes = Executors.newVirtualThreadPerTaskExecutor()) {
+      var servers = new ArrayList<CompletableFuture<Registration>>();
+      list.read()
+          .forEach((address, status) ->
+              servers.add(
+                  CompletableFuture.supplyAsync(() -> httpServer(address, status), probes)));
+      return new ClusterState(
+          "",
+          Stream.concat(cluster.servers().stream(), servers.stream().map(CompletableFuture::join))
+              .toList(),
+          cluster.underReplicated(),
+          cluster.edgeReplicas(),
+          Stream.concat(cluster.tombstones().stream(), list.tombstones().stream()).toList());
+    }
+  }
+
+  private Registration httpServer(HostPort address, HostPort status) {
+    var problem = probe(status);
+    return new Registration(
+        Server.Kind.HTTP,
+        address.toString(),
+        address,
+        status.toString(),
+        0,
+        false,
+        problem,
+        !problem.startsWith(NO_RESPONSE),
+        "");
   }
 
   private List<JsonNode> stores() {

@@ -17,6 +17,7 @@ import dev.cairn.cluster.plan.Registration;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.plan.Step;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.placement.HttpServerList;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
@@ -55,7 +56,7 @@ public final class Controller implements AutoCloseable {
   }
 
   public Observation observe() {
-    var cluster = reader.read();
+    var cluster = readCluster();
     var instances = platform.inspect(cluster);
     try {
       var settings = cluster.isKnown() ? differences(cluster) : List.<Setting>of();
@@ -68,6 +69,21 @@ public final class Controller implements AutoCloseable {
       return new Observation(
           topology.servers(), instances, ClusterState.unknown(ErrorLine.of(e)), List.of());
     }
+  }
+
+  private ClusterState readCluster() {
+    var cluster = reader.read();
+    try {
+      return cluster.isKnown() && tls.isOn()
+          ? reader.withHttpServers(cluster, httpServers())
+          : cluster;
+    } catch (CairnException e) {
+      return ClusterState.unknown(ErrorLine.of(e));
+    }
+  }
+
+  private HttpServerList httpServers() {
+    return new HttpServerList(connection().pd());
   }
 
   /// Asks the servers with the administrator's certificate as it was when this was created.
@@ -118,6 +134,10 @@ public final class Controller implements AutoCloseable {
     switch (step) {
       case Step.Act act -> act(act, seen, goal);
       case Step.SetEdgeReplicas(var count) -> setEdgeReplicas(count);
+      case Step.ListHttpServer(var server) ->
+          httpServers().add(server.address(), server.secondAddress());
+      case Step.UnlistHttpServer(var address, var mayReturn) ->
+          httpServers().remove(address, mayReturn);
       case Step.Configure _ ->
           differences(seen.cluster()).stream()
               .filter(setting -> setting.step().equals(step))
@@ -188,7 +208,9 @@ public final class Controller implements AutoCloseable {
 
   private void stop(Step.Act step, Goal goal, Consumer<Server> stop) {
     platform.prepare(step.server());
-    flushLogBackup();
+    if (!step.server().isHttp()) {
+      flushLogBackup();
+    }
     // Both can take minutes, in which another server may have failed.
     if (goal.next(observe()).equals(step)) {
       stop.accept(step.server());

@@ -13,6 +13,7 @@ import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -62,6 +63,23 @@ public final class LoadedKeys {
         .or(() -> checkUnmanaged(cluster));
   }
 
+  /// Empty if the release of every server knows the role `proxy`, which came with the route `/tls`.
+  public Optional<Step> awaitProxySupport() {
+    return topology.withoutHttpServers().servers().stream()
+        .flatMap(server -> checkProxySupport(Target.of(server)).stream())
+        .min(Comparator.comparing(step -> step instanceof Step.Wait));
+  }
+
+  private Optional<Step> checkProxySupport(Target target) {
+    try {
+      return get(target, "/tls").isMissingNode()
+          ? tooOld(target, "work with HTTP servers")
+          : Optional.empty();
+    } catch (IOException e) {
+      return waitFor(target.name + " does not answer: " + e.getMessage());
+    }
+  }
+
   /// The [MasterKey#id] that protects the server's data, for [Encryption#canOpen]. It is "" for
   /// plaintext data, and absent if the server does not answer.
   public Optional<String> masterKeyId(Server server) {
@@ -81,7 +99,7 @@ public final class LoadedKeys {
     try {
       return first(
           cluster.servers().stream()
-              .filter(other -> !managed.contains(other))
+              .filter(other -> !managed.contains(other) && other.kind() != Server.Kind.HTTP)
               .map(other -> {
                 boolean isPd = other.kind() == Server.Kind.PD;
                 var address = isPd ? other.address() : statusAddress(other.id());
@@ -134,7 +152,7 @@ public final class LoadedKeys {
   }
 
   private Optional<Step> checkEncryption(Server server) {
-    var wanted = topology.encryption();
+    var wanted = topology.encryptionOf(server);
     var target = Target.of(server);
     try {
       var loaded = get(target, "/encryption?summary");

@@ -43,7 +43,7 @@ record Locations(
     var members = pd.get("/members").path("members");
     for (var server : topology.servers()) {
       var registered = cluster.find(server).orElse(null);
-      if (registered == null) {
+      if (registered == null || server.isHttp()) {
         continue;
       }
       if (server.isPd()) {

@@ -110,7 +110,8 @@ public record PrometheusFiles(Topology topology, Path directory, String source) 
         scrape_configs:
         """
         + job("cairn-pd", Server::isPd)
-        + job("cairn-store", server -> !server.isPd());
+        + job("cairn-store", Server::isStore)
+        + (topology.hasHttpServers() ? job("cairn-http", Server::isHttp) : "");
   }
 
   private String job(String name, Predicate<Server> isMember) {

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.tomlj.TomlTable;
 
@@ -29,12 +30,14 @@ import org.tomlj.TomlTable;
 /// @param roles besides those of the servers and the administrator
 /// @param backup the keys of the backup schedule; empty for none
 /// @param certificates null without TLS
+/// @param httpNames further host names and addresses for the certificates of HTTP servers
 public record Topology(
     Map<Server, Map<String, String>> settings,
     TomlTable roles,
     Map<String, String> backup,
     @Nullable CertificateDirectory certificates,
-    Encryption encryption) {
+    Encryption encryption,
+    List<String> httpNames) {
   /// The name of the administrator's certificate.
   public static final String ADMIN = "admin";
 
@@ -43,10 +46,11 @@ public record Topology(
 
   static final String EDGE_VALUE = "edge";
   private static final String MEMBER = "cairn";
+  private static final String PROXY = "cairn-http";
   private static final Pattern RESERVED =
       Pattern.compile(
           "name|join|initial-cluster|force-new-cluster|(advertise-)?(client|peer)-urls|(storage.)?data-dir"
-              + "|pd.endpoints|server.(advertise-)?(status-)?addr|server.labels.exclusive|security.(ca|cacert|cert|key|roles)-path");
+              + "|pd.endpoints|(server.)?(advertise-)?(status-)?addr|server.labels.exclusive|security.(ca|cacert|cert|key|roles)-path");
 
   public Topology {
     var used = new HashSet<String>();
@@ -58,6 +62,16 @@ public record Topology(
           "the name '"
               + server.name()
               + "' must have 1 to 63 lowercase letters, digits and hyphens");
+      require(
+          server,
+          "",
+          !server.isHttp() || certificates != null,
+          server.name() + ": an HTTP server needs TLS, to authenticate its callers");
+      require(
+          server,
+          "",
+          !server.isHttp() || !roles.contains(PROXY),
+          "the name '" + PROXY + "' is that of the HTTP servers, and cannot have another role");
       for (var unique :
           List.of(server.name(), server.address().toString(), server.secondAddress().toString())) {
         require(server, "", used.add(unique), unique + " is used twice");
@@ -97,11 +111,26 @@ public record Topology(
       TomlTable roles,
       Map<String, String> backup,
       @Nullable CertificateDirectory certificates) {
-    this(settings, roles, backup, certificates, Encryption.NONE);
+    this(settings, roles, backup, certificates, Encryption.NONE, List.of());
   }
 
   public Topology withEncryption(Encryption other) {
-    return new Topology(settings, roles, backup, certificates, other);
+    return new Topology(settings, roles, backup, certificates, other, httpNames);
+  }
+
+  /// An HTTP server gets no master key.
+  public Encryption encryptionOf(Server server) {
+    return server.isHttp() ? Encryption.NONE : encryption;
+  }
+
+  public boolean hasHttpServers() {
+    return count(settings.keySet(), Server.Kind.HTTP) > 0;
+  }
+
+  public Topology withoutHttpServers() {
+    var others = new HashMap<>(settings);
+    others.keySet().removeIf(Server::isHttp);
+    return new Topology(others, roles, backup, certificates, encryption, httpNames);
   }
 
   public List<Server> servers() {
@@ -123,14 +152,23 @@ public record Topology(
     certificates.ensure(ADMIN, ADMIN, List.of());
     servers()
         .forEach(server ->
-            certificates.ensure(certificateName(server), MEMBER, List.of(server.address().host())));
+            certificates.ensure(
+                certificateName(server), server.isHttp() ? PROXY : MEMBER, hostNames(server)));
     AccessControl.checkRoles("roles", rolesFile());
   }
 
   /// Whether [#prepareCredentials] would change the server's certificates.
   public boolean needsCredentials(Server server) {
     return certificates != null
-        && !certificates.isCurrent(certificateName(server), List.of(server.address().host()));
+        && !certificates.isCurrent(certificateName(server), hostNames(server));
+  }
+
+  private List<String> hostNames(Server server) {
+    return Stream.concat(
+            Stream.of(server.address().host()),
+            server.isHttp() ? httpNames.stream() : Stream.empty())
+        .distinct()
+        .toList();
   }
 
   /// The administrator's TLS settings. There are none before that certificate exists, as in a first
@@ -170,6 +208,9 @@ public record Topology(
       managed.put("peer-urls", url(second));
       managed.put("advertise-client-urls", url(server.address()));
       managed.put("advertise-peer-urls", url(server.secondAddress()));
+    } else if (server.isHttp()) {
+      managed.put("addr", listen.toString());
+      managed.put("status-addr", second.toString());
     } else {
       managed.put("storage.data-dir", server.dataDir());
       managed.put("server.addr", listen.toString());
@@ -184,12 +225,14 @@ public record Topology(
       managed.put(server.isPd() ? "security.cacert-path" : "security.ca-path", "tls/ca.pem");
       managed.put("security.cert-path", "tls/server.pem");
       managed.put("security.key-path", "tls/server.key");
-      managed.put("security.roles-path", "tls/roles.toml");
+      if (!server.isHttp()) {
+        managed.put("security.roles-path", "tls/roles.toml");
+      }
     }
     var values = new HashMap<>(settings.getOrDefault(server, Map.of()));
-    values.putAll(encryption.settings());
+    values.putAll(encryptionOf(server).settings());
     managed.forEach((key, text) -> values.put(key, TomlText.value(text)));
-    if (!server.isPd() && count(settings.keySet(), Server.Kind.EDGE) > 0) {
+    if (server.isStore() && count(settings.keySet(), Server.Kind.EDGE) > 0) {
       // A hibernated leader cannot advance the safe ts of a learner.
       values.putIfAbsent("raftstore.hibernate-regions", "false");
     }
@@ -207,6 +250,10 @@ public record Topology(
 
   private String rolesFile() {
     var values = new HashMap<>(Map.of(MEMBER, "\"member\"", ADMIN, "\"admin\""));
+    // Servers of release 0.3 do not start with this role.
+    if (hasHttpServers()) {
+      values.put(PROXY, "\"proxy\"");
+    }
     roles
         .entrySet()
         .forEach(
@@ -216,7 +263,7 @@ public record Topology(
 
   /// The name of the server's certificate in the [CertificateDirectory].
   public static String certificateName(Server server) {
-    return "server-" + server.name();
+    return (server.isHttp() ? "http-server-" : "server-") + server.name();
   }
 
   private static long count(Set<Server> servers, Server.Kind kind) {

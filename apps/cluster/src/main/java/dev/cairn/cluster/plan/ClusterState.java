@@ -9,7 +9,8 @@ import java.util.Optional;
 /// @param outage why PD did not answer, in which case the rest is empty
 /// @param underReplicated the Regions that lack a voter, or have fewer than three
 /// @param edgeReplicas the learners that each Region should have on edge nodes
-/// @param tombstones the addresses of removed stores
+/// @param tombstones the addresses of removed stores, and of removed HTTP servers that may still be
+///   installed
 public record ClusterState(
     String outage,
     List<Registration> servers,
@@ -20,6 +21,10 @@ public record ClusterState(
     return new ClusterState(outage, List.of(), 0, 0, List.of());
   }
 
+  ClusterState withServers(List<Registration> others) {
+    return new ClusterState(outage, others, underReplicated, edgeReplicas, tombstones);
+  }
+
   public boolean isKnown() {
     return outage.isEmpty();
   }
@@ -28,6 +33,7 @@ public record ClusterState(
     return servers.stream()
         .filter(each ->
             each.key().equals(server.key())
+                && (each.kind() == Server.Kind.HTTP) == server.isHttp()
                 && each.address().host().equals(server.address().host()))
         .findAny();
   }

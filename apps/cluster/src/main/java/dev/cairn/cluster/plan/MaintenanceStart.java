@@ -52,6 +52,7 @@ public record MaintenanceStart(List<Server> servers, ToIntFunction<Set<String>> 
     }
     return requireQuorums(seen.cluster())
         .or(() -> planner.awaitOthers(servers))
+        .or(() -> new HttpPlanner(seen).awaitStop(servers))
         .or(() -> Planner.first(left, planner::moveLeaders))
         .or(() -> Planner.act(Action.STOP_FOR_MAINTENANCE, left.getFirst()));
   }
@@ -68,7 +69,7 @@ public record MaintenanceStart(List<Server> servers, ToIntFunction<Set<String>> 
     int regions =
         regionsNeeding.applyAsInt(
             servers.stream()
-                .filter(server -> !server.isPd())
+                .filter(Server::isStore)
                 .flatMap(server -> cluster.find(server).stream())
                 .map(Registration::id)
                 .collect(Collectors.toSet()));

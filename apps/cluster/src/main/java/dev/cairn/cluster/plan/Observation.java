@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /// The wanted servers, the installed ones, and PD's view.
@@ -38,6 +39,16 @@ public record Observation(
         wanted.stream().filter(server -> !hosts.contains(server.address().host())).toList(),
         instances.stream().filter(each -> !hosts.contains(each.server().address().host())).toList(),
         cluster,
+        settings);
+  }
+
+  /// The same with only the servers of some kinds.
+  Observation ofKinds(Predicate<Server.Kind> kinds) {
+    return new Observation(
+        wanted.stream().filter(server -> kinds.test(server.kind())).toList(),
+        instances.stream().filter(each -> kinds.test(each.server().kind())).toList(),
+        cluster.withServers(
+            cluster.servers().stream().filter(each -> kinds.test(each.kind())).toList()),
         settings);
   }
 

@@ -18,6 +18,8 @@ import java.util.function.Predicate;
 /// - A server is uninstalled only once PD no longer counts on it.
 /// - An empty server never takes the place of a registered one, and a new PD cluster is never
 ///   created for existing stores.
+///
+/// The [HttpPlanner] has the rules for HTTP servers.
 public final class Planner {
   private static final String REPLACE = "replace it with 'cairn cluster replace'";
 
@@ -25,28 +27,39 @@ public final class Planner {
   private final ClusterState cluster;
 
   Planner(Observation seen) {
-    this.seen = seen;
-    this.cluster = seen.cluster();
+    this.seen = seen.ofKinds(kind -> kind != Kind.HTTP);
+    this.cluster = this.seen.cluster();
   }
 
   public static Step next(Observation seen) {
     var planner = new Planner(seen);
+    var http = new HttpPlanner(seen);
+    var step = planner.change();
     return planner
         .conflict()
-        .or(() -> first(seen.instances(), planner::repair))
-        .or(planner::bootstrapPd)
-        .or(planner::awaitPd)
-        .or(() -> first(seen.instances(), planner::conclude))
-        .or(() -> first(seen.missing(), planner::add))
-        .or(() -> planner.configure(false))
-        .or(() -> first(seen.missing(), Planner::reportLost))
-        .or(planner::edgeRule)
-        .or(planner::remove)
-        .or(planner::restart)
-        .or(() -> first(seen.wanted(), planner::awaitReady))
-        .or(planner::awaitUnmanaged)
-        .or(() -> planner.configure(true))
+        .or(http::retireEarly)
+        .or(() -> step.filter(own -> !(own instanceof Step.Wait || own instanceof Step.Blocked)))
+        .or(http::repair)
+        .or(() -> step)
+        .or(http::change)
         .orElseGet(Step.Done::new);
+  }
+
+  /// The next step for PD and the stores.
+  private Optional<Step> change() {
+    return first(seen.instances(), instance -> repair(instance, isNeeded(instance.server())))
+        .or(this::bootstrapPd)
+        .or(this::awaitPd)
+        .or(() -> first(seen.instances(), this::conclude))
+        .or(() -> first(seen.missing(), this::add))
+        .or(() -> configure(false))
+        .or(() -> first(seen.missing(), Planner::reportLost))
+        .or(this::edgeRule)
+        .or(this::remove)
+        .or(this::restart)
+        .or(() -> first(seen.wanted(), this::awaitReady))
+        .or(this::awaitUnmanaged)
+        .or(() -> configure(true));
   }
 
   Optional<Step> conflict() {
@@ -103,13 +116,15 @@ public final class Planner {
         && !pdKnowsStores();
   }
 
+  private boolean isNeeded(Server server) {
+    return seen.wanted().contains(server)
+        || cluster.find(server).isPresent()
+        || (server.isPd() && !cluster.isKnown());
+  }
+
   /// These need no PD, which may be down because of them.
-  private Optional<Step> repair(Instance instance) {
+  static Optional<Step> repair(Instance instance, boolean isNeeded) {
     var server = instance.server();
-    boolean isNeeded =
-        seen.wanted().contains(server)
-            || cluster.find(server).isPresent()
-            || (server.isPd() && !cluster.isKnown());
     if (instance.state() == State.STOPPED && isNeeded) {
       return act(Action.START, server);
     }
@@ -275,6 +290,10 @@ public final class Planner {
   }
 
   private Optional<Step> awaitReady(Server server) {
+    return awaitReady(seen, server);
+  }
+
+  static Optional<Step> awaitReady(Observation seen, Server server) {
     var problem = seen.problem(server);
     if (seen.isIn(State.LOST, server)) {
       return blocked(server.name() + " has lost its data; mount its disk, or " + REPLACE);

@@ -2,9 +2,10 @@ package dev.cairn.cluster.plan;
 
 import dev.cairn.net.channel.HostPort;
 
-/// A PD member, or a store other than a tombstone, as PD knows it.
+/// A PD member, an HTTP server, or a store other than a tombstone, as PD knows it.
 ///
 /// @param key see [Server#key]
+/// @param id of an HTTP server, its status address
 /// @param leaders the Regions that a store leads; 1 for the PD leader
 /// @param isEvicted whether PD keeps leaders off it on request
 /// @param problem why it is not fully ready or its replicas lag; empty otherwise

@@ -52,7 +52,9 @@ public record Replacement(List<Server> servers) implements Goal {
   /// Whether the server's data is gone, although the cluster counts on it.
   public static boolean isNeeded(Observation seen, Server server) {
     return seen.isIn(State.LOST, server)
-        || (seen.missing().contains(server) && seen.cluster().find(server).isPresent());
+        || (!server.isHttp()
+            && seen.missing().contains(server)
+            && seen.cluster().find(server).isPresent());
   }
 
   /// The next step for one server; empty once the [Planner] can go on.

@@ -6,7 +6,7 @@ import dev.cairn.net.channel.HostPort;
 
 /// What cannot change about a server once it is installed.
 ///
-/// @param secondPort a PD member's peer port, or a store's status port
+/// @param secondPort a PD member's peer port, or another server's status port
 /// @param authority the fingerprint of the cluster's first CA; empty without TLS
 public record Server(
     Kind kind, String name, HostPort address, int secondPort, String dataDir, String authority) {
@@ -15,18 +15,38 @@ public record Server(
     PD,
     STORE,
     /// A store that holds only learners.
-    EDGE
+    EDGE,
+    /// A server of the HTTP API. It has no data.
+    HTTP
   }
 
   public boolean isPd() {
     return kind == Kind.PD;
   }
 
+  public boolean isHttp() {
+    return kind == Kind.HTTP;
+  }
+
+  /// Edge nodes are stores too.
+  public boolean isStore() {
+    return kind == Kind.STORE || kind == Kind.EDGE;
+  }
+
+  /// The subcommand of `cairn` that runs it.
+  public String command() {
+    return switch (kind) {
+      case PD -> "pd";
+      case STORE, EDGE -> "store";
+      case HTTP -> "http";
+    };
+  }
+
   public HostPort secondAddress() {
     return new HostPort(address.host(), secondPort);
   }
 
-  /// How PD identifies it: a member by its name, a store by its address.
+  /// How PD identifies it: a member by its name, any other by its address.
   public String key() {
     return isPd() ? name : address.toString();
   }

@@ -1,5 +1,7 @@
 package dev.cairn.cluster.plan;
 
+import dev.cairn.net.channel.HostPort;
+
 /// What to do next. Every step can be repeated. None deletes files or forces a removal.
 public sealed interface Step {
   /// The step in words.
@@ -32,6 +34,29 @@ public sealed interface Step {
     @Override
     public String text() {
       return action.template.formatted(server.name());
+    }
+  }
+
+  /// Adds an HTTP server to the list in PD, through which later commands find its host.
+  record ListHttpServer(Server server) implements Step {
+    @Override
+    public String text() {
+      return "add " + server.name() + " to the HTTP servers in PD";
+    }
+  }
+
+  /// Takes an HTTP server that is gone off that list.
+  ///
+  /// @param mayReturn whether its host could not be reached, so that later commands must look there
+  record UnlistHttpServer(HostPort address, boolean mayReturn) implements Step {
+    @Override
+    public String text() {
+      return "remove "
+          + address
+          + " from the HTTP servers in PD"
+          + (mayReturn
+              ? "; its host is down, so it stays installed there: revoke its certificate"
+              : "");
     }
   }
 

@@ -45,7 +45,7 @@ final class HostRules {
     rules.checkPrograms();
     rules.checkJava();
     rules.checkClusterDirectory(archiveBytes);
-    rules.servers.forEach(rules::checkDataDirectory);
+    rules.servers.stream().filter(server -> !server.isHttp()).forEach(rules::checkDataDirectory);
     rules.servers.forEach(rules::checkPorts);
     rules.checkSupervision();
     return rules.problems;

@@ -44,13 +44,13 @@ final class SettingsCheck {
     var groups = new LinkedHashMap<String, List<Server>>();
     for (var server : servers) {
       var settings = ownSettings(file, server);
-      if (!settings.isEmpty()) {
+      if (!settings.isEmpty() || server.isHttp()) {
         // Stores that differ only in the plain values of their labels are judged alike.
         settings.replaceAll((key, value) ->
             key.startsWith("server.labels.") && value.matches("\"[A-Za-z0-9]+(-[A-Za-z0-9]+)*\"")
                 ? ""
                 : value);
-        groups.computeIfAbsent(command(server) + settings, _ -> new ArrayList<>()).add(server);
+        groups.computeIfAbsent(server.command() + settings, _ -> new ArrayList<>()).add(server);
       }
     }
     if (groups.isEmpty()) {
@@ -80,12 +80,8 @@ final class SettingsCheck {
   private static SortedMap<String, String> ownSettings(TopologyFile file, Server server) {
     var settings = new TreeMap<>(file.topology().settings().getOrDefault(server, Map.of()));
     settings.remove(TopologyParser.LOG_FILE, '"' + TopologyParser.DEFAULT_LOG_FILE + '"');
-    settings.putAll(file.topology().encryption().settings());
+    settings.putAll(file.topology().encryptionOf(server).settings());
     return settings;
-  }
-
-  private static String command(Server server) {
-    return server.isPd() ? "pd" : "store";
   }
 
   private Path launcher() {
@@ -109,7 +105,7 @@ final class SettingsCheck {
   private List<Problem> judge(List<Server> group) throws IOException {
     var first = group.getFirst();
     var config = file.config(first);
-    var result = printConfig(first, config, memoryOptions(first));
+    var result = printConfig(first.command(), config, memoryOptions(first));
     var problems = new ArrayList<Problem>();
     for (var line : result.errors) {
       if (line.startsWith(WARNING)) {
@@ -122,7 +118,12 @@ final class SettingsCheck {
     }
     var error =
         result.errors.isEmpty() ? "the release has refused the settings" : result.errors.getLast();
-    if (!POSITION.matcher(error).find() && !printConfig(first, "", "").succeeded) {
+    if (!POSITION.matcher(error).find() && !printConfig(first.command(), "", "").succeeded) {
+      if (first.isHttp() && printConfig("pd", "", "").succeeded) {
+        return List.of(
+            Problem.error(
+                file.lines().ofServer(first, "host"), "HTTP servers need release 0.4 or later"));
+      }
       throw new IOException(String.join(" ", result.errors));
     }
     var keys = config.lines().map(line -> line.substring(0, line.indexOf(" = "))).toList();
@@ -182,16 +183,14 @@ final class SettingsCheck {
   }
 
   /// Unlike `--config-check`, this does not read the TLS files, which need not exist yet.
-  private Result printConfig(Server server, String config, String javaOptions) throws IOException {
+  private Result printConfig(String command, String config, String javaOptions) throws IOException {
     Files.writeString(directory.resolve(CONFIG), config);
     var builder =
         new ProcessBuilder(
-            "bash",
-            launcher().toString(),
-            command(server),
-            "--config=" + CONFIG,
-            "--data-dir=data",
-            "--print-config");
+            "bash", launcher().toString(), command, "--config=" + CONFIG, "--print-config");
+    if (!command.equals("http")) {
+      builder.command().add("--data-dir=data");
+    }
     var environment = builder.environment();
     environment.keySet().removeIf(name -> name.matches("CAIRN_.*|.*JAVA_(TOOL_)?OPTIONS"));
     environment.put("JAVA_HOME", System.getProperty("java.home"));

@@ -15,7 +15,7 @@ record SourceLines(ConfigSource.Document document) {
   }
 
   static String sharedSettings(Server.Kind kind) {
-    return kind == Server.Kind.PD ? "pd-config" : "store-config";
+    return table(kind == Server.Kind.EDGE ? Server.Kind.STORE : kind) + "-config";
   }
 
   /// The line of the key, or else of the nearest table around it, or else only the file.

@@ -215,7 +215,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
         isWanted && !isCurrent,
         isWanted
             && (topology.needsCredentials(server)
-                || (isCurrent && !keys.keyFiles().containsAll(masterKeyFiles().keySet()))
+                || (isCurrent && !keys.keyFiles().containsAll(masterKeyFiles(server).keySet()))
                 || !fields[5].equals(Topology.digest(files(server).toString()))),
         !fields[6].isEmpty(),
         HostText.line(fields[7]));
@@ -239,7 +239,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
     write(server, revision + "/config.toml", file.config(server));
     write(server, revision + "/environment", environment);
     write(server, revision + "/release", release);
-    run(server, "check", server.name(), revision, server.isPd() ? "pd" : "store");
+    run(server, "check", server.name(), revision, server.command());
     prepared.add(server);
   }
 
@@ -250,7 +250,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
       if (!bootstrap.isEmpty()) {
         write(server, "pd-flag", bootstrap);
       }
-      var encryption = topology.encryption();
+      var encryption = topology.encryptionOf(server);
       writeKeys(server, encryption.files());
       run(server, "add-master-key", server.name(), InstalledKeys.word(encryption.masterKeyId()));
       write(server, "revision", revision(server));
@@ -297,7 +297,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
     if (topology.certificates() != null) {
       run(server, "commit-tls", server.name());
     }
-    writeKeys(server, masterKeyFiles());
+    writeKeys(server, masterKeyFiles(server));
     write(server, "files", Topology.digest(files.toString()));
   }
 
@@ -306,8 +306,8 @@ public final class SshPlatform implements Platform, AutoCloseable {
   }
 
   /// At most one file.
-  private Map<String, String> masterKeyFiles() {
-    return topology.encryption().withoutPreviousKey().files();
+  private Map<String, String> masterKeyFiles(Server server) {
+    return topology.encryptionOf(server).withoutPreviousKey().files();
   }
 
   /// As of the last inspection.
@@ -332,18 +332,19 @@ public final class SshPlatform implements Platform, AutoCloseable {
   /// Call it only once every server has reported the topology's master key.
   public void dropPreviousMasterKeys() {
     var id = InstalledKeys.word(topology.encryption().masterKeyId());
-    var kept = masterKeyFiles().keySet().stream().findAny().orElse("");
-    serversWithOtherKeys()
-        .forEach(server -> run(server, "keep-master-key", server.name(), id, kept));
+    for (var server : serversWithOtherKeys()) {
+      var kept = masterKeyFiles(server).keySet().stream().findAny().orElse("");
+      run(server, "keep-master-key", server.name(), id, kept);
+    }
   }
 
   private List<Server> serversWithOtherKeys() {
     var ids = List.of(topology.encryption().masterKeyId());
     return topology.servers().stream()
-        .filter(installedKeys::containsKey)
+        .filter(server -> !server.isHttp() && installedKeys.containsKey(server))
         .filter(server ->
             !installedKeys(server).masterKeyIds().equals(ids)
-                || !masterKeyFiles().keySet().containsAll(installedKeys(server).keyFiles()))
+                || !masterKeyFiles(server).keySet().containsAll(installedKeys(server).keyFiles()))
         .toList();
   }
 
@@ -424,7 +425,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
   /// A previous master key only adds a suffix, so that taking it out of the file restarts no
   /// server.
   private String revision(Server server) {
-    var encryption = topology.encryption();
+    var encryption = topology.encryptionOf(server);
     var config =
         topology
             .withEncryption(encryption.withoutPreviousKey())

@@ -33,7 +33,8 @@ public final class TopologyFile {
       boolean tls,
       boolean systemd,
       Ssh ssh,
-      Map<String, String> environment) {}
+      Map<String, String> environment,
+      List<String> httpNames) {}
 
   /// `[ssh]`. An empty text and the port 0 leave the choice to the SSH client.
   public record Ssh(String user, int port, String key, String knownHosts, String config) {
@@ -48,6 +49,9 @@ public final class TopologyFile {
   /// `[store.NAME]` and `[edge.NAME]`.
   public record Store(String host, int port, int statusPort, String dataDir, String zone) {}
 
+  /// `[http.NAME]`.
+  public record Http(String host, int port, int statusPort) {}
+
   /// `[encryption]`, without its master keys.
   public record DataKeys(String method, String dataKeyRotationPeriod) {}
 
@@ -61,7 +65,10 @@ public final class TopologyFile {
     var servers = parser.servers(authority);
     this.topology =
         parser.topology(
-            servers, certificates(settings, base), new EncryptionTable(lines, base).read());
+            servers,
+            certificates(settings, base),
+            new EncryptionTable(lines, base).read(),
+            settings.httpNames());
     this.zones = new HashMap<>();
     servers.forEach(declared -> zones.put(declared.server(), declared.zone()));
   }

@@ -37,7 +37,8 @@ record TopologyParser(SourceLines lines) {
   static final String DEFAULT_LOG_FILE = "server.log";
   private static final String ZONE_LABEL = "server.labels.zone";
   private static final Settings DEFAULTS =
-      new Settings("", "", "", "", "certs", true, true, new Ssh("", 0, "", "", ""), Map.of());
+      new Settings(
+          "", "", "", "", "certs", true, true, new Ssh("", 0, "", "", ""), Map.of(), List.of());
   private static final Set<String> TABLES =
       Set.of(
           "pd",
@@ -45,6 +46,8 @@ record TopologyParser(SourceLines lines) {
           "edge",
           "pd-config",
           "store-config",
+          "http",
+          "http-config",
           "roles",
           "backup",
           EncryptionTable.NAME);
@@ -68,6 +71,12 @@ record TopologyParser(SourceLines lines) {
         settings.listen().matches("[A-Za-z0-9.:%_-]*"),
         List.of("listen"),
         "'listen' must be an address, such as 0.0.0.0");
+    for (var name : settings.httpNames()) {
+      require(
+          isHost(name),
+          List.of("http-names"),
+          "'http-names' must list host names or IP addresses, without a scheme or a port");
+    }
     var port = List.of("ssh", "port");
     require(
         !lines.has(port) || isPort(settings.ssh().port()), port, "a port must be from 1 to 65535");
@@ -103,8 +112,7 @@ record TopologyParser(SourceLines lines) {
     require(isPort(keys.statusPort()), List.of(group, name, secondPort), portRange);
 
     require(
-        keys.host().matches("[A-Za-z0-9.:-]+")
-            && new HostPort(keys.host(), keys.port()).isValidTarget(),
+        isHost(keys.host()),
         List.of(group, name, "host"),
         name + ": 'host' must be a host name or an IP address");
     require(
@@ -136,6 +144,10 @@ record TopologyParser(SourceLines lines) {
 
   private Store keys(Server.Kind kind, TomlTable table) {
     var source = new ConfigSource.Document(lines.document().name(), table, Set.of("config"));
+    if (kind == Server.Kind.HTTP) {
+      var http = ConfigBinder.bind(new TopologyFile.Http("", 8379, 8380), source);
+      return new Store(http.host(), http.port(), http.statusPort(), "data", "");
+    }
     if (kind != Server.Kind.PD) {
       return ConfigBinder.bind(new Store("", 20_160, 20_180, "data", ""), source);
     }
@@ -144,7 +156,10 @@ record TopologyParser(SourceLines lines) {
   }
 
   Topology topology(
-      List<Declared> servers, @Nullable CertificateDirectory certificates, Encryption encryption) {
+      List<Declared> servers,
+      @Nullable CertificateDirectory certificates,
+      Encryption encryption,
+      List<String> httpNames) {
     // In the order of the file, so that an error names the second use of a name or an address.
     var settings = new LinkedHashMap<Server, Map<String, String>>();
     servers.forEach(declared -> settings.put(declared.server, declared.settings));
@@ -152,7 +167,7 @@ record TopologyParser(SourceLines lines) {
     require(certificates != null || roles.isEmpty(), List.of("roles"), "roles need TLS");
     var backup = backup();
     try {
-      return new Topology(settings, roles, backup, certificates, encryption);
+      return new Topology(settings, roles, backup, certificates, encryption, httpNames);
     } catch (InvalidServerException e) {
       throw located(
           e.setting().isEmpty()
@@ -212,6 +227,10 @@ record TopologyParser(SourceLines lines) {
         path,
         "'" + path.getLast() + "' must be a table; a server has the form [store.NAME]");
     return root.getTableOrEmpty(path);
+  }
+
+  private static boolean isHost(String host) {
+    return host.matches("[A-Za-z0-9.:-]+") && new HostPort(host, 1).isValidTarget();
   }
 
   private static boolean isPort(int port) {

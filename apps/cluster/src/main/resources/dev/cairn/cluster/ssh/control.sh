@@ -112,6 +112,7 @@ watch_server() {
 do_supervise() {
   local command=store revision server
   [[ $(<identity) != PD* ]] || command=pd
+  [[ $(<identity) != HTTP* ]] || command=http
   revision=$(<revision)
   use_revision "$revision"
   ulimit -n "$(ulimit -Hn)" || true

@@ -90,11 +90,12 @@ final class ModelCluster {
                 server.kind(),
                 server.key(),
                 server.address(),
-                server.name(),
+                server.isHttp() ? server.secondAddress().toString() : server.name(),
                 node.leaders,
                 node.isEvicted,
                 saysReady ? "" : "not ready",
-                node.isInstalled && (node.isUp() || saysReady),
+                (node.isInstalled && (node.isUp() || saysReady))
+                    || hasSuccessorAtItsStatusPort(server),
                 node.isDraining ? "draining" : ""));
       }
     });
@@ -113,11 +114,34 @@ final class ModelCluster {
     if (step instanceof Step.SetEdgeReplicas(var count)) {
       edgeReplicas = count;
     }
+    if (step instanceof Step.ListHttpServer(var listed)) {
+      nodes.get(listed).isRegistered = true;
+    }
+    if (step instanceof Step.UnlistHttpServer(var address, var mayReturn)) {
+      var gone =
+          nodes.get(
+              nodes.keySet().stream()
+                  .filter(each -> each.address().equals(address))
+                  .findAny()
+                  .orElseThrow());
+      assertThat(gone.isInstalled && gone.isUp()).isFalse();
+      assertThat(mayReturn).isEqualTo(gone.isInstalled);
+      gone.isRegistered = false;
+    }
     if (!(step instanceof Step.Act(var action, var server))) {
       return;
     }
-    var node = nodes.get(server);
     executed.add(action);
+    if (server.isHttp() && Set.of(Action.STOP, Action.RETIRE).contains(action)) {
+      stopHttpServer(server, action == Action.RETIRE && !isInterrupted);
+      return;
+    }
+    assertThat(!server.isHttp() || nodes.get(server).isRegistered).isTrue();
+    act(action, server, isInterrupted);
+  }
+
+  private void act(Action action, Server server, boolean isInterrupted) {
+    var node = nodes.get(server);
     switch (action) {
       case BOOTSTRAP_PD -> {
         assertThat(registered(Kind.STORE)).isEmpty();
@@ -179,6 +203,17 @@ final class ModelCluster {
     }
   }
 
+  private void stopHttpServer(Server server, boolean uninstalls) {
+    var node = nodes.get(server);
+    if (node.isReady() && wanted.contains(server)) {
+      assertThat(wanted).filteredOn(Server::isHttp).allMatch(other -> nodes.get(other).isReady());
+    } else if (node.isReady() && node.isRegistered && wanted.stream().anyMatch(Server::isHttp)) {
+      assertThat(registered(Kind.HTTP)).anyMatch(other -> !other.equals(node) && other.isReady());
+    }
+    node.isInstalled = !uninstalls;
+    node.state = uninstalls ? State.STOPPED : State.STOPPING;
+  }
+
   private void start(Node node, boolean isInterrupted) {
     assertThat(node.state).isIn(State.STOPPED, State.MAINTENANCE);
     node.starts++;
@@ -217,8 +252,9 @@ final class ModelCluster {
         node.isRegistered = false;
       } else if (node.isUp() && hasQuorum()) {
         node.isCaughtUp = node.isRegistered;
-        node.isRegistered |= !node.wasRemoved;
-        node.leaders = node.isEvicted || server.kind() == Kind.EDGE ? 0 : random.nextInt(2);
+        node.isRegistered |= !node.wasRemoved && !server.isHttp();
+        node.leaders =
+            node.isEvicted || server.kind() == Kind.EDGE || server.isHttp() ? 0 : random.nextInt(2);
       }
     });
   }
@@ -252,6 +288,15 @@ final class ModelCluster {
       default -> underReplicated = 20;
     }
     node.isCaughtUp = false;
+  }
+
+  private boolean hasSuccessorAtItsStatusPort(Server server) {
+    return server.isHttp()
+        && wanted.stream()
+            .anyMatch(other ->
+                !other.equals(server)
+                    && other.secondAddress().equals(server.secondAddress())
+                    && nodes.get(other).isUp());
   }
 
   private boolean hasQuorum() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import dev.cairn.cluster.plan.Instance.State;
 import dev.cairn.cluster.plan.Server.Kind;
 import dev.cairn.cluster.plan.Step.Action;
+import dev.cairn.net.channel.HostPort;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
@@ -18,6 +19,7 @@ final class PlannerTest {
 
   @Test
   @Tag("seeded")
+  @Tag("full")
   void everyStepIsSafeAndTheClusterConverges() {
     var executed = EnumSet.noneOf(Action.class);
     for (int i = 0; i < 100; i++) {
@@ -100,6 +102,62 @@ final class PlannerTest {
     assertThat(next()).isInstanceOf(Step.Wait.class);
   }
 
+  @Test
+  void aFailingHttpServerDelaysOnlyTheOtherHttpServers() {
+    var failing = cluster.nodes.get(cluster.want(Kind.HTTP));
+    var other = cluster.nodes.get(cluster.want(Kind.HTTP));
+    cluster.reach(Goal.TOPOLOGY);
+    cluster.revision++;
+    for (int round = 0; round < 500; round++) {
+      cluster.passTime();
+      failing.state = failing.state == State.RUNNING ? State.FAILING : failing.state;
+      cluster.execute(next(), false);
+    }
+    assertThat(cluster.nodes.values())
+        .filteredOn(node -> node.revision != cluster.revision)
+        .containsExactly(other);
+    assertThat(next().text()).contains("n6: failing");
+  }
+
+  @Test
+  void aWipedHttpServerIsInstalledAgain() {
+    var server = cluster.want(Kind.HTTP);
+    cluster.reach(Goal.TOPOLOGY);
+    cluster.nodes.get(server).isInstalled = false;
+    assertThat(next()).isEqualTo(new Step.Act(Action.START, server));
+  }
+
+  @Test
+  void anHttpServerIsRemovedBeforeAStoreTakesItsDirectory() {
+    var old = cluster.want(Kind.HTTP);
+    cluster.reach(Goal.TOPOLOGY);
+    cluster.wanted.remove(old);
+    cluster.wanted.add(
+        new Server(Kind.STORE, old.name(), new HostPort(old.address().host(), 3), 4, "data", ""));
+    assertThat(next()).isEqualTo(new Step.Act(Action.RETIRE, old));
+  }
+
+  @Test
+  void httpServersGetNewPortsOneAtATime() {
+    var old = List.of(cluster.want(Kind.HTTP), cluster.want(Kind.HTTP));
+    cluster.reach(Goal.TOPOLOGY);
+    cluster.wanted.removeAll(old);
+    old.forEach(server -> cluster.want(Kind.HTTP, new HostPort(server.address().host(), 9)));
+    assertThat(cluster.reach(Goal.TOPOLOGY))
+        .extracting(Step.Act::action)
+        .containsExactly(Action.RETIRE, Action.START, Action.RETIRE, Action.START);
+  }
+
+  @Test
+  void maintenanceDoesNotStopTheLastReadyHttpServer() {
+    var last = cluster.want(Kind.HTTP);
+    var failed = cluster.nodes.get(cluster.want(Kind.HTTP));
+    cluster.reach(Goal.TOPOLOGY);
+    failed.state = State.FAILING;
+    assertThat(new MaintenanceStart(List.of(last), _ -> 0).next(cluster.observe()))
+        .isEqualTo(new Step.Wait("n7: failing"));
+  }
+
   private Step next() {
     return Planner.next(cluster.observe());
   }
@@ -107,14 +165,14 @@ final class PlannerTest {
   private static Set<Action> run(Random random) {
     var model = deployed(random);
     for (int round = 0; round < 300; round++) {
-      var kind = List.of(Kind.values()).get(random.nextInt(3));
+      var kind = List.of(Kind.values()).get(random.nextInt(Kind.values().length));
       switch (random.nextInt(100)) {
         case 0 -> model.revision++;
         case 1 -> model.files++;
         case 2, 3 -> model.want(kind);
         case 4, 5, 6 -> {
           var same = model.wanted.stream().filter(server -> server.kind() == kind).toList();
-          if (same.size() > (kind == Kind.EDGE ? 0 : 3)) {
+          if (same.size() > (kind == Kind.EDGE || kind == Kind.HTTP ? 0 : 3)) {
             model.wanted.remove(same.get(random.nextInt(same.size())));
           }
         }

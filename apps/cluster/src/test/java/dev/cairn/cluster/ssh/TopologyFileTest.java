@@ -203,4 +203,40 @@ final class TopologyFileTest {
   private static String example() throws IOException {
     return Files.readString(Path.of("../../docs/operate/cluster.md")).split("```(toml)?", -1)[1];
   }
+
+  @Test
+  void anHttpServerHasTheRoleProxyAndNoMasterKey() throws IOException {
+    Files.writeString(directory.resolve("key"), "a".repeat(64));
+    var topology =
+        read(
+            SMALL
+                + "http.api.host = 'd'\nhttp-names = ['api.example.com']\nencryption.master-key = 'key'");
+    var api = topology.servers().getFirst();
+    topology.prepareCredentials();
+
+    assertThat(topology.certificates().certificate(Topology.certificateName(api)).toString())
+        .contains("CN=cairn-http", "DNSName: d", "DNSName: api.example.com");
+    assertThat(topology.config(api, "d")).contains("d:8379", "d:8380").doesNotContain("encryption");
+    var store = topology.servers().getLast();
+    assertThat(topology.credentials(store).get("roles.toml")).contains("proxy");
+    assertThat(topology.withoutHttpServers().credentials(store).get("roles.toml"))
+        .doesNotContain("proxy");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+"""
+tls = false | needs TLS
+http-names = ["https://a"] | without a scheme
+http-config.addr = "a:1" | follows from the topology
+http.api.data-dir = "/a" | data-dir
+roles.cairn-http = "admin" | cannot have another role
+""")
+  void aMistakeAboutHttpServersIsNamed(String line, String error) {
+    assertThatThrownBy(() -> read(SMALL + "http.api.host = 'd'\n" + line))
+        .isInstanceOf(CairnException.class)
+        .hasMessageContaining(error);
+  }
 }

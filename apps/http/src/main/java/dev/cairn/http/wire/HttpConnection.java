@@ -70,6 +70,11 @@ public final class HttpConnection implements AutoCloseable {
     return keepsAlive;
   }
 
+  /// Makes the next response the last.
+  public void closeAfterResponse() {
+    keepsAlive = false;
+  }
+
   /// Null without TLS.
   public @Nullable SSLSession session() {
     var tls = channel.pipeline().get(SslHandler.class);

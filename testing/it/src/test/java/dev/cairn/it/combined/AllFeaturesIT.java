@@ -42,6 +42,7 @@ final class AllFeaturesIT {
   private final Settings settings = new Settings(seed);
   private String finalCount;
   private GatewayLoad gateway;
+  private HttpCounter http;
   private FollowedLoad followed;
   private final Progress progress = new Progress();
   private final Map<Keyspace, History> histories =
@@ -146,6 +147,8 @@ final class AllFeaturesIT {
       finalCount = load.functionCounter().settle(shared);
       gateway = load.gateway();
       gateway.verify(shared);
+      http = load.http();
+      http.settle();
       // These reads also remove the abandoned locks, which would delay the flush.
       for (var keyspace : Keyspace.values()) {
         long from = History.now();
@@ -230,6 +233,7 @@ final class AllFeaturesIT {
     BulkImport.assertPresent(cluster);
     try (var client = connect(cluster, Keyspace.SHARED)) {
       gateway.assertStored(client);
+      http.assertStored(client);
     }
     assertThat(atEnd.get(Keyspace.SHARED).raw()).containsEntry(FunctionCounter.KEY, finalCount);
     assertThat(cluster.cairn("ctl", "quota"))

@@ -5,6 +5,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,8 +24,13 @@ final class Load implements AutoCloseable {
   static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration RAW_PAUSE = Duration.ofMillis(100);
-  private static final Duration PAUSE = Duration.ofMillis(300);
+
+  /// The short run of the full tier shares the processors with other tests.
+  private static final long SLOWDOWN =
+      Long.getLong("it.combined.minutes", 0) > 0 ? 1 : TestSize.of(2, 1);
+
+  private static final Duration RAW_PAUSE = Duration.ofMillis(100 * SLOWDOWN);
+  private static final Duration PAUSE = Duration.ofMillis(300 * SLOWDOWN);
 
   private final SecuredCluster cluster;
   private final Map<Keyspace, History> histories;
@@ -33,6 +39,7 @@ final class Load implements AutoCloseable {
   private final Map<ClientKey, CairnClient> clients = new HashMap<>();
   private final FunctionCounter functionCounter = new FunctionCounter();
   private final GatewayLoad gateway;
+  private final HttpCounter http;
   private final Pacer pacer = new Pacer();
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -52,6 +59,7 @@ final class Load implements AutoCloseable {
     this.progress = progress;
     this.random = random;
     this.gateway = new GatewayLoad(cluster);
+    this.http = new HttpCounter(cluster, progress);
   }
 
   /// Opens the banks and starts the threads.
@@ -68,6 +76,7 @@ final class Load implements AutoCloseable {
     add(Role.READER, Keyspace.SHARED, PAUSE, functionCounter::watches);
     add(Role.TENANT, Keyspace.SHARED, PAUSE.multipliedBy(3), FunctionCounter::denials);
     add(Role.WRITER, Keyspace.SHARED, PAUSE, gateway::exports);
+    add(Role.WRITER, Keyspace.SHARED, PAUSE, _ -> http.start());
     var counter = new LockedCounter();
     add(Role.WRITER, Keyspace.SHARED, PAUSE, counter::workload);
     add(Role.ADMIN, Keyspace.SHARED, PAUSE, counter::workload);
@@ -177,6 +186,10 @@ final class Load implements AutoCloseable {
     return followed;
   }
 
+  HttpCounter http() {
+    return http;
+  }
+
   GatewayLoad gateway() {
     return gateway;
   }
@@ -209,6 +222,7 @@ final class Load implements AutoCloseable {
       stop();
     } finally {
       gateway.close();
+      http.close();
       clients.values().forEach(CairnClient::close);
     }
   }

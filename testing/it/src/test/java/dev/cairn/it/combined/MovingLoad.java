@@ -7,6 +7,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.Range;
 import dev.cairn.client.error.RejectedException;
+import dev.cairn.it.cluster.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// A bank, raw registers and a locked counter, whose users move to the other site when a write
 /// fence refuses one of them. They move together, because a fenced site still answers reads.
 final class MovingLoad implements AutoCloseable {
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration PAUSE = Duration.ofMillis(TestSize.of(400, 100));
   private static final String LOCKED_INCREMENTS = "locked increments";
 
   private final Site first;

@@ -59,11 +59,14 @@ record RestorePoint(
   /// Adds restored data to a history as reads, for the checkers to judge.
   void addTo(History history, Data restored) {
     restored.addRegistersTo(history, flushedAt, takenAt);
-    // The history has no writes of locks or breaks; assertRestored compares those keys.
+    // The history has no writes of locks, HTTP or breaks; assertRestored compares those keys.
     var recorded = new TreeMap<>(restored.transactional());
     recorded
         .keySet()
-        .removeIf(key -> key.startsWith(LockedCounter.PREFIX) || key.startsWith(Break.PREFIX));
+        .removeIf(key ->
+            key.startsWith(LockedCounter.PREFIX)
+                || key.contains(HttpCounter.PREFIX)
+                || key.startsWith(Break.PREFIX));
     history.addSnapshotRead(CLIENT, ts, history.transactionalKeys(), recorded);
     history.addBalances(CLIENT, Bank.MAIN.balances(restored.transactional()));
   }

@@ -6,6 +6,7 @@ import java.util.Locale;
 enum Role {
   MEMBER("\"member\""),
   ADMIN("\"admin\""),
+  PROXY("\"proxy\""),
   WRITER("\"read-write\""),
   READER("\"read-only\""),
   /// May use only [Keyspace#TENANT].

@@ -10,13 +10,17 @@ import dev.cairn.client.CairnClient;
 import dev.cairn.client.CairnClientBuilder;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.http.HttpApiConfig;
+import dev.cairn.http.HttpApiServer;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.DiskFaults;
+import dev.cairn.it.cluster.Http;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.Openssl;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.hosts.HostCluster;
 import dev.cairn.it.hosts.Network;
+import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.placement.BreakClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.tls.Tls;
@@ -115,10 +119,31 @@ final class SecuredCluster implements AutoCloseable {
   }
 
   CairnClientBuilder client(Role role, Keyspace keyspace) {
+    return client(role).keyspace(keyspace.toString());
+  }
+
+  private CairnClientBuilder client(Role role) {
     return CairnClient.builder(servers.pdAddresses())
         .tls(Path.of(authorityFile()), Path.of(certificate(role)), Path.of(key(role)))
-        .connectTimeout(RealCluster.DEADLINE)
-        .keyspace(keyspace.toString());
+        .connectTimeout(RealCluster.DEADLINE);
+  }
+
+  /// An HTTP server for [Keyspace#SHARED] in this JVM, not yet started.
+  HttpApiServer httpServer(Duration timeout) {
+    return new HttpApiServer(
+        new HttpApiConfig(
+            new HostPort("127.0.0.1", 0),
+            servers.pds().stream().map(Member::address).toList(),
+            tls(Role.PROXY.toString()),
+            _ -> client(Role.PROXY).timeout(timeout),
+            Keyspace.SHARED.toString(),
+            RealCluster.DEADLINE,
+            RealCluster.DEADLINE));
+  }
+
+  Http httpClient(Role role) {
+    return new Http(
+        authority.sslContext(role.toString()), RealCluster.DEADLINE, RealCluster.DEADLINE);
   }
 
   Path home() {

@@ -60,7 +60,9 @@ record User(
 
   /// The name of a key's value.
   static String name(String key, byte[] value) {
-    if (key.contains(LockedCounter.PREFIX) || key.contains(GatewayLoad.PREFIX)) {
+    if (key.contains(LockedCounter.PREFIX)
+        || key.contains(GatewayLoad.PREFIX)
+        || key.contains(HttpCounter.PREFIX)) {
       return HexFormat.of().formatHex(value);
     }
     var text = new String(value, UTF_8);

@@ -27,6 +27,8 @@ final class Builds {
           disk = { slow-threshold = "30s", hang-threshold = "2m" }
           """;
 
+  static final String HTTP_CONFIG = "keyspace = 'DEFAULT'\ntimeout = '2m'\n";
+
   private Builds() {}
 
   /// `cairn` of release 0.2.

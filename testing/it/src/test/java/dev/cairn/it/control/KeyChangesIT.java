@@ -48,12 +48,20 @@ final class KeyChangesIT {
       refuseWithTheOldRelease();
       assertThat(serversWith(MARKER, "data")).hasSize(2 * HOSTS);
       site.pack("new", Builds.current());
+      writeTopology("new", site.httpServer(1));
+      assertThat(site.cluster("upgrade", "--yes").output())
+          .contains("cannot work with HTTP servers");
       writeTopology("new", ENCRYPTED);
       assertThat(site.cluster("upgrade", "--yes").checkedOutput()).doesNotContain(firstKey);
       load.awaitProgress();
       rotateTheMasterKey();
       load.awaitProgress();
+      site.assertHttpServes(1);
       site.replaceCa(load);
+      site.assertHttpServes(1);
+      site.clusterOn(List.of("api"), "restart", "--yes").assertSuccess();
+      site.cluster("prometheus").assertSuccess();
+      site.assertPrometheusScrapes("api", "pd0", "pd1", "pd2", "s0", "s1", "s2");
       replaceAServerKey();
       load.verify();
     }
@@ -69,6 +77,10 @@ final class KeyChangesIT {
   }
 
   private void refuseWithTheOldRelease() throws IOException {
+    writeTopology("old", site.httpServer(1));
+    assertThat(site.cluster("apply", "--yes").output())
+        .contains("HTTP servers need release 0.4", "no server was changed");
+    writeTopology("old", "");
     assertThat(site.clusterOn(List.of("trust"), "replace-ca", "--yes").output())
         .contains("upgrade it first");
     writeTopology("old", ENCRYPTED);
@@ -77,7 +89,7 @@ final class KeyChangesIT {
   }
 
   private void rotateTheMasterKey() throws IOException {
-    var second = "[encryption]\nmaster-key = 'second.key'\n";
+    var second = site.httpServer(1) + "[encryption]\nmaster-key = 'second.key'\n";
     writeTopology("new", second);
     assertThat(site.cluster("apply", "--yes").output())
         .contains("'previous-master-key'", "no server was changed");

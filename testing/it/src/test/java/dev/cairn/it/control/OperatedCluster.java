@@ -50,6 +50,20 @@ final class OperatedCluster extends OperatedResource {
     awaitReady();
   }
 
+  void setHttpServers(int replicas) {
+    patch(
+        "{'http': {'replicas': %d, 'config': '%s'}}"
+            .formatted(replicas, Builds.HTTP_CONFIG.replace('\'', '`').replace("\n", "\\n")));
+  }
+
+  /// Calls the Pod by the name of the Service, which must select it.
+  void assertHttpServes(String pod) throws IOException {
+    assertThat(pod(pod).getMetadata().getLabels())
+        .containsAllEntriesOf(
+            client.services().withName("db-http").require().getSpec().getSelector());
+    DeployedHttp.assertServes(kubelet.host(pod), "db-http", credentials("app"));
+  }
+
   void awaitReady() {
     await("Ready", "True", "");
   }

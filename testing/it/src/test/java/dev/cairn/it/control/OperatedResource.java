@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// kubelets, which act only while the test awaits something.
 abstract class OperatedResource implements AutoCloseable {
   static final Path MANUAL = Path.of("../../docs/operate/kubernetes.md");
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(700);
 
   final KubernetesClient client;
   private final List<String> operatorOptions;
@@ -215,7 +215,8 @@ abstract class OperatedResource implements AutoCloseable {
   }
 
   static String claim(Pod pod) {
-    return pod.getSpec().getVolumes().getFirst().getPersistentVolumeClaim().getClaimName();
+    var claim = pod.getSpec().getVolumes().getFirst().getPersistentVolumeClaim();
+    return claim == null ? "" : claim.getClaimName();
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.cairn.it.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.hosts.NetworkExtension;
+import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -39,8 +40,21 @@ final class ShortOperatorIT {
         cluster.deleteSecretAndAwaitNewKey("db-client-app", "tls.key");
 
         load.verify();
+        addAndRemoveAnHttpServer(cluster);
       }
     }
+  }
+
+  private static void addAndRemoveAnHttpServer(OperatedCluster cluster) throws IOException {
+    cluster.setHttpServers(1);
+    cluster.awaitReady();
+    cluster.assertHttpServes("db-http-0");
+
+    cluster.setHttpServers(0);
+    cluster.awaitReady();
+    assertThat(cluster.takePodEvents())
+        .containsExactly("start db-http-0", "ready db-http-0", "stop db-http-0");
+    assertThat(cluster.client.services().withName("db-http").get()).isNull();
   }
 
   private static void grow(OperatedCluster cluster, PdAdmin pd) {

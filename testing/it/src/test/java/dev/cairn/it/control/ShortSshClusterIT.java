@@ -17,14 +17,17 @@ final class ShortSshClusterIT {
   @RegisterExtension static final NetworkExtension NETWORK = new NetworkExtension();
   private static final String WAIT = "--wait=" + RealCluster.DEADLINE.toSeconds() + "s";
 
+  /// It has no other server.
+  private static final int HTTP_HOST = 4;
+
   @AutoClose private final SshSite site = new SshSite(NETWORK.network());
 
   @Test
   void deploysRemovesAndRestartsAStoreWithoutAClientError() throws Exception {
-    site.startHosts(4);
+    site.startHosts(5);
     site.pack("cairn", Builds.current());
     var key = site.createMasterKey("master.key");
-    writeTopology(4, "");
+    writeTopology(4, site.httpServer(HTTP_HOST));
     site.trust("user");
     assertThat(site.cluster("deploy", "--yes").output()).contains("host key");
     site.trust("host");
@@ -38,7 +41,9 @@ final class ShortSshClusterIT {
       assertThat(pd.get("/config/replicate").path("location-labels").asText()).isEqualTo("host");
       assertThat(pd.store(site.host(1).ipv4()).at("/store/labels").findValuesAsText("value"))
           .containsExactlyInAnyOrder("s1", site.host(1).ipv4());
+      useTheHttpServer();
       removeOnlyAfterTheDrain(pd);
+      assertThat(site.removedServers(HTTP_HOST)).hasSize(1);
       load.awaitProgress();
       restartOnlyTheChangedStore();
       assertThat(pd.get("/encryption").path("method").asText()).isEqualTo("aes256-ctr");
@@ -50,6 +55,21 @@ final class ShortSshClusterIT {
     }
     stopNothingInAnotherDirectory();
     destroyOnlyByName();
+  }
+
+  private void useTheHttpServer() {
+    site.assertHttpServes(HTTP_HOST);
+    var host = site.host(HTTP_HOST);
+    assertThat(
+            DeployedHttp.post(
+                    host, host.ipv4(), site.credentials("prometheus"), "get", "{\"key\":\"http\"}")
+                .output())
+        .contains("permission_denied");
+    assertThat(site.directory(HTTP_HOST).resolve("servers/api/keys")).doesNotExist();
+    assertThat(
+            site.admin(1, "cert", "revoke", site.credentials("http-server-api").certPath())
+                .output())
+        .contains("in use by the HTTP server");
   }
 
   private void stopNothingInAnotherDirectory() throws IOException {

@@ -150,6 +150,15 @@ final class SshSite implements AutoCloseable {
     Files.writeString(topology(), text + more);
   }
 
+  /// The table of an HTTP server `api` on that host.
+  String httpServer(int number) {
+    return "[http.api]\nhost = '" + host(number).ipv4() + "'\n[http-config]\n" + Builds.HTTP_CONFIG;
+  }
+
+  void assertHttpServes(int number) {
+    DeployedHttp.assertServes(host(number), host(number).ipv4(), credentials("app"));
+  }
+
   /// Packs release 0.3 as `old`, and deploys the topology with its command.
   void deployWithTheOldRelease() throws IOException {
     pack("old", Builds.firstWithTopologies());

@@ -13,12 +13,13 @@ import java.util.List;
 /// The process of a [StrictLoad]. It has no test libraries on its class path.
 @SuppressWarnings("SystemOut") // the test reads it
 final class StrictClient {
+  static final String PAUSE_PROPERTY = "it.pause-millis";
   static final String REPEATED = "repeated after: ";
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(5);
 
   /// Leaves CPU time for the servers.
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration PAUSE = Duration.ofMillis(Long.getLong(PAUSE_PROPERTY));
 
   private StrictClient() {}
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.TestSize;
 import dev.cairn.it.hosts.Host;
 import dev.cairn.net.tls.TlsConfig;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ final class StrictLoad implements AutoCloseable {
     var line = new ArrayList<>(Builds.testProgram(StrictClient.class));
     line.addAll(List.of(pd, tls.caPath(), tls.certPath(), tls.keyPath()));
     line.addAll(more);
+    line.add(1, "-D" + StrictClient.PAUSE_PROPERTY + "=" + TestSize.of(300, 100));
     program = host.start(line.toArray(String[]::new));
     awaitProgress();
   }

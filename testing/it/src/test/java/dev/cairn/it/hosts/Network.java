@@ -171,7 +171,7 @@ public final class Network implements AutoCloseable {
   /// Creates a CA whose certificates are valid for the names and addresses of all hosts, including
   /// later ones.
   public Openssl certificateAuthority() {
-    var names = new ArrayList<>(List.of("DNS:*." + Host.DOMAIN));
+    var names = new ArrayList<>(List.of("DNS:*." + Host.DOMAIN, "IP:127.0.0.1"));
     for (int number = FIRST_HOST; number <= LAST_HOST; number++) {
       names.addAll(List.of("IP:" + subnet.ipv4(number), "IP:" + subnet.ipv6(number)));
     }

@@ -129,7 +129,7 @@ final class HttpBankIT {
                     new HostPort("127.0.0.1", 0),
                     List.of(cluster.pdAddresses()),
                     Tls.NONE,
-                    () -> CairnClients.patient(cluster.pdAddresses()),
+                    _ -> CairnClients.patient(cluster.pdAddresses()),
                     "",
                     RealCluster.DEADLINE,
                     RealCluster.DEADLINE))) {

@@ -130,7 +130,7 @@ final class ProxiedCluster implements AutoCloseable {
             new HostPort("127.0.0.1", 0),
             List.of(pd),
             Tls.once(tls),
-            () -> client(name),
+            _ -> client(name),
             "DEFAULT",
             RealCluster.DEADLINE,
             RealCluster.DEADLINE));
