@@ -54,8 +54,8 @@
     <!-- Less inlining shortens the warm-up, as in the launcher. -->
     <test.jit.inlining>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6</test.jit.inlining>
     <test.jit.args>${test.jit.inlining}</test.jit.args>
-    <!-- For modules whose tests are short or mostly start servers, where the optimizing compiler costs more than it saves. -->
-    <test.jit.c1>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit.c1>
+    <!-- For modules whose tests are short or mostly start servers, where the optimizing compiler costs more than it saves, and class loading much of the rest. -->
+    <test.jit.c1>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jit.c1>
     <!-- The default test tier, as JUnit tag expressions; the profiles below select the others (docs/internals/testing.md). -->
     <unit.tags>!(full | soak)</unit.tags>
     <it.tags>smoke &amp; !(full | soak)</it.tags>

@@ -39,14 +39,14 @@ run_tests() {
         ;;
       -h | --help)
         echo "Usage: cairn test [--full | --soak | --tidb PATH] [MAVEN ARGUMENTS]
-  (default)    Lint, unit tests, fixed simulator seeds and one real cluster.
-  --full       The default tier, the remaining integration tests, more mutants and the dashboard's JavaScript checks.
+  (default)    Lint of the main code, unit tests, fixed simulator seeds and one real cluster.
+  --full       The default tier, the lint of the tests, the remaining tests, more mutants and the dashboard's JavaScript checks.
   --soak       Fresh seeds, long runs and large loads.
   --tidb PATH  Only the SQL tests, with this tidb-server. They need sysbench, go-tpc and cc.
 Examples of Maven arguments:
   -Dtest=LeaseTest,'*PageTest'   Only these tests, whatever their tier, and no lint.
   -pl :cairn-store -am           Only this module and those that it needs.
-  -DskipTests                    Only the lint. -DskipITs and -DskipLint leave out other parts.
+  -DskipTests                    Only the lint, of all code. -DskipITs and -DskipLint leave out other parts.
   -Dtest.jobs=N                  Run N test classes at once."
         return
         ;;
@@ -72,7 +72,7 @@ Examples of Maven arguments:
   maven package ${arguments:+"${arguments[@]}"} ${selects_modules:+-pl :cairn-runner} -DskipTests
   local runner=$home/testing/runner/target
   tier=${tier:---default}
-  exec "$jdk/bin/java" "@$home/build/javac-access.options" -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=128m \
+  exec "$jdk/bin/java" "@$home/build/javac-access.options" -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:InitialRAMPercentage=12 -XX:NewRatio=1 -XX:MetaspaceSize=128m \
     -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off \
     -cp "$runner/classes:$(<"$runner/test-classpath.txt")" dev.cairn.runner.TestRun \
     "$home" "${tier#--}" "$SECONDS" ${arguments:+"${arguments[@]}"}

@@ -13,10 +13,12 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The dashboard's history among real PD members on local ports.
+@Tag("full")
 final class HistoryFailoverTest {
   private static final List<String> NAMES = List.of("a", "b", "c");
 

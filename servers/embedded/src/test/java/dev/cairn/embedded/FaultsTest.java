@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @CairnCluster
+@Tag("full")
 final class FaultsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -61,7 +62,6 @@ final class FaultsTest {
   }
 
   @Test
-  @Tag("full")
   void aLeaderWithAHungDiskIsReplaced() {
     long hung = cluster.leaderOf("hang");
     cluster.hangDisk(hung);
@@ -104,7 +104,6 @@ final class FaultsTest {
   }
 
   @Test
-  @Tag("full")
   void acknowledgedWritesSurviveKillingEveryStore() {
     put("all", "kept");
     cluster.storeIds().forEach(cluster::kill);

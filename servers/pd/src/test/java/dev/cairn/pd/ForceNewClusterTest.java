@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `--force-new-cluster` on real PD members.
+@Tag("full")
 final class ForceNewClusterTest {
   private final LocalMembers members;
 
@@ -76,7 +77,6 @@ final class ForceNewClusterTest {
   }
 
   @Test
-  @Tag("full")
   void aLaggingSurvivorContinuesAndTheOldMembersAreStopped() {
     members.startThree();
     long cluster = members.server("a").clusterId();
@@ -111,7 +111,6 @@ final class ForceNewClusterTest {
   }
 
   @Test
-  @Tag("full")
   void oldMembersThatFormedAClusterStopOnceTheSurvivorReachesThem() {
     members.startThree();
     members.stop("a", "b", "c");

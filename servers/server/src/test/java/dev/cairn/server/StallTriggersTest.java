@@ -18,10 +18,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Reads RocksDB's stall triggers from the file in which it records the options in effect.
+@Tag("full")
 final class StallTriggersTest {
   private static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
   private static final long GIBIBYTE = 1L << 30;

@@ -7,10 +7,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Prints each step as it ends, and the summary of the run. Thread-safe.
 final class Report {
   private static final int SLOWEST_CLASSES = 20;
+  private static final int CAUSE_LINES = 4;
   private static final String ROW = "%-64s %8s %8s%n";
 
   private final PrintStream out;
@@ -91,8 +93,25 @@ final class Report {
             out.printf(
                 "warning: the run took %s, which is over this tier's budget of %d minutes%n",
                 format(elapsed), budget.toMinutes()));
-    failures().forEach(failure -> out.println("FAILED " + failure));
+    for (var step : steps) {
+      for (var failure : step.result().failures()) {
+        out.println("FAILED " + step.name() + " " + failure.lines().findFirst().orElse(""));
+        causes(failure).forEach(line -> out.printf("    %.300s%n", line));
+      }
+    }
     out.printf("%d passed, %d failed, %d skipped%n", passed(), failures().size(), skips().size());
+  }
+
+  /// The start of a failure, its causes and its first place in a test, for readers who see only the
+  /// end of the output.
+  private static Stream<String> causes(String failure) {
+    var lines = failure.lines().skip(1).map(String::strip).toList();
+    return Stream.of(
+            lines.stream().limit(CAUSE_LINES),
+            lines.stream().filter(line -> line.startsWith("Caused by")).limit(CAUSE_LINES),
+            lines.stream().filter(line -> line.matches("at .*(IT|Test)\\.java:.*")).limit(1))
+        .flatMap(part -> part)
+        .distinct();
   }
 
   private static String row(String name, List<Step> steps) {

@@ -182,7 +182,7 @@ public final class TestRun {
     var lint = new Lint(checkout);
     var findings = new ArrayList<String>();
     for (var module : BuiltModule.readAll(checkout)) {
-      findings.addAll(lint.findings(module));
+      findings.addAll(lint.findings(module, tier != Tier.DEFAULT || options.skipsTests()));
     }
     var cpu = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     var result = new ClassResult(0, findings, List.of(), List.of(), cpu);

@@ -16,10 +16,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the runner on a checkout with one small module.
+@Tag("full")
 final class TestRunTest {
   private static final String CLASS_PATH = System.getProperty("java.class.path");
 
@@ -58,11 +60,13 @@ final class TestRunTest {
     assertThat(javac.run(null, null, null, "-cp", CLASS_PATH, "-d", classes, source)).isZero();
   }
 
+  private Tier tier = Tier.DEFAULT;
+
   private boolean run(Duration buildTime, String... arguments)
       throws ExecutionException, IOException, InterruptedException {
     var options = RunOptions.parse(List.of(arguments));
     var out = new PrintStream(output, true, UTF_8);
-    return new TestRun(checkout, Tier.DEFAULT, options, out).run(buildTime);
+    return new TestRun(checkout, tier, options, out).run(buildTime);
   }
 
   private boolean run(String... arguments)
@@ -160,6 +164,13 @@ final class TestRunTest {
 
     assertThat(run("-DskipTests")).isFalse();
     assertThat(output()).contains("[NullAway]", "[rawtypes]", "[SystemOut]");
+
+    output.reset();
+    assertThat(run()).isFalse();
+    assertThat(output()).contains("[NullAway]").doesNotContain("[SystemOut]");
+    tier = Tier.FULL;
+    assertThat(run()).isFalse();
+    assertThat(output()).contains("[SystemOut]");
   }
 
   @Test

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A few short runs of the backup workload. [FreshSeedsTest] runs many more.
 @ExtendWith(QuietLogsExtension.class)
+@Tag("full")
 final class BackupSimulationTest {
   private static SimulationSettings settings(long seed) {
     return SimulationSettings.of(seed)
@@ -28,7 +29,7 @@ final class BackupSimulationTest {
     theRestoredStateEqualsTheHistoryWithMoreSeeds(1);
   }
 
-  @Tag("full")
+  @Tag("soak")
   @ParameterizedTest
   @ValueSource(longs = {2, 3})
   void theRestoredStateEqualsTheHistoryWithMoreSeeds(long seed) {
@@ -38,7 +39,6 @@ final class BackupSimulationTest {
     assertThat(result.stats().restores()).isGreaterThan(1);
   }
 
-  @Tag("full")
   @Test
   void theLogMeetsEveryKindOfBreak() {
     SimulationAssertions.assertReached(
@@ -51,7 +51,6 @@ final class BackupSimulationTest {
             "log backup fails: .*deleted with its history.*"));
   }
 
-  @Tag("full")
   @Test
   void theSameSeedGivesTheSameRun() {
     var first = Simulation.run(settings(4), null);

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// the step; `cairn sim --swarm --crash-in` goes through all of them.
 @ExtendWith(QuietLogsExtension.class)
 @Execution(ExecutionMode.SAME_THREAD) // A swarm has its own threads.
+@Tag("full")
 final class CrashDrillTest {
   private static final int THREADS = 2;
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs of the feed workload. [MutantsTest] shows that its checkers can fail.
 @ExtendWith(QuietLogsExtension.class)
+@Tag("full")
 final class FeedSimulationTest {
   private static SimulationResult run(long seed, int seconds) {
     return Simulation.run(

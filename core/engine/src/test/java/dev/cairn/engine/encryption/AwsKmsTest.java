@@ -18,11 +18,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /// The real SDK against a mock of KMS on loopback.
 @EnabledIf("dev.cairn.engine.rocks.RocksEncryption#isSupported")
+@Tag("full")
 final class AwsKmsTest extends ServerFixture {
   /// With these the SDK asks no other service for credentials.
   private static final Map<String, String> PROPERTIES =

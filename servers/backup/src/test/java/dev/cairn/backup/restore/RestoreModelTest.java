@@ -5,8 +5,10 @@ import static dev.cairn.backup.restore.BackupFixture.scratch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 final class RestoreModelTest {
   private static final int SEEDS = Integer.getInteger("cairn.restore.seeds", 100);
 

@@ -17,10 +17,12 @@ import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("full")
 final class RequestDecodingTest {
   private final GrpcTestServer store = GrpcTestServer.withExtensions(RawFormat.V1);
 

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 /// Reads what [FeatureFixtureWriter] wrote with each release.
 @ParameterizedClass
 @FieldSource("dev.cairn.compat.data.Releases#WITH_FEATURES")
+@Tag("full")
 final class ReleasedFeaturesTest {
   /// After the saga's and one lock's lease have expired.
   private static final Instant NOW = WRITTEN.plus(Duration.ofMinutes(5));
@@ -102,7 +103,6 @@ final class ReleasedFeaturesTest {
   }
 
   @Test
-  @Tag("full")
   void theBackupsRestoreDefinitionsANewKeyspaceAndADestroyedRange()
       throws IOException, InterruptedException {
     try (var cluster = FeatureData.start(temp.resolve("target"), NOW)) {
@@ -123,7 +123,6 @@ final class ReleasedFeaturesTest {
   }
 
   @Test
-  @Tag("full")
   void theSavedMetadataRestoresDefinitions() throws IOException, InterruptedException {
     Files.move(root.resolve("pd"), temp.resolve("lost-pd"));
     try (var pd = PdServer.start(LocalServers.envAt(NOW), LocalServers.pd(root.resolve("pd")))) {

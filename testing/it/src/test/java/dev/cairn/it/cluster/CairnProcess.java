@@ -131,6 +131,10 @@ public final class CairnProcess extends ChildProcess {
     line.add("-Xlog:pagesize=off");
     // Below this size, loading classes causes no full collections.
     line.add("-XX:MetaspaceSize=128m");
+    // The AOT cache's training verifies the classes, and so does the launcher.
+    if (!hasJvmOption("-XX:AOTCacheOutput=")) {
+      line.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
+    }
 
     if (classPath.equals(classPath()) && !hasJvmOption("-XX:AOTCacheOutput=")) {
       // A test that sets the temporary directory checks that RocksDB's library is removed from it.

@@ -14,7 +14,7 @@ public final class GoExamples {
   public static final Path SOURCES = Path.of("../../clients/examples/go");
 
   /// The flag that keeps `bank` from taking all processor time.
-  public static final String BANK_PAUSE = "-pause=100ms";
+  public static final String BANK_PAUSE = "-pause=300ms";
 
   private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(20);
   private static final Pattern DONE = Pattern.compile("done: (\\d+) transfers");

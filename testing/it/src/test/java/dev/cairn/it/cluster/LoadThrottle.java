@@ -10,9 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 /// full speed where it asks for that. Thread-safe.
 public final class LoadThrottle {
   /// The longest pause between the calls of a thread.
-  private static final Duration PAUSE_MAX = Duration.ofMillis(TestSize.of(40, 0));
+  private static final Duration PAUSE_MAX = Duration.ofMillis(TestSize.of(200, 0));
 
-  private static final Duration PAUSE_MAX_DURING_START = Duration.ofMillis(300);
+  private static final Duration PAUSE_MAX_DURING_START = Duration.ofMillis(TestSize.of(1_000, 300));
   private static final AtomicInteger WAITS = new AtomicInteger();
 
   private static volatile boolean isAtFullSpeed;

@@ -42,6 +42,8 @@ final class StartupCache {
     // Compiling all that the training has used would take a quarter of the processor time of a
     // start.
     options.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining"));
+    // At its own address, the processes share the cache without rewriting it.
+    options.add("-XX:ArchiveRelocationMode=0");
     if (withLibrary) {
       options.add("-Djava.library.path=" + prepared.getParent());
     }

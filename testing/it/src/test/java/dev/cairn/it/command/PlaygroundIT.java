@@ -51,7 +51,7 @@ final class PlaygroundIT {
   @Test
   void apiVersion2HasBothTtlAndTransactions() {
     int pdPort = FreePorts.next();
-    try (var playground = playground(home, pdPort, List.of("--api-version", "2"))) {
+    try (var playground = playground(home, pdPort, List.of("--api-version", "2", "--stores=1"))) {
       playground.start();
       awaitReady(playground);
       try (var v1 = CairnClient.connect("127.0.0.1:" + pdPort);
@@ -113,7 +113,7 @@ final class PlaygroundIT {
   @Test
   void separateProcessesServeTheDashboardToo() {
     int pdPort = FreePorts.next();
-    try (var playground = playground(home, pdPort, List.of("--separate-processes"))) {
+    try (var playground = playground(home, pdPort, List.of("--separate-processes", "--stores=2"))) {
       playground.start();
       try {
         awaitReady(playground);

@@ -126,7 +126,11 @@ final class Browser implements AutoCloseable {
         .toList();
   }
 
+  /// Only with `-Dit.screenshots`, since rendering takes much processor time.
   void saveScreenshot(Path file) {
+    if (!Boolean.getBoolean("it.screenshots")) {
+      return;
+    }
     try {
       Files.createDirectories(file.toAbsolutePath().getParent());
       Files.write(file, Base64.getDecoder().decode(driver.get(session + "/screenshot").asText()));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Uses the dashboard of three PDs and three stores in Chromium. Every test fails on an error in
-/// the browser's console. Screenshots go to `target/dashboard`.
+/// the browser's console. With `-Dit.screenshots`, images go to `target/dashboard`.
 @EnabledIf(
     value = "dev.cairn.it.dashboard.Browser#isInstalled",
     disabledReason = "Chromium is not installed: apt-get install chromium chromium-driver")

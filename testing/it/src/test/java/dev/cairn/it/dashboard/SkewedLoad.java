@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /// A light load until it is closed: it writes one key and reads another.
 final class SkewedLoad implements AutoCloseable {
-  private static final String VALUE = "v".repeat(2048);
-  private static final long PERIOD_MILLIS = 40;
+  private static final String VALUE = "v".repeat(8192);
+  private static final long PERIOD_MILLIS = 160;
 
   private final CairnClient client;
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();

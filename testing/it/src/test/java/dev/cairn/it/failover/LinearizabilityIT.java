@@ -8,7 +8,6 @@ import dev.cairn.it.cluster.LoadThrottle;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.cluster.TestSize;
 import dev.cairn.it.load.FalsifiedHistories;
 import dev.cairn.it.load.RecordedLoad;
 import dev.cairn.sim.check.LinearizabilityChecker;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Kills, pauses and partitions real processes under a register workload, and checks the history
 /// with the simulator's linearizability checker.
-@Tag("seeded")
+@Tag("soak")
 final class LinearizabilityIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.behindProxies(3));
@@ -80,8 +79,7 @@ final class LinearizabilityIT {
         .isInstanceOf(LinearizabilityVerdict.Violated.class);
   }
 
-  /// Every fault on every kind of victim, except network faults on PD, which has no proxy. Outside
-  /// the soak tier, a random store is only paused.
+  /// Every fault on every kind of victim, except network faults on PD, which has no proxy.
   private static List<FaultCase> shuffledFaultCases(Random random) {
     var faultCases = new ArrayList<FaultCase>();
     for (var fault : Fault.values()) {
@@ -93,9 +91,7 @@ final class LinearizabilityIT {
       }
     }
     Collections.shuffle(faultCases, random);
-    if (!TestSize.IS_SOAK) {
-      faultCases.removeIf(one -> one.victim() == Victim.ANY_STORE && one.fault() != Fault.PAUSE);
-    }
+
     return faultCases;
   }
 
@@ -112,7 +108,7 @@ final class LinearizabilityIT {
       awaitMoreCalls(load, 50);
       inject(cluster, faultCase.fault(), victim);
     });
-    awaitMoreCalls(load, 100 + random.nextInt(TestSize.of(500, 3_000)));
+    awaitMoreCalls(load, 100 + random.nextInt(3_000));
     heal(cluster, faultCase.fault(), victim);
     cluster.awaitReplicated();
   }

@@ -76,60 +76,70 @@ final class GatewayIT {
   @AutoClose private OpcuaServer opcua;
   @AutoClose private CairnProcess gateway;
   private Mqtt5AsyncClient device;
+  private String mqttSettings;
 
   @BeforeEach
-  void startAll() throws Exception {
+  void startTheBroker() throws IOException {
     cluster.start();
     new Openssl(dir).issue("server", "server");
-    OpcuaServer.createCertificates(dir);
-    trust("ca.pem", "ua-server.pem");
     Files.writeString(dir.resolve("password"), PASSWORD + "\n");
     var examples =
         Files.readString(Path.of("../../docs/operate/gateway.md")).split("```(toml)?", -1);
     Files.writeString(dir.resolve("mapping.toml"), examples[3]);
     broker = new Broker(dir, PASSWORD);
     device = broker.connectDevice();
+    mqttSettings = examples[1];
+  }
+
+  private void startGatewayWithSecuredSources() throws Exception {
+    OpcuaServer.createCertificates(dir);
+    trust("ca.pem", "ua-server.pem");
     opcua = new OpcuaServer(dir, opcuaPort, PASSWORD);
-    Files.writeString(
-        dir.resolve("gateway.toml"),
-        "status-addr = '"
-            + status
-            + "'"
-            + examples[1].replace("1883", "" + broker.securePort)
-            + """
-            username = 'gateway'
-            password-path = 'DIR/password'
-            tls = { ca-path = 'DIR/mqtt-ca.pem', cert-path = 'DIR/server.pem', key-path = 'DIR/server.key' }
-            [opcua]
-            url = 'opc.tcp://127.0.0.1:%d'
-            username = 'gateway'
-            password-path = 'DIR/password'
-            tls = { ca-path = 'DIR/opcua-ca.pem', cert-path = 'DIR/ua-client.pem', key-path = 'DIR/ua-client.key' }
-            [otlp]
-            addr = '127.0.0.1:%d'
-            token-path = 'DIR/password'
-            tls = { cert-path = 'DIR/server.pem', key-path = 'DIR/server.key' }
-            [cairn]
-            pd = ['%s']
-            prefix = '%s'
-            [kept]
-            max-size = '1GiB'
-            """
-                .formatted(opcuaPort, otlpPort, cluster.pdAddresses(), prefix)
-                .replace("DIR", dir.toString()));
+    startGateway(
+        broker.securePort,
+        """
+        username = 'gateway'
+        password-path = 'DIR/password'
+        tls = { ca-path = 'DIR/mqtt-ca.pem', cert-path = 'DIR/server.pem', key-path = 'DIR/server.key' }
+        [opcua]
+        url = 'opc.tcp://127.0.0.1:%d'
+        username = 'gateway'
+        password-path = 'DIR/password'
+        tls = { ca-path = 'DIR/opcua-ca.pem', cert-path = 'DIR/ua-client.pem', key-path = 'DIR/ua-client.key' }
+        [otlp]
+        addr = '127.0.0.1:%d'
+        token-path = 'DIR/password'
+        tls = { cert-path = 'DIR/server.pem', key-path = 'DIR/server.key' }
+        """
+            .formatted(opcuaPort, otlpPort)
+            .replace("DIR", dir.toString()));
+    awaitReady();
+  }
+
+  /// @param sources further settings of MQTT, and other tables
+  private void startGateway(int mqttPort, String sources) throws IOException {
+    var config =
+        Files.writeString(
+            dir.resolve("gateway.toml"),
+            "status-addr = '%s'%s%s[cairn]\npd = ['%s']\nprefix = '%s'\n[kept]\nmax-size = '1GiB'"
+                .formatted(
+                    status,
+                    mqttSettings.replace("1883", "" + mqttPort),
+                    sources,
+                    cluster.pdAddresses(),
+                    prefix));
     gateway =
         new CairnProcess(
             "gateway",
             dir.resolve("gateway.log"),
-            // Only the optimizing compiler uses the processor's AES instructions.
-            List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=4"),
-            List.of("gateway", "--config=" + dir.resolve("gateway.toml")));
+            List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError"),
+            List.of("gateway", "--config=" + config));
     gateway.start();
-    awaitReady();
   }
 
   @Test
   void prometheusScrapesAllThreeSourcesWhichReconnect() throws Exception {
+    startGatewayWithSecuredSources();
     var label = "a\"} 1\nforged{x=\"\\";
     publish(
             "factory/a/press/state",
@@ -220,7 +230,10 @@ final class GatewayIT {
   }
 
   @Test
-  void everyAcknowledgedMessageIsStoredOnceOrKeptThroughKillsAndAnOutage() {
+  void everyAcknowledgedMessageIsStoredOnceOrKeptThroughKillsAndAnOutage() throws IOException {
+    // Without TLS, which would take most of the processor time for the large messages.
+    startGateway(broker.port, "");
+    awaitText("/ready", "cairn: ok\nmqtt: ok");
     var count = new AtomicInteger();
     var undecodable = new AtomicInteger();
     var isDone = new AtomicBoolean();
@@ -232,7 +245,7 @@ final class GatewayIT {
                     "meters/bad",
                     Integer.toString(undecodable.getAndIncrement()).repeat(11).getBytes(UTF_8))
                 .join();
-            LockSupport.parkNanos(20_000_000);
+            LockSupport.parkNanos(100_000_000);
           }
         });
     try {

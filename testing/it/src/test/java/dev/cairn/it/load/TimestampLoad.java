@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.it.cluster.ChannelCache;
+import dev.cairn.it.cluster.TestSize;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.time.Duration;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class TimestampLoad implements AutoCloseable {
 
   private static final long RPC_TIMEOUT_MILLIS = 2_000;
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration PAUSE = Duration.ofMillis(TestSize.of(200, 50));
 
   private final ChannelCache channels;
   private final Supplier<List<String>> addresses;

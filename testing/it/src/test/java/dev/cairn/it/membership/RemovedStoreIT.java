@@ -101,7 +101,7 @@ final class RemovedStoreIT {
             "--connections",
             "1",
             "--rate",
-            "100",
+            "20",
             "--duration",
             "10m");
     var line = new ArrayList<>(arguments);

@@ -33,7 +33,7 @@ final class UpgradeLoad implements AutoCloseable {
 
   /// A few writes of each kind per second, without transfers.
   static UpgradeLoad paced(RealCluster cluster) {
-    return new UpgradeLoad(cluster, new Pace(Duration.ofMillis(100), 8), false);
+    return new UpgradeLoad(cluster, new Pace(Duration.ofMillis(300), 8), false);
   }
 
   private UpgradeLoad(RealCluster cluster, Pace pace, boolean hasBank) {

@@ -41,10 +41,12 @@ public final class Lint {
             .replaceAll("(?m)^#.*|\\R", " ");
   }
 
-  /// The errors and warnings in the module's main and test code.
-  public List<String> findings(BuiltModule module) throws IOException {
+  /// The errors and warnings in the module's main code, and optionally its tests.
+  public List<String> findings(BuiltModule module, boolean withTests) throws IOException {
     var findings = new ArrayList<>(check(module, "main", module.setting("release"), ""));
-    findings.addAll(check(module, "test", module.setting("test-release"), TEST_CHECKS));
+    if (withTests) {
+      findings.addAll(check(module, "test", module.setting("test-release"), TEST_CHECKS));
+    }
     return findings;
   }
 

@@ -6,9 +6,11 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /// The same crashes on an encrypted log whose key rotates. Every write to the disk is also compared
 /// with all earlier ones, including those that a crash or a truncation has removed.
+@Tag("full")
 final class EncryptedCrashTest extends CrashTest {
   private static final int WRITES_PER_KEY = 23;
 

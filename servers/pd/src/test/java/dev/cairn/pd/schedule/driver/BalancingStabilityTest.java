@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Schedulers neither undo their own moves nor balance a Region that has a dead replica.
+@Tag("full")
 final class BalancingStabilityTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final Duration A_WHILE = Duration.ofMinutes(5);

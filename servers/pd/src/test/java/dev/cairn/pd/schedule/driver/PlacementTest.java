@@ -181,7 +181,7 @@ final class PlacementTest {
   void aRegionWithoutAQuorumDoesNotBlockOtherRepairs() {
     var cluster = new MultiRegionCluster(5, 300, 10);
     cluster.run(Duration.ofHours(1));
-    cluster.kill(4).kill(5).run(Duration.ofHours(2));
+    cluster.kill(4).kill(5).run(Duration.ofHours(1));
     var live =
         cluster.stores(Peer.Role.VOTER).stream()
             .map(stores -> stores.stream().filter(store -> store < 4).count())

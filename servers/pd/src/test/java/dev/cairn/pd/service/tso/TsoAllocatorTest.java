@@ -11,6 +11,7 @@ import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ final class TsoAllocatorTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
+  @Tag("full")
   void timestampsIncreaseAcrossRestartsClockJumpsBurstsAndFailedWrites(long seed) {
     var random = new Random(seed);
     var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
