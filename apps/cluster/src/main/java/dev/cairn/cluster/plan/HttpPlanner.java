@@ -10,6 +10,7 @@ import dev.cairn.net.channel.HostPort;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -40,7 +41,10 @@ final class HttpPlanner {
   Optional<Step> repair() {
     return first(
         seen.instances(),
-        instance -> Planner.repair(instance, seen.wanted().contains(instance.server())));
+        instance ->
+            Planner.repair(
+                awaitTrial().isPresent() ? instance.upToDate() : instance,
+                seen.wanted().contains(instance.server())));
   }
 
   /// The steps once PD and the stores are up to date and ready.
@@ -76,13 +80,30 @@ final class HttpPlanner {
     return seen.instance(server).isEmpty() ? act(Action.START, server) : Optional.empty();
   }
 
-  /// An unready server comes first and does not wait, since the change may be its remedy.
+  /// An unready server comes first and does not wait for all others, since the change may be its
+  /// remedy.
   private Optional<Step> restart() {
     return seen.instances().stream()
         .filter(instance -> instance.isOutdated() && instance.state() == State.RUNNING)
         .map(Instance::server)
         .min(Comparator.comparing(this::isReady))
-        .flatMap(server -> awaitStop(List.of(server)).or(() -> act(Action.STOP, server)));
+        .flatMap(server ->
+            awaitStop(List.of(server)).or(this::awaitTrial).or(() -> act(Action.STOP, server)));
+  }
+
+  /// Waits for the servers that are taking the change, so that a wrong one reaches no second
+  /// server, even one that is not ready.
+  private Optional<Step> awaitTrial() {
+    var onTrial =
+        seen.instances().stream()
+            .filter(instance ->
+                instance.state() == State.STOPPING
+                    || (!instance.isOutdated()
+                        && Set.of(State.RUNNING, State.FAILING).contains(instance.state())))
+            .map(Instance::server)
+            .filter(seen.wanted()::contains)
+            .toList();
+    return first(onTrial, server -> Planner.awaitReady(seen, server));
   }
 
   private Optional<Step> retire(Predicate<Server> isDue) {

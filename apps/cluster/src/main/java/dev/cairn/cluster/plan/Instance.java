@@ -38,6 +38,10 @@ public record Instance(
     return new Instance(server, other, isOutdated, hasStaleFiles, isEvicting, detail);
   }
 
+  Instance upToDate() {
+    return new Instance(server, state, false, hasStaleFiles, isEvicting, detail);
+  }
+
   Instance outdated() {
     return new Instance(server, state, true, hasStaleFiles, isEvicting, detail);
   }

@@ -117,6 +117,11 @@ final class PlannerTest {
         .filteredOn(node -> node.revision != cluster.revision)
         .containsExactly(other);
     assertThat(next().text()).contains("n6: failing");
+
+    other.isCaughtUp = false;
+    assertThat(next()).isInstanceOf(Step.Wait.class);
+    other.state = State.FAILING;
+    assertThat(next()).isInstanceOf(Step.Wait.class);
   }
 
   @Test
