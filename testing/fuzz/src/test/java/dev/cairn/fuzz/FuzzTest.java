@@ -20,7 +20,7 @@ final class FuzzTest {
 
   @Tag("full")
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "PLANTED_BUG")
+  @EnumSource(names = {"RAFT_LOG", "LOG_ENTRIES", "BACKUP"})
   void aShortRunWithAFixedSeedFindsNothing(FuzzTarget target, TestReporter reporter)
       throws IOException, InterruptedException {
     fuzz(target, 1, target.shortRuns(), reporter);

@@ -11,6 +11,7 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
+import dev.cairn.client.policy.CircuitBreakerPolicy;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
@@ -58,7 +59,11 @@ final class CompactCtlTest {
     try (var pd = PdServer.start(env, PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
         var store = StoreServer.start(env, storeConfig(pd));
         var client =
-            CairnClient.builder(pd.clientAddress()).timeout(Duration.ofMinutes(1)).connect()) {
+            CairnClient.builder(pd.clientAddress())
+                .timeout(Duration.ofMinutes(1))
+                .requestTimeout(Duration.ofMinutes(1))
+                .circuitBreaker(CircuitBreakerPolicy.DISABLED)
+                .connect()) {
       var random = new Random(1);
       for (int i = 10; i < 50; i++) {
         var value = new byte[VALUE_BYTES];

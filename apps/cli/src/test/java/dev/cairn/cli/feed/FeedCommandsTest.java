@@ -9,6 +9,7 @@ import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
 import dev.cairn.client.WatchOptions;
+import dev.cairn.client.policy.CircuitBreakerPolicy;
 import dev.cairn.embedded.CairnCluster;
 import dev.cairn.embedded.EmbeddedCluster;
 import java.io.PrintWriter;
@@ -38,6 +39,8 @@ final class FeedCommandsTest {
     return CairnClient.builder(cluster.pdAddresses())
         .keyspace(keyspace)
         .timeout(Duration.ofMinutes(1))
+        .requestTimeout(Duration.ofMinutes(1))
+        .circuitBreaker(CircuitBreakerPolicy.DISABLED)
         .connect();
   }
 

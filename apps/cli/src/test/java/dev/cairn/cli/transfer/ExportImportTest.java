@@ -8,6 +8,7 @@ import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.KeyValue;
 import dev.cairn.client.Range;
+import dev.cairn.client.policy.CircuitBreakerPolicy;
 import dev.cairn.embedded.EmbeddedCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -44,7 +45,13 @@ final class ExportImportTest {
     v1 = new CommandRunner(EmbeddedCluster.builder().stores(1).start());
     v2 = new CommandRunner(EmbeddedCluster.builder().stores(1).apiVersion(ApiVersion.V2).start());
     v2.cluster().createKeyspace("shop");
-    shop = CairnClient.builder(v2.cluster().pdAddresses()).keyspace("shop").connect();
+    shop =
+        CairnClient.builder(v2.cluster().pdAddresses())
+            .keyspace("shop")
+            .timeout(Duration.ofMinutes(1))
+            .requestTimeout(Duration.ofMinutes(1))
+            .circuitBreaker(CircuitBreakerPolicy.DISABLED)
+            .connect();
   }
 
   @AfterAll

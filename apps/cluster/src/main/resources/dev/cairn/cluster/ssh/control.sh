@@ -142,6 +142,8 @@ supervise_orphan() {
   exec 7>adopted
   flock --nonblock 7 || return 0
   watch_server is_running
+  # The directory of a stopped server may be about to be deleted.
+  [[ -e enabled ]] || return 0
   exec 7>&- 9>lock
   ! has_unit "${PWD##*/}" && flock --wait 5 9 && do_supervise
 }

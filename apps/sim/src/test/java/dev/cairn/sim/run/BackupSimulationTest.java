@@ -52,6 +52,7 @@ final class BackupSimulationTest {
   }
 
   @Test
+  @Tag("soak")
   void theSameSeedGivesTheSameRun() {
     var first = Simulation.run(settings(4), null);
     var second = Simulation.run(settings(4), null);

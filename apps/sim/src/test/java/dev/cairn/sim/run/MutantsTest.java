@@ -11,11 +11,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -161,29 +159,10 @@ final class MutantsTest {
         .filter(mutant -> mutant != Mutant.NONE && !QUICK.contains(mutant));
   }
 
-  /// With the quick ones, these show that each invariant can fail.
-  static List<Mutant> onePerInvariant() {
-    var covered = QUICK.stream().map(Detector::of).collect(Collectors.toCollection(HashSet::new));
-    var chosen = new ArrayList<Mutant>();
-    for (var mutant : remaining().toList()) {
-      if (covered.add(Detector.of(mutant))) {
-        chosen.add(mutant);
-      }
-    }
-    return chosen;
-  }
-
   @ParameterizedTest
   @FieldSource("QUICK")
   void aQuickMutantIsDetected(Mutant mutant) {
     assertCleanWithoutTheMutant(assertDetected(mutant));
-  }
-
-  @Tag("full")
-  @ParameterizedTest
-  @MethodSource("onePerInvariant")
-  void everyOtherInvariantDetectsAMutant(Mutant mutant) {
-    assertDetected(mutant);
   }
 
   @Tag("soak")

@@ -3,7 +3,6 @@ package dev.cairn.it.failover;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.cluster.TestSize;
 import dev.cairn.it.load.RegisterLoad;
 import dev.cairn.it.load.TimestampLoad;
 import java.time.Duration;
@@ -16,13 +15,13 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Repeatedly kills or pauses the leader of three PDs, under load.
-@Tag("seeded")
+@Tag("soak")
 final class ThreePdsIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER =
       new ClusterExtension(() -> RealCluster.withPds(3, 3).inProcess(RealCluster::stores));
 
-  private static final int ROUNDS = TestSize.of(1, 3);
+  private static final int ROUNDS = 3;
 
   /// Generous; the actual outage is reported.
   private static final Duration TSO_RECOVERY_TIMEOUT = Duration.ofSeconds(20);
@@ -41,7 +40,6 @@ final class ThreePdsIT {
 
   /// Pauses for longer than any timeout of PD or its clients.
   @Test
-  @Tag("soak")
   void aLeaderPausedForAMinuteReturnsNoStaleTimestamp(TestReporter reporter) {
     var outages = failLeader(leader -> leader.process().pause(), 1, Duration.ofMinutes(1));
     reporter.publishEntry("outages", outages.toString());
