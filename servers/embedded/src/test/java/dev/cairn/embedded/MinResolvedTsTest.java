@@ -10,9 +10,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// PD's `min-resolved-ts` in clusters that have never run a transaction.
+@Tag("full")
 final class MinResolvedTsTest {
   private static final Pattern VALUE = Pattern.compile("\"min_resolved_ts\" ?: ?(\\d+)");
 

@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 final class RegionsTest {
   @Test
   @CairnCluster(stores = 1)
@@ -27,7 +28,6 @@ final class RegionsTest {
   }
 
   @Test
-  @Tag("full")
   @CairnCluster(apiVersion = ApiVersion.V2)
   void keyspacesHaveTheirOwnDataAndRegions(EmbeddedCluster cluster, CairnClient client) {
     cluster.createKeyspace("shop");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /// Compares the threads and open files of the JVM before and after a cluster.
 @Isolated
+@Tag("full")
 final class ResourceLeakTest {
   private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
 
@@ -57,7 +58,6 @@ final class ResourceLeakTest {
   }
 
   @Test
-  @Tag("full")
   void aFailedStartReleasesEverything(@TempDir Path directory) throws IOException {
     Files.writeString(directory.resolve("store-2"), "a file in place of the data directory");
     var threads = threads();

@@ -21,11 +21,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Which changes make a serializable transaction conflict. The keys b, d, n and p exist, in two
 /// Regions.
 @CairnCluster(stores = 1, apiVersion = ApiVersion.V2)
+@Tag("full")
 final class SerializableTest {
   private static CairnClient client;
   private final Transactions transactions = client.txn();

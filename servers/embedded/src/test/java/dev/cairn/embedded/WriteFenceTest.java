@@ -46,6 +46,7 @@ import kvproto.tikvpb.TikvGrpc;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Every way of writing under a write fence, in the keyspace DEFAULT.
 @CairnCluster(stores = 1, apiVersion = ApiVersion.V2)
 @Timeout(180)
+@Tag("full")
 final class WriteFenceTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final KeyCodec TXN = KeyCodec.txn(0);

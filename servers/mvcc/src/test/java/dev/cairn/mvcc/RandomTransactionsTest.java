@@ -1,9 +1,11 @@
 package dev.cairn.mvcc;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks snapshot isolation under random transactions with client crashes.
+@Tag("full")
 final class RandomTransactionsTest {
   private static final int SEEDS_EACH = 60;
 

@@ -36,10 +36,12 @@ import kvproto.pdpb.PutStoreRequest;
 import kvproto.pdpb.RequestHeader;
 import kvproto.pdpb.SetGCBarrierRequest;
 import kvproto.pdpb.SetGlobalGCBarrierRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests `cairn ctl gc remove-barrier`.
+@Tag("full")
 final class GcCtlTest {
   private String address = "";
 

@@ -15,10 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `cairn ctl config`, `scheduler` and `operator` on a real PD.
+@Tag("full")
 final class SchedulingCtlTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();

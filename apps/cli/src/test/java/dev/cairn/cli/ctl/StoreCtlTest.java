@@ -29,11 +29,13 @@ import kvproto.metapb.Store;
 import kvproto.pdpb.StoreStats;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests `cairn ctl store` on a real PD with stores that only register: store 1 has a Region, store
 /// 4 has none.
+@Tag("full")
 final class StoreCtlTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();

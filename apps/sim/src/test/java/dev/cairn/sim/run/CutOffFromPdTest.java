@@ -8,9 +8,11 @@ import dev.cairn.sim.node.StoreNode;
 import dev.cairn.sim.runtime.SimNetwork.Link;
 import dev.cairn.sim.runtime.World;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests where the leaders of three simulated stores move when stores lose their connection to PD.
+@Tag("full")
 final class CutOffFromPdTest extends ThreeStoresFixture {
 
   private static final int REGIONS = 4;

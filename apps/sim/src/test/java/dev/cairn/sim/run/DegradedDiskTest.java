@@ -7,11 +7,13 @@ import dev.cairn.sim.node.ClusterTopology;
 import dev.cairn.sim.node.PdNode;
 import dev.cairn.sim.node.StoreNode;
 import dev.cairn.sim.runtime.SimDiskHealth;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests where the leaders of three simulated stores move when disks degrade.
+@Tag("full")
 final class DegradedDiskTest extends ThreeStoresFixture {
   private static final long MILLISECOND = 1_000_000;
   private static final int REGIONS = 4;

@@ -13,13 +13,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that a run is deterministic. `SimulatorIT` compares runs in two JVMs.
 @ExtendWith(QuietLogsExtension.class)
+@Tag("full")
 final class DeterminismTest {
   @Test
   void theSameSeedGivesAnIdenticalTrace() {
     otherSeedsAlsoGiveIdenticalTraces(3);
   }
 
-  @Tag("full")
   @ParameterizedTest
   @ValueSource(longs = {42, 1_000_003})
   void otherSeedsAlsoGiveIdenticalTraces(long seed) {

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Runs small clusters under all faults for a million steps, checking safety after each.
 ///
 /// Replay one run with `-Draft.seed=N`; set the step count with `-Draft.steps=N`.
+@Tag("full")
 class RaftSimulation {
   private static final int STEPS_OF_A_WORLD = 5_000;
   private static final int WORLDS_TO_SEE_A_MISTAKE = 500;

@@ -39,8 +39,10 @@ import kvproto.tipb.Expr;
 import kvproto.tipb.ExprType;
 import kvproto.tipb.Limit;
 import kvproto.tipb.ScalarFuncSig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class BadPlanTest {
   private static final int SMALLEST_STACK_BYTES = 1 << 20;
 

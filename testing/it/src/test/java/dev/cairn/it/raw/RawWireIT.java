@@ -35,13 +35,11 @@ import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.TikvGrpc;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Tests the raw API with direct RPCs: features that the official Java client lacks, and invalid
 /// requests. Each invalid request gets its exact error, and the store keeps serving.
-@Tag("smoke")
 final class RawWireIT {
   @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
