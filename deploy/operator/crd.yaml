@@ -185,9 +185,9 @@ spec:
                       properties:
                         requests: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
                         limits: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
+                # No default, because the operator of release 0.3 fails on a field that it does not know.
                 http:
                   type: object
-                  default: {}
                   properties:
                     replicas: {type: integer, minimum: 0, maximum: 200, default: 0}
                     names: {type: array, default: [], items: {type: string, maxLength: 253, pattern: '^[A-Za-z0-9.:-]+$'}}
