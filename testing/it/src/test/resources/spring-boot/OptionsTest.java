@@ -63,6 +63,11 @@ class OptionsTest {
       body.run();
     }
 
+    @jakarta.transaction.Transactional
+    default void jakarta(Runnable body) {
+      body.run();
+    }
+
     @RetryOnConflict
     @Transactional(isolation = Isolation.SERIALIZABLE)
     default void serializable(Runnable body) {
@@ -187,6 +192,17 @@ class OptionsTest {
         };
     assertThrows(DataAccessResourceFailureException.class, () -> methods.separate(unknown));
     assertEquals(2, runs);
+  }
+
+  @Test
+  void exceptionsAreAlsoTranslatedForJakartasAnnotation() {
+    Runnable conflict =
+        () -> {
+          txn.get().put("jakarta", "1");
+          throw new ConflictException("conflict", null);
+        };
+    assertThrows(OptimisticLockingFailureException.class, () -> methods.jakarta(conflict));
+    assertEquals(Optional.empty(), txn.reader().get("jakarta"));
   }
 
   @Test
