@@ -72,13 +72,7 @@ final class ConnectionLeakIT {
             TikvGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(1, TimeUnit.MINUTES)
                 .rawGet(RawGetRequest.getDefaultInstance()));
-    // PD makes this call before it gives a store the log backup's credentials.
-    var verification =
-        LogBackupGrpc.newBlockingStub(leaked.channel(store.address(), DESCRIPTORS))
-            .withDeadlineAfter(1, TimeUnit.MINUTES);
-    assertThatCode(() ->
-            verification.getLastFlushTSOfRegion(GetLastFlushTSOfRegionRequest.getDefaultInstance()))
-        .doesNotThrowAnyException();
+    assertThatCode(() -> verifyForLogBackup(store, DESCRIPTORS)).doesNotThrowAnyException();
     leakClients(
         pd,
         channel ->
@@ -91,6 +85,7 @@ final class ConnectionLeakIT {
         silent.add(new Socket(target.host(), target.port()));
       }
     }
+    awaitEndOfBurst(pd, store);
 
     // The restarted store needs new connections to both, and then is the other half of the quorum.
     restarted.process().start();
@@ -125,6 +120,26 @@ final class ConnectionLeakIT {
     try (var client = CairnClients.patient(pd.address()).connect()) {
       client.raw().put("key", "value");
       assertThat(client.raw().get("key")).contains("value");
+    }
+  }
+
+  /// PD makes this call before it gives a store the log backup's credentials.
+  private void verifyForLogBackup(Member store, int lane) {
+    var _ =
+        LogBackupGrpc.newBlockingStub(leaked.channel(store.address(), lane))
+            .withDeadlineAfter(1, TimeUnit.MINUTES)
+            .getLastFlushTSOfRegion(GetLastFlushTSOfRegionRequest.getDefaultInstance());
+  }
+
+  /// The kernel completes connections before a server accepts them, and during a burst a server may
+  /// close any new one. A port accepts in order, so an answer on a new connection marks the end.
+  private void awaitEndOfBurst(Member pd, Member store) {
+    RealCluster.awaiting("the store's gRPC port has accepted the burst")
+        .untilAsserted(() -> verifyForLogBackup(store, DESCRIPTORS + 1));
+    for (var member : List.of(pd, store)) {
+      RealCluster.awaiting(member.name() + " has closed the displaced connections")
+          .until(() ->
+              member.get("/metrics").body().contains("cairn_connections{kind=\"closing\"} 0"));
     }
   }
 
