@@ -31,11 +31,17 @@ public final class CallLimiter {
   /// An estimate for the first limit, since an admitted transaction runs to its end.
   private static final int REQUESTS_PER_TRANSACTION = 4;
 
+  /// The names of functions may come from an application's users. Further ones share a limit.
+  private static final int FUNCTIONS_MAX = 256;
+
+  private static final Kind OTHER_FUNCTIONS = new Kind("other functions");
+
   private final AdmissionPolicy policy;
   private final Clock clock;
   private final BiConsumer<Duration, Runnable> timers;
   private final ClientMetrics metrics;
   private final Map<QueueId, AdmissionQueue> queues = new ConcurrentHashMap<>();
+  private final Map<String, Kind> functions = new ConcurrentHashMap<>();
 
   /// The refusals of which each store has not been told yet.
   private final Map<QueueId, Integer> unreported = new ConcurrentHashMap<>();
@@ -94,6 +100,13 @@ public final class CallLimiter {
     int all = Integer.MAX_VALUE;
     var policy = new AdmissionPolicy(all, all, POLICY.delayTarget(), 0, /* knowsDeadlines= */ true);
     return new CallLimiter(policy, clock, (delay, task) -> {}, ClientMetrics.NONE);
+  }
+
+  /// The kind of a function's calls.
+  public Kind functionKind(String name) {
+    return functions.size() < FUNCTIONS_MAX
+        ? functions.computeIfAbsent(name, Kind::new)
+        : functions.getOrDefault(name, OTHER_FUNCTIONS);
   }
 
   private AdmissionQueue queue(Destination to) {

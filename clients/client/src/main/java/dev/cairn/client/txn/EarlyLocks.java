@@ -9,13 +9,21 @@ import dev.cairn.client.routing.CallDeadline;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// The locks that an optimistic transaction takes before its snapshot, so that it cannot conflict
 /// on their keys. All its reads still come from one snapshot, which is later than its start ts. See
-/// docs/internals/hot-keys.md. Not thread-safe.
+/// docs/internals/hot-keys.md. Not thread-safe, except where stated.
 final class EarlyLocks {
 
+  private enum State {
+    MAY_EXPIRE,
+    KEPT,
+    EXPIRED
+  }
+
+  private final AtomicReference<State> state = new AtomicReference<>(State.MAY_EXPIRE);
   private final PessimisticLocker locks;
   private final LockEscalation escalation;
   private final Snapshot atStart;
@@ -66,6 +74,30 @@ final class EarlyLocks {
     }
   }
 
+  /// Returns true, once, if the caller must release the locks. May run on any thread.
+  boolean tryExpire() {
+    return state.compareAndSet(State.MAY_EXPIRE, State.EXPIRED);
+  }
+
+  /// Prevents the expiry. Returns false if it has already happened.
+  boolean tryKeep() {
+    boolean isKept = state.compareAndExchange(State.MAY_EXPIRE, State.KEPT) != State.EXPIRED;
+    if (!isKept) {
+      escalation.onSpeculationExpired();
+    }
+    return isKept;
+  }
+
+  /// Like [#tryKeep], but throws [ConflictException].
+  void keep() {
+    if (!tryKeep()) {
+      throw new ConflictException(
+          "write conflict: the transaction took too long to keep its turn at hot key "
+              + KeyErrorMapper.formatKey(lastKey),
+          null);
+    }
+  }
+
   /// Whether [#readLastValue] can serve a read of `key`.
   boolean hasValueOf(ByteString key) {
     return key.equals(lastKey) && (snapshot == null || isLastValueRead);
@@ -96,6 +128,9 @@ final class EarlyLocks {
   /// Locks the other written keys, or throws [ConflictException] if one has changed since the
   /// snapshot. A prewrite would also count the changes during the wait for the early locks.
   void beforeCommit(Set<ByteString> written, CallDeadline deadline) {
+    if (!written.isEmpty()) {
+      keep();
+    }
     keys.stream().filter(key -> !written.contains(key)).forEach(escalation::onNotWritten);
     var others = written.stream().filter(key -> !locks.held().contains(key)).toList();
     if (others.isEmpty()) {

@@ -32,6 +32,8 @@ public final class LockEscalation {
   private int conflicts;
   private boolean isLocking;
   private boolean hasTimedOut;
+  private boolean isSpeculative;
+  private boolean maySpeculate = true;
 
   LockEscalation(HotKeys hotKeys, Object caller, CallDeadline deadline) {
     this.hotKeys = hotKeys;
@@ -46,15 +48,29 @@ public final class LockEscalation {
 
   /// The keys to lock, in order, for an attempt that begins by using `firstKeys`.
   List<ByteString> keysToLock(Collection<ByteString> firstKeys) {
-    if (!hotKeys.isEmpty()) {
+    if (maySpeculate && !hotKeys.isEmpty()) {
       for (var key : firstKeys) {
         if (keys.size() < KEYS_MAX && hotKeys.contains(caller, key)) {
-          keys.add(key);
+          isSpeculative |= keys.add(key);
           isLocking = true;
         }
       }
     }
     return isLocking ? List.copyOf(keys) : List.of();
+  }
+
+  /// Whether a key is locked only because earlier calls competed for it. This call may not write
+  /// it.
+  boolean isSpeculative() {
+    return isSpeculative;
+  }
+
+  /// Further attempts lock only the keys of their own conflicts.
+  void onSpeculationExpired() {
+    keys.forEach(key -> hotKeys.remove(caller, key));
+    keys.clear();
+    isSpeculative = false;
+    maySpeculate = false;
   }
 
   /// Counts a write conflict, except on the empty key, which cannot be the first lock. One is

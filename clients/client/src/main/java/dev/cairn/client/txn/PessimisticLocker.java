@@ -1,5 +1,6 @@
 package dev.cairn.client.txn;
 
+import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.error.UnavailableException;
@@ -223,7 +224,8 @@ final class PessimisticLocker {
     var left = sender.attemptTimeout(due);
     var half = left.dividedBy(2);
     var wait = lockWaits.shorten(half.compareTo(RESERVE) < 0 ? half : left.minus(RESERVE));
-    return Math.min(WAIT_MILLIS_MAX, wait.toMillis() + 1);
+    // The lock's TTL is fixed before the wait, and must last until the first heartbeat.
+    return Math.min(WAIT_MILLIS_MAX, Comparators.min(wait, heartbeater.interval()).toMillis() + 1);
   }
 
   /// Locks secondary keys without waiting. Returns null, or an error such as for a key that is

@@ -1,5 +1,6 @@
 package dev.cairn.client.txn;
 
+import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.admission.AdmissionQueue;
 import dev.cairn.base.error.CairnException;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 public final class Transaction {
   private static final int INLINE_PREWRITE_KEYS_MAX = 64;
   private static final long INLINE_PREWRITE_BYTES_MAX = 64 << 10;
+
+  /// Speculative locks last for one in this many parts of the timeout or the lock TTL.
+  private static final int SPECULATION_DIVISOR = 4;
 
   private final RegionRequestSender sender;
   private final LockResolver resolver;
@@ -91,7 +95,16 @@ public final class Transaction {
   public void lockContendedKeys(Collection<ByteString> aboutToRead) {
     if (state == null && escalation != null) {
       lockContendedKeys(escalation, aboutToRead, sender.deadlineIn(config.timeout()));
+      if (earlyLocks != null && escalation.isSpeculative()) {
+        scheduleExpiry(earlyLocks, ensureStarted(null));
+      }
     }
+  }
+
+  /// The application may wait for another writer of the keys, such as a nested transaction.
+  private void scheduleExpiry(EarlyLocks locks, StartedState started) {
+    var time = Comparators.min(config.timeout(), config.lockTtl()).dividedBy(SPECULATION_DIVISOR);
+    sender.repeatInBackground(time, locks::tryExpire, () -> releaseLocks(started));
   }
 
   private void lockContendedKeys(
@@ -268,6 +281,9 @@ public final class Transaction {
     var deadline = sender.deadlineIn(config.timeout());
     if (keys.isEmpty()) {
       return Map.of();
+    }
+    if (earlyLocks != null) {
+      earlyLocks.keep();
     }
     hasExplicitLocks = true;
     boolean isStartTsNew = state == null;
@@ -477,10 +493,14 @@ public final class Transaction {
   public void rollback() {
     if (!ended) {
       ended = true;
-      if (state != null) {
-        state.heartbeater().stop();
-        state.locks().release(sender.deadlineIn(config.timeout()));
+      if (state != null && (earlyLocks == null || earlyLocks.tryKeep())) {
+        releaseLocks(state);
       }
     }
+  }
+
+  private void releaseLocks(StartedState started) {
+    started.heartbeater().stop();
+    started.locks().release(sender.deadlineIn(config.timeout()));
   }
 }

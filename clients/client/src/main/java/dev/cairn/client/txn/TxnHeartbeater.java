@@ -33,6 +33,11 @@ final class TxnHeartbeater {
     return Duration.ofNanos(renewedNanos - startNanos).plus(lockTtl).toMillis();
   }
 
+  /// The time between heartbeats.
+  Duration interval() {
+    return lockTtl.dividedBy(3);
+  }
+
   /// Sends heartbeats in the background until [#stop], for a long-running transaction.
   synchronized void start(ByteString primary) {
     if (isRunning) {
@@ -40,7 +45,7 @@ final class TxnHeartbeater {
     }
     isRunning = true;
     sender.repeatInBackground(
-        lockTtl.dividedBy(3),
+        interval(),
         () -> !ended && sender.nanos() - startNanos < AGE_MAX.toNanos(),
         () -> heartbeat(primary, sender.deadlineIn(lockTtl)));
   }

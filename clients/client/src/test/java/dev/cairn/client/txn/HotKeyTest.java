@@ -145,6 +145,47 @@ final class HotKeyTest {
   }
 
   @Test
+  void aSlowCallGivesUpASpeculativeLockAndRunsAgainWithoutIt() {
+    execute(HotKeyTest::append);
+    cluster.respondWith(ScriptedCluster::success);
+    var requests =
+        execute(txn -> {
+          txn.get("hot");
+          cluster.lastDroppedTask.run();
+          txn.put("cold", "1");
+        });
+    assertThat(requests)
+        .hasExactlyElementsOfTypes(
+            PessimisticLockRequest.class,
+            PessimisticRollbackRequest.class,
+            GetRequest.class,
+            PrewriteRequest.class);
+  }
+
+  @Test
+  void anExplicitLockDoesNotExpire() {
+    commitsAheadBy = 0;
+    execute(HotKeyTest::append);
+    var requests =
+        execute(txn -> {
+          append(txn);
+          txn.getForUpdate("cold");
+          cluster.lastDroppedTask.run();
+        });
+    assertThat(requests)
+        .hasExactlyElementsOfTypes(
+            PessimisticLockRequest.class, PessimisticLockRequest.class, PrewriteRequest.class);
+  }
+
+  @Test
+  void aLockOutlastsTheWaitForIt() {
+    var shortTtl = new TxnConfig(CONFIG.timeout(), Duration.ofMillis(300), 256, true, true);
+    transactions(shortTtl).executePessimistic(HotKeyTest::append);
+    var lock = cluster.requests(PessimisticLockRequest.class).getFirst();
+    assertThat(lock.getWaitTimeout()).isLessThan(lock.getLockTtl() / 2);
+  }
+
+  @Test
   void otherKeysAreReadAndCheckedAtASnapshotAfterTheLock() {
     commitsAheadBy = 0;
     execute(txn -> {

@@ -62,6 +62,9 @@ final class ScriptedCluster implements TxnCluster {
   /// Whether heartbeats, which would run forever here, are dropped.
   boolean dropsDelayedTasks;
 
+  /// The latest of those, which a test may still run.
+  Runnable lastDroppedTask;
+
   /// The reply of a store that has no data, and where every checked transaction is running.
   static Reply<?> success(Object request) {
     return new Reply.Answered<>(
@@ -183,7 +186,9 @@ final class ScriptedCluster implements TxnCluster {
 
   @Override
   public void later(Duration delay, Runnable task) {
-    if (!dropsDelayedTasks) {
+    if (dropsDelayedTasks) {
+      lastDroppedTask = task;
+    } else {
       TxnCluster.super.later(delay, task);
     }
   }

@@ -140,9 +140,9 @@ public record RawRpc<Q, R>(
   }
 
   /// The limit that its requests count towards.
-  CallLimiter.Kind kind(RawCall call) {
+  CallLimiter.Kind kind(RawCall call, CallLimiter limiter) {
     if (method.equals(TikvGrpc.getRawCoprocessorMethod())) {
-      return new CallLimiter.Kind(call.name);
+      return limiter.functionKind(call.name);
     }
     if (isWrite) {
       return equals(BATCH_PUT) || equals(BATCH_DELETE) || equals(DELETE_RANGE)

@@ -233,7 +233,7 @@ public final class RawSender {
     private void send(RegionLocation location) {
       var mode = rpc.isWrite() ? ReadMode.LEADER : call.readMode;
       var target = router.replica(location, mode, call.deadline);
-      var destination = Destination.of(rpc.kind(call), target);
+      var destination = Destination.of(rpc.kind(call, router.limiter()), target);
       if (admission == null && !tryAdmit(destination)) {
         return;
       }

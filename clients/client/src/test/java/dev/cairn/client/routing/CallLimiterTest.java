@@ -1,0 +1,53 @@
+package dev.cairn.client.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.testing.ManualLoop;
+import dev.cairn.client.routing.CallLimiter.Destination;
+import dev.cairn.client.routing.CallLimiter.Kind;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import kvproto.errorpb.Error;
+import org.junit.jupiter.api.Test;
+
+final class CallLimiterTest {
+  private final ManualLoop loop = new ManualLoop();
+  private final CallLimiter limiter =
+      new CallLimiter(CallLimiter.POLICY, loop.clock(), loop::schedule, ClientMetrics.NONE);
+
+  @Test
+  void functionsHaveABoundedNumberOfLimitsAndKeepTheirOwn() {
+    var first = limiter.functionKind("first");
+    assertThat(IntStream.range(0, 1_000).mapToObj(i -> limiter.functionKind("f" + i)).distinct())
+        .hasSize(256)
+        .doesNotContain(first);
+    assertThat(limiter.functionKind("first")).isEqualTo(first);
+  }
+
+  @Test
+  void overloadLowersTheLimitAndAQuotaDoesNot() {
+    assertThat(limitAfterRefusals(1, /* isQuota= */ true))
+        .isEqualTo(CallLimiter.POLICY.limitInitial());
+    assertThat(limitAfterRefusals(2, /* isQuota= */ false))
+        .isLessThan(CallLimiter.POLICY.limitInitial() / 2);
+  }
+
+  private int limitAfterRefusals(long store, boolean isQuota) {
+    var destination = new Destination(Kind.WRITE, store, 1);
+    var error = Error.newBuilder();
+    error.getServerIsBusyBuilder().setCairnIsQuota(isQuota);
+    int admitted = 0;
+    for (int round = 0; round < 5; round++) {
+      var permits =
+          Stream.generate(() -> limiter.tryAcquire(destination))
+              .takeWhile(Objects::nonNull)
+              .toList();
+      loop.advance(Duration.ofMillis(200));
+      permits.forEach(permit -> permit.release(CallLimiter.resultOf(error.build())));
+      admitted = permits.size();
+    }
+    return admitted;
+  }
+}
