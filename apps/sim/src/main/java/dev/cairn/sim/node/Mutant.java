@@ -72,7 +72,8 @@ public enum Mutant {
   ABANDONED_BREAK_DROPPED("PD drops a break whose store is silent, instead of ending it"),
   LOG_IGNORES_BREAKS("the log backup ignores the breaks in history"),
   READS_NOT_VALIDATED("serializable transactions validate no reads, which allows write skew"),
-  RANGES_NOT_VALIDATED("only the keys that a scan has found are validated, which allows phantoms");
+  RANGES_NOT_VALIDATED("only the keys that a scan has found are validated, which allows phantoms"),
+  SHED_BUT_APPLIED("a store runs a prewrite that it has refused as overload", true);
 
   private final String description;
   private final boolean needsTransactions;

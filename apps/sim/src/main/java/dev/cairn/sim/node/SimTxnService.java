@@ -131,9 +131,12 @@ public final class SimTxnService {
         .start();
   }
 
-  private static <Q extends Message, R extends Message> RequestHandler<Q, R> handler(
+  private <Q extends Message, R extends Message> RequestHandler<Q, R> handler(
       Rpc.Bound<Q, R> bound, StoreAdmission admission) {
-    return AdmittedHandler.of(bound, admission, TikvService.emptyResponse(bound.rpc()));
+    var admitted = AdmittedHandler.of(bound, admission, TikvService.emptyResponse(bound.rpc()));
+    return mutant == Mutant.SHED_BUT_APPLIED
+        ? new ShedButAppliedMutant<>(admitted, bound.handler())
+        : admitted;
   }
 
   private void publishResolvedTs(Store store, Map<RegionView, Long> resolved, long maxTs) {

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /// Starts more transactions at once than the client and the stores admit, with a short timeout.
 /// Each writes two keys of its own. At the end, a committed one must have both, one that was
@@ -20,7 +19,6 @@ final class BurstWorkload implements Workload {
   private static final int BURSTS_MAX = 2;
   private static final int CALLS_MAX = 48;
   private static final int THINKS_MAX = 20;
-  private static final int FINAL_READS_MAX = 3;
 
   private final Client client;
   private final SimTxnCluster cluster;
@@ -47,7 +45,7 @@ final class BurstWorkload implements Workload {
       }
     }
     if (!calls.isEmpty()) {
-      readAll().ifPresent(this::check);
+      check(readAll());
     }
   }
 
@@ -90,15 +88,17 @@ final class BurstWorkload implements Workload {
     }
   }
 
-  /// Empty if the cluster is still recovering, which the convergence check covers.
-  private Optional<Map<String, String>> readAll() {
+  /// Tries until it succeeds. The run fails if that takes too long after the faults have ended.
+  private Map<String, String> readAll() {
     var keys = calls.stream().flatMap(call -> call.keys.stream()).toArray(String[]::new);
     var txn = SimTxnClient.publicApi(client, cluster, Duration.ofSeconds(10), CallLimiter.POLICY);
-    Optional<Map<String, String>> found = Optional.empty();
-    for (int i = 0; i < FINAL_READS_MAX && found.isEmpty(); i++) {
-      found = SimTxnClient.attempt(() -> txn.snapshot().batchGet(keys));
+    while (true) {
+      var found = SimTxnClient.attempt(() -> txn.snapshot().batchGet(keys));
+      if (found.isPresent()) {
+        return found.get();
+      }
+      client.think();
     }
-    return found;
   }
 
   private void check(Map<String, String> found) {

@@ -25,6 +25,8 @@ final class HotKeyWorkload implements Workload {
   private static final int BURST_CALLS = 3;
   private static final int LISTS = 4;
   private static final int ACCESSES_MAX = 3;
+  private static final double PAUSE_PROBABILITY = 0.05;
+  private static final long PAUSE_NANOS_MAX = 1_000_000_000;
 
   private record Access(String key, boolean appends) {}
 
@@ -102,6 +104,10 @@ final class HotKeyWorkload implements Workload {
     for (var access : accesses) {
       var list = txn.get(access.key).orElse("");
       steps.add(new Step.Read(access.key, list.lines().map(Long::valueOf).toList()));
+      if (client.random().nextBoolean(PAUSE_PROBABILITY)) {
+        // Long enough for some speculative locks to expire.
+        client.cluster().world().fiber().sleep(client.random().between(1, PAUSE_NANOS_MAX));
+      }
       if (access.appends) {
         long value = client.number() * 1_000_000L + values++;
         steps.add(new Step.Append(access.key, value));

@@ -28,6 +28,7 @@ enum Detector {
   APPEND_ORDER("reads agree on the order of appends"),
   NO_CYCLE("transactions have no dependency cycle"),
   NO_ABORTED_READ("no aborted reads"),
+  REPORTED_EFFECT("a call under overload has the effect that it reports"),
   LOCKS_KEPT("a transaction that holds its locks can commit"),
   FLUSHED("after a force flush, earlier writes are in external storage"),
   RESTORED("the restored state equals the history"),
@@ -117,6 +118,7 @@ enum Detector {
           EnumSet.of(BREAK_NOTICED);
       case BREAK_ENDS_EARLY -> EnumSet.of(BREAK_NOTICED, BREAK_REAL);
       case LOCK_NOT_GUARDED -> EnumSet.of(LOCK_EXCLUSIVE);
+      case SHED_BUT_APPLIED -> EnumSet.of(REPORTED_EFFECT);
       case RECEIPT_LOST -> EnumSet.of(RECEIPT);
       case READS_UNCHECKED -> EnumSet.of(COUNTER);
     };

@@ -93,7 +93,7 @@ final class MutantsTest {
       case LOCKS_LEFT_BEHIND -> new Bound(30, Set.of(FaultKind.TRANSFER));
       case PAST_FORGOTTEN ->
           new Bound(30, Set.of(FaultKind.KILL, FaultKind.PAUSE, FaultKind.RESTART));
-      case RECORDS_MISSED, LOCKS_MISSED -> new Bound(30, Set.of());
+      case RECORDS_MISSED, LOCKS_MISSED, SHED_BUT_APPLIED -> new Bound(30, Set.of());
       case FLUSH_ANSWERS_EARLY, CHECKPOINT_AHEAD_OF_DATA -> new Bound(20, Set.of());
       case NO_INITIAL_SCAN -> new Bound(20, Set.of(FaultKind.TRANSFER, FaultKind.KILL));
       case SAGA_NOT_FENCED, EARLY_CANCEL_FORGOTTEN, SAGA_WITHOUT_BARRIER -> new Bound(5, Set.of());
@@ -116,7 +116,6 @@ final class MutantsTest {
           WATCH_FORGETS,
           ETCD_LEASE_SHORT,
           COMMIT_TOO_EARLY,
-          ROLLBACK_LOST,
           READ_WITHOUT_LOCK,
           CONFIRM_BEFORE_READ,
           UNDETERMINED_AS_STALE,
@@ -124,9 +123,9 @@ final class MutantsTest {
           FEED_RESOLVED_EARLY,
           CHECKPOINT_AHEAD_OF_DATA ->
           2;
-      case PROMISE_ASSUMED, TSO_RESET, NEVER_WAKES, TRANSFER_WAITS_FOR_LEADER -> 3;
+      case PROMISE_ASSUMED, TSO_RESET, NEVER_WAKES, TRANSFER_WAITS_FOR_LEADER, ROLLBACK_LOST -> 3;
       case BREAK_AFTER_EFFECT -> 4;
-      case INGEST_WITHOUT_FILE, BREAKS_FORGOTTEN -> 5;
+      case INGEST_WITHOUT_FILE, BREAKS_FORGOTTEN, SHED_BUT_APPLIED -> 5;
       case LOCKS_LEFT_BEHIND, ABANDONED_BREAK_DROPPED, LOG_IGNORES_BREAKS -> 6;
       case OWN_TIMEOUT_ONLY, ETCD_WITHOUT_LEASE -> 7;
       case GUARD_NOT_ASKED -> 9;
