@@ -2,6 +2,7 @@ package dev.cairn.client.internal;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.env.BriefLock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.transport.Futures;
@@ -18,6 +19,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import kvproto.pdpb.ErrorType;
+import org.jspecify.annotations.Nullable;
 
 /// Loads Regions from PD into the [Router]. Thread-safe; no method blocks.
 ///
@@ -26,6 +28,7 @@ import kvproto.pdpb.ErrorType;
 public final class RegionLoader {
   private static final int PREFETCH_REGIONS = 16;
 
+  private final BriefLock lock = new BriefLock();
   private final PdClient pd;
   private final PdCalls calls;
   private final Router router;
@@ -47,24 +50,25 @@ public final class RegionLoader {
     var result = calls.within(waiter.result, timeout);
     // Drops the waiter once its caller has timed out.
     var unused = result.whenComplete((found, failure) -> waiter.result.cancel(false));
-    synchronized (this) {
-      waiters.add(waiter);
-    }
+    lock.run(() -> waiters.add(waiter));
     loadNext();
     return result;
   }
 
+  /// Null if a lookup is running, or none is needed.
+  private @Nullable Waiter beginLookup() {
+    while (!waiters.isEmpty() && waiters.element().result.isDone()) {
+      waiters.remove();
+    }
+    var first = isLoading ? null : waiters.poll();
+    isLoading |= first != null;
+    return first;
+  }
+
   private void loadNext() {
-    Waiter first;
-    synchronized (this) {
-      while (!waiters.isEmpty() && waiters.element().result.isDone()) {
-        waiters.remove();
-      }
-      first = isLoading ? null : waiters.poll();
-      if (first == null) {
-        return;
-      }
-      isLoading = true;
+    var first = lock.<@Nullable Waiter>call(this::beginLookup);
+    if (first == null) {
+      return;
     }
     var unused =
         pd.scanRegions(
@@ -98,10 +102,10 @@ public final class RegionLoader {
     } else if (failure instanceof CairnException known
         && known.code() == ErrorCode.PD_UNREACHABLE) {
       // Each waiter has its own deadline.
-      synchronized (this) {
+      lock.run(() -> {
         waiters.add(first);
         isLoading = false;
-      }
+      });
     } else {
       finishLookup(first, waiter -> true)
           .forEach(waiter -> waiter.result.completeExceptionally(failure));
@@ -109,11 +113,13 @@ public final class RegionLoader {
   }
 
   /// Removes and returns the waiters that this lookup answers.
-  private synchronized List<Waiter> finishLookup(Waiter first, Predicate<Waiter> isAnswered) {
-    isLoading = false;
-    var answered = new ArrayList<>(List.of(first));
-    waiters.stream().filter(isAnswered).forEach(answered::add);
-    waiters.removeIf(isAnswered);
-    return answered;
+  private List<Waiter> finishLookup(Waiter first, Predicate<Waiter> isAnswered) {
+    return lock.call(() -> {
+      isLoading = false;
+      var answered = new ArrayList<>(List.of(first));
+      waiters.stream().filter(isAnswered).forEach(answered::add);
+      waiters.removeIf(isAnswered);
+      return answered;
+    });
   }
 }

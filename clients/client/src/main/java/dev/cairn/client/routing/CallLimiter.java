@@ -12,6 +12,7 @@ import dev.cairn.client.error.UnavailableException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import kvproto.errorpb.Error;
@@ -44,7 +45,7 @@ public final class CallLimiter {
   private final Map<String, Kind> functions = new ConcurrentHashMap<>();
 
   /// The refusals of which each store has not been told yet.
-  private final Map<QueueId, Integer> unreported = new ConcurrentHashMap<>();
+  private final Map<QueueId, AtomicInteger> unreported = new ConcurrentHashMap<>();
 
   /// Calls that share a limit. Besides the constants, each function is a kind.
   public record Kind(String name) {
@@ -151,7 +152,13 @@ public final class CallLimiter {
   /// Counts a call that was not admitted, and returns its exception.
   public UnavailableException refusal(String operation, Destination to) {
     metrics.onRequestFailure("overloaded");
-    unreported.merge(new QueueId(to.kind, to.store), 1, IntMath::saturatedAdd);
+    var id = new QueueId(to.kind, to.store);
+    // Only a read of the map is certain to take no monitor; see BriefLock.
+    var count = unreported.get(id);
+    if (count == null) {
+      count = unreported.computeIfAbsent(id, key -> new AtomicInteger());
+    }
+    count.accumulateAndGet(1, IntMath::saturatedAdd);
     return UnavailableException.withoutStackTrace(
         operation
             + " was not sent, because it would have timed out behind other calls"
@@ -164,8 +171,10 @@ public final class CallLimiter {
     var count =
         unreported.isEmpty() || to.store == 0
             ? null
-            : unreported.remove(new QueueId(to.kind, to.store));
-    return count == null ? context : context.setCairnShedCalls(count);
+            : unreported.get(new QueueId(to.kind, to.store));
+    return count == null || count.get() == 0
+        ? context
+        : context.setCairnShedCalls(count.getAndSet(0));
   }
 
   /// What a response with this Region error says about the load.

@@ -1,5 +1,6 @@
 package dev.cairn.client.routing;
 
+import dev.cairn.base.env.BriefLock;
 import java.time.Duration;
 import kvproto.kvrpcpb.Context;
 import kvproto.metapb.Peer;
@@ -16,6 +17,7 @@ public final class Hedging {
   private static final int SAVED_HEDGES_MAX = 100;
   private static final int CREDITS_MAX = READS_PER_HEDGE * SAVED_HEDGES_MAX;
 
+  private final BriefLock lock = new BriefLock();
   private final RegionCache cache;
   private final PeerChooser chooser;
   private final StoreAvailability stores;
@@ -33,9 +35,11 @@ public final class Hedging {
   }
 
   /// Adds a replica read to the budget, and returns how long it waits before [#secondReplica].
-  public synchronized Duration onRead(long store) {
-    credits = Math.min(CREDITS_MAX, credits + 1);
-    return DELAY.plusNanos(2 * stores.roundTrip(store).toNanos());
+  public Duration onRead(long store) {
+    return lock.call(() -> {
+      credits = Math.min(CREDITS_MAX, credits + 1);
+      return DELAY.plusNanos(2 * stores.roundTrip(store).toNanos());
+    });
   }
 
   /// The peer that also gets the read; null if there is none, or the budget is used up.
@@ -47,11 +51,13 @@ public final class Hedging {
         : chooser.nearest(location, store, false);
   }
 
-  private synchronized boolean trySpend() {
-    if (credits < READS_PER_HEDGE) {
-      return false;
-    }
-    credits -= READS_PER_HEDGE;
-    return true;
+  private boolean trySpend() {
+    return lock.call(() -> {
+      if (credits < READS_PER_HEDGE) {
+        return false;
+      }
+      credits -= READS_PER_HEDGE;
+      return true;
+    });
   }
 }

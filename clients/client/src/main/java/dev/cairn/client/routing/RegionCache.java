@@ -1,6 +1,7 @@
 package dev.cairn.client.routing;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.env.BriefLock;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Non-overlapping Region locations, ordered by start key. Thread-safe; readers never block.
 
 final class RegionCache {
+  private final BriefLock lock = new BriefLock();
   private final ConcurrentSkipListMap<Key, RegionLocation> byStart = new ConcurrentSkipListMap<>();
 
   private final Map<Long, Key> startById = new ConcurrentHashMap<>();
@@ -27,32 +29,37 @@ final class RegionCache {
 
   /// Adds `location` and removes all that it overlaps. Otherwise a merged source Region would hide
   /// the target.
-  synchronized void put(RegionLocation location) {
-    var start = location.range().start();
-    var before = byStart.lowerEntry(start);
-    if (before != null && before.getValue().range().contains(start)) {
-      remove(before.getValue());
-    }
-    var end = location.range().end();
-    var overlapped =
-        end.isEmpty() ? byStart.tailMap(start, false) : byStart.subMap(start, false, end, false);
-    overlapped.values().forEach(this::remove);
-    var replaced = byStart.put(start, location);
-    if (replaced != null && replaced.region().getId() != location.region().getId()) {
-      startById.remove(replaced.region().getId(), start);
-    }
-    startById.put(location.region().getId(), start);
+  void put(RegionLocation location) {
+    lock.run(() -> {
+      var start = location.range().start();
+      var before = byStart.lowerEntry(start);
+      if (before != null && before.getValue().range().contains(start)) {
+        remove(before.getValue());
+      }
+      var end = location.range().end();
+      var overlapped =
+          end.isEmpty() ? byStart.tailMap(start, false) : byStart.subMap(start, false, end, false);
+      overlapped.values().forEach(this::remove);
+      var replaced = byStart.put(start, location);
+      if (replaced != null && replaced.region().getId() != location.region().getId()) {
+        startById.remove(replaced.region().getId(), start);
+      }
+      startById.put(location.region().getId(), start);
+    });
   }
 
   /// Removes `location`, unless it has been replaced.
-  synchronized void remove(RegionLocation location) {
-    if (byStart.remove(location.range().start(), location)) {
-      startById.remove(location.region().getId(), location.range().start());
-    }
+  void remove(RegionLocation location) {
+    lock.run(() -> {
+      if (byStart.remove(location.range().start(), location)) {
+        startById.remove(location.region().getId(), location.range().start());
+      }
+    });
   }
 
   /// Sets the leader, unless `location` has been replaced. Store id 0 means unknown.
-  synchronized void updateLeader(RegionLocation location, Peer leader) {
-    byStart.replace(location.range().start(), location, location.withLeader(leader));
+  void updateLeader(RegionLocation location, Peer leader) {
+    lock.run(
+        () -> byStart.replace(location.range().start(), location, location.withLeader(leader)));
   }
 }

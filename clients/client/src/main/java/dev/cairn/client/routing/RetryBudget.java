@@ -1,5 +1,6 @@
 package dev.cairn.client.routing;
 
+import dev.cairn.base.env.BriefLock;
 import dev.cairn.base.rate.TokenBucket;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -9,6 +10,7 @@ final class RetryBudget {
   static final int RETRIES_PER_SECOND = 100;
   static final int SERVED_PER_RETRY = 10;
 
+  private final BriefLock lock = new BriefLock();
   private final TokenBucket tokens = new TokenBucket(RETRIES_PER_SECOND, RETRIES_PER_SECOND);
   private final LongAdder served = new LongAdder();
 
@@ -16,12 +18,14 @@ final class RetryBudget {
     served.increment();
   }
 
-  synchronized boolean tryTake(long nowNanos) {
-    tokens.giveBack((double) served.sumThenReset() / SERVED_PER_RETRY);
-    if (tokens.balance(nowNanos) < 1) {
-      return false;
-    }
-    tokens.take(1, nowNanos);
-    return true;
+  boolean tryTake(long nowNanos) {
+    return lock.call(() -> {
+      tokens.giveBack((double) served.sumThenReset() / SERVED_PER_RETRY);
+      if (tokens.balance(nowNanos) < 1) {
+        return false;
+      }
+      tokens.take(1, nowNanos);
+      return true;
+    });
   }
 }

@@ -2,6 +2,7 @@ package dev.cairn.client.routing;
 
 import dev.cairn.base.admission.AdmissionPolicy;
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.env.BriefLock;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.error.ReleasedMessages;
@@ -43,6 +44,7 @@ public final class Router {
   /// Further attempts back off as usual, so that many waiting calls do not slow the election.
   private static final int ELECTION_POLLS_PER_SECOND = 2_000;
 
+  private final BriefLock lock = new BriefLock();
   private final TokenBucket electionPolls =
       new TokenBucket(ELECTION_POLLS_PER_SECOND, ELECTION_POLLS_PER_SECOND / 10.0);
   private final RetryBudget retries = new RetryBudget();
@@ -290,12 +292,15 @@ public final class Router {
     }
   }
 
-  private synchronized void pollForElection(CallDeadline call) {
-    long now = clock.monotonicNanos();
-    if (call.mayAwaitElection() && !electionPolls.isInDebt(now)) {
-      electionPolls.take(1, now);
-      call.limitNextDelay(Collections.max(List.of(ELECTION_POLL, policy.backoff().initialDelay())));
-    }
+  private void pollForElection(CallDeadline call) {
+    lock.run(() -> {
+      long now = clock.monotonicNanos();
+      if (call.mayAwaitElection() && !electionPolls.isInDebt(now)) {
+        electionPolls.take(1, now);
+        call.limitNextDelay(
+            Collections.max(List.of(ELECTION_POLL, policy.backoff().initialDelay())));
+      }
+    });
   }
 
   /// Handles a request that never left the client.

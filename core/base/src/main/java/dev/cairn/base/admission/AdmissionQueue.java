@@ -1,5 +1,6 @@
 package dev.cairn.base.admission;
 
+import dev.cairn.base.env.BriefLock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ public final class AdmissionQueue {
   /// completions in any case.
   private static final int COMPLETIONS_PER_TURN_MAX = 32;
 
+  private final BriefLock lock = new BriefLock();
   private final AdmissionPolicy policy;
   private final LongSupplier clock;
   private final BiConsumer<Duration, Runnable> timers;
@@ -100,7 +102,8 @@ public final class AdmissionQueue {
 
     /// Ends the permit. Only the first call counts.
     public void release(Result result) {
-      if (end(this, result, clock.getAsLong())) {
+      long now = clock.getAsLong();
+      if (lock.call(() -> end(this, result, now))) {
         dispatch();
       }
     }
@@ -108,14 +111,14 @@ public final class AdmissionQueue {
     /// Ends the permit after the target latency at the latest. For work that may wait for something
     /// other than the bottleneck, such as a lock.
     public void keepBriefly() {
-      addBrief(this);
+      lock.run(() -> addBrief(this));
     }
   }
 
   /// Creates an empty queue.
   ///
   /// @param clock monotonic nanoseconds
-  /// @param timers runs a task after a delay; used only while work waits
+  /// @param timers runs a task after a delay, and must not block; used only while work waits
   public AdmissionQueue(
       AdmissionPolicy policy, LongSupplier clock, BiConsumer<Duration, Runnable> timers) {
     this.policy = policy;
@@ -136,8 +139,8 @@ public final class AdmissionQueue {
   }
 
   /// The cost that may be in flight now.
-  public synchronized int limit() {
-    return limit.get();
+  public int limit() {
+    return lock.call(limit::get);
   }
 
   /// Whether the work in flight has reached the limit. Takes no lock.
@@ -146,48 +149,41 @@ public final class AdmissionQueue {
   }
 
   /// The number of waiters.
-  public synchronized int waiting() {
-    return setAsideCount + backlogs.stream().mapToInt(Backlog::size).sum();
+  public int waiting() {
+    return lock.call(() -> setAsideCount + backlogs.stream().mapToInt(Backlog::size).sum());
   }
 
   /// The recent mean latency of admitted work.
-  public synchronized Duration latency() {
-    return Duration.ofNanos(limit.latencyNanos());
+  public Duration latency() {
+    return lock.call(() -> Duration.ofNanos(limit.latencyNanos()));
   }
 
   /// Admits work, or returns null if it has to [wait][#enqueue].
   public @Nullable Permit tryAcquire(long region, int cost) {
     long now = clock.getAsLong();
-    synchronized (this) {
+    return lock.<@Nullable Permit>call(() -> {
       boolean mustWait = countedCost >= limit.get() || hasBacklog() || blocked(region) != null;
       return mustWait ? null : start(region, cost, false, now);
-    }
+    });
   }
 
   /// Admits work that must not wait, even beyond the limit.
   public Permit force(long region, int cost) {
     long now = clock.getAsLong();
-    synchronized (this) {
-      return start(region, cost, true, now);
-    }
+    return lock.call(() -> start(region, cost, true, now));
   }
 
   /// Queues work. `callback` is called once, now or later: with a permit, or with null if the work
   /// is refused.
   public void enqueue(Work work, Consumer<@Nullable Permit> callback) {
     long now = clock.getAsLong();
-    boolean isQueued;
-    boolean needsTick;
-    synchronized (this) {
-      long waitMax = waitNanosMax(work.timeLeft(), limit.targetNanos());
-      var waiter = new Waiter(work, now, waitMax, callback);
-      isQueued = backlogOf(waiter).tryAdd(waiter, Math.max(policy.waitersMax(), limit.get()));
-      needsTick = !isTickScheduled;
-      isTickScheduled = true;
-    }
-    if (needsTick) {
-      timers.accept(TICK, this::tick);
-    }
+    boolean isQueued =
+        lock.call(() -> {
+          long waitMax = waitNanosMax(work.timeLeft(), limit.targetNanos());
+          var waiter = new Waiter(work, now, waitMax, callback);
+          scheduleTick();
+          return backlogOf(waiter).tryAdd(waiter, Math.max(policy.waitersMax(), limit.get()));
+        });
     if (isQueued) {
       dispatch();
     } else {
@@ -239,7 +235,7 @@ public final class AdmissionQueue {
   }
 
   /// Returns whether any waiter may get its turn now.
-  private synchronized boolean end(Permit permit, Result result, long now) {
+  private boolean end(Permit permit, Result result, long now) {
     if (permit.isReleased) {
       return false;
     }
@@ -277,7 +273,7 @@ public final class AdmissionQueue {
     }
   }
 
-  private synchronized void addBrief(Permit permit) {
+  private void addBrief(Permit permit) {
     endBriefPermits(permit.startNanos);
     briefPermits.add(permit);
   }
@@ -292,22 +288,25 @@ public final class AdmissionQueue {
 
   /// One thread at a time runs the callbacks, so those that release at once do not recurse.
   private void dispatch() {
-    var turn = nextTurn(false, clock.getAsLong());
+    var turn = nextTurn(false);
     try {
       while (turn != null) {
         turn.run();
-        turn = nextTurn(true, clock.getAsLong());
+        turn = nextTurn(true);
       }
     } finally {
       if (turn != null) {
-        synchronized (this) {
-          isDispatching = false;
-        }
+        lock.run(() -> isDispatching = false);
       }
     }
   }
 
-  private synchronized @Nullable Runnable nextTurn(boolean isDispatcher, long now) {
+  private @Nullable Runnable nextTurn(boolean isDispatcher) {
+    long now = clock.getAsLong();
+    return lock.<@Nullable Runnable>call(() -> nextTurn(isDispatcher, now));
+  }
+
+  private @Nullable Runnable nextTurn(boolean isDispatcher, long now) {
     if (isDispatching && !isDispatcher) {
       return null;
     }
@@ -353,11 +352,17 @@ public final class AdmissionQueue {
     return () -> waiter.callback().accept(permit);
   }
 
+  private void scheduleTick() {
+    if (!isTickScheduled) {
+      isTickScheduled = true;
+      timers.accept(TICK, this::tick);
+    }
+  }
+
   private void tick() {
     long now = clock.getAsLong();
     var expired = new ArrayList<Waiter>();
-    boolean needsTick;
-    synchronized (this) {
+    lock.run(() -> {
       endBriefPermits(now);
       for (var region : regions.values()) {
         checkProgress(region, now);
@@ -365,12 +370,11 @@ public final class AdmissionQueue {
       }
       setAsideCount -= expired.size();
       backlogs.forEach(backlog -> backlog.expire(now, expired::add));
-      needsTick = setAsideCount > 0 || hasBacklog();
-      isTickScheduled = needsTick;
-    }
-    if (needsTick) {
-      timers.accept(TICK, this::tick);
-    }
+      isTickScheduled = false;
+      if (setAsideCount > 0 || hasBacklog()) {
+        scheduleTick();
+      }
+    });
     dispatch();
     expired.forEach(waiter -> waiter.callback().accept(null));
   }

@@ -6,6 +6,7 @@ import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.internal.transport.Futures;
 import dev.cairn.client.policy.ReadMode;
 import dev.cairn.client.routing.Router;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -66,16 +67,18 @@ public final class RawExecutor {
   private @Nullable Throwable awaitFailure(
       RawCall call, CompletableFuture<?> result, boolean measuresLag) {
     var end =
-        result.<@Nullable Throwable>handle((value, failure) -> {
+        result.handle((value, failure) -> {
           if (measuresLag) {
             lag.onResult(call, now());
           }
-          return failure;
+          // Never null: `get` branches on that, and the first failures of a burst would each
+          // deoptimize a further frame of their parked thread.
+          return Optional.ofNullable(failure);
         });
     try {
       var thrown = end.get();
       lag.onResumed(call, now());
-      return thrown;
+      return thrown.orElse(null);
     } catch (InterruptedException e) {
       var unused = end.thenRun(() -> lag.onResumed(call, now()));
       throw call.fail(Futures.interrupted(e));

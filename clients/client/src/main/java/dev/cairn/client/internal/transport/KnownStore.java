@@ -1,5 +1,6 @@
 package dev.cairn.client.internal.transport;
 
+import dev.cairn.base.env.BriefLock;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -39,6 +40,7 @@ final class KnownStore {
   private volatile long roundTripNanos;
   private volatile long lastFailureNanos;
   private volatile String lastFailure = "";
+  private final BriefLock lock = new BriefLock();
   private @Nullable CompletableFuture<String> lookup;
   private long lookupNanos;
 
@@ -85,10 +87,12 @@ final class KnownStore {
     return Duration.ofNanos(roundTripNanos);
   }
 
-  synchronized void recordRoundTrip(long nanos) {
-    if (nanos <= ROUND_TRIP_NANOS_MAX && (roundTripNanos == 0 || nanos < roundTripNanos)) {
-      roundTripNanos = nanos;
-    }
+  void recordRoundTrip(long nanos) {
+    lock.run(() -> {
+      if (nanos <= ROUND_TRIP_NANOS_MAX && (roundTripNanos == 0 || nanos < roundTripNanos)) {
+        roundTripNanos = nanos;
+      }
+    });
   }
 
   /// Whether the store has announced its shutdown, and has not responded since.
@@ -117,13 +121,15 @@ final class KnownStore {
   }
 
   /// Asks PD for the address, unless that has just been done.
-  synchronized CompletableFuture<String> lookUp() {
-    long now = clock.monotonicNanos();
-    if (lookup == null || (lookup.isDone() && now - lookupNanos >= REFRESH_INTERVAL_NANOS)) {
-      lookupNanos = now;
-      lookup = pd.store(id).thenApply(this::onLookup);
-    }
-    return lookup;
+  CompletableFuture<String> lookUp() {
+    return lock.call(() -> {
+      long now = clock.monotonicNanos();
+      if (lookup == null || (lookup.isDone() && now - lookupNanos >= REFRESH_INTERVAL_NANOS)) {
+        lookupNanos = now;
+        lookup = pd.store(id).thenApply(this::onLookup);
+      }
+      return lookup;
+    });
   }
 
   private String onLookup(StoreLookup result) {

@@ -1,5 +1,6 @@
 package dev.cairn.client.internal.transport;
 
+import dev.cairn.base.env.BriefLock;
 import dev.cairn.base.env.Clock;
 import dev.cairn.client.policy.BreakerState;
 import dev.cairn.client.policy.CircuitBreakerPolicy;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class StoreBreaker {
   /// The permit of a refused request.
   static final long REFUSED = -1;
+
+  private final BriefLock lock = new BriefLock();
 
   /// Null if disabled.
   private final @Nullable CircuitBreaker breaker;
@@ -76,9 +79,7 @@ final class StoreBreaker {
     if (breaker == null || breaker.getState() == CircuitBreaker.State.CLOSED) {
       return permit;
     }
-    synchronized (this) {
-      return breaker.tryAcquirePermission() ? generation.get() : REFUSED;
-    }
+    return lock.call(() -> breaker.tryAcquirePermission() ? generation.get() : REFUSED);
   }
 
   /// Whether a request would be admitted now. This also ends the open state when its time is up.
@@ -86,13 +87,13 @@ final class StoreBreaker {
     if (breaker == null || breaker.getState() == CircuitBreaker.State.CLOSED) {
       return true;
     }
-    synchronized (this) {
+    return lock.call(() -> {
       boolean admitted = breaker.tryAcquirePermission();
       if (admitted) {
         breaker.releasePermission();
       }
       return admitted;
-    }
+    });
   }
 
   boolean mayEndOpenStateEarly() {
@@ -100,11 +101,13 @@ final class StoreBreaker {
   }
 
   /// Admits the probe now. If that fails, the breaker waits for its full time until it has closed.
-  synchronized void endOpenStateEarly() {
-    if (breaker != null && mayEndOpenStateEarly()) {
-      hasEndedEarly = true;
-      breaker.transitionToHalfOpenState();
-    }
+  void endOpenStateEarly() {
+    lock.run(() -> {
+      if (breaker != null && mayEndOpenStateEarly()) {
+        hasEndedEarly = true;
+        breaker.transitionToHalfOpenState();
+      }
+    });
   }
 
   BreakerState state() {
@@ -112,26 +115,32 @@ final class StoreBreaker {
     return breaker == null ? BreakerState.CLOSED : convert(breaker.getState());
   }
 
-  synchronized void onSuccess(long permit) {
-    if (breaker != null && permit == generation.get()) {
-      breaker.onSuccess(0, TimeUnit.NANOSECONDS);
-    }
+  void onSuccess(long permit) {
+    lock.run(() -> {
+      if (breaker != null && permit == generation.get()) {
+        breaker.onSuccess(0, TimeUnit.NANOSECONDS);
+      }
+    });
   }
 
   /// Returns whether the failure was counted.
-  synchronized boolean onFailure(long permit) {
-    if (breaker == null || permit != generation.get()) {
-      return false;
-    }
-    breaker.onError(0, TimeUnit.NANOSECONDS, new IOException("the store did not respond"));
-    return true;
+  boolean onFailure(long permit) {
+    return lock.call(() -> {
+      if (breaker == null || permit != generation.get()) {
+        return false;
+      }
+      breaker.onError(0, TimeUnit.NANOSECONDS, new IOException("the store did not respond"));
+      return true;
+    });
   }
 
   /// Returns the permit of a request whose result says nothing about the store.
-  synchronized void release(long permit) {
-    if (breaker != null && permit == generation.get()) {
-      breaker.releasePermission();
-    }
+  void release(long permit) {
+    lock.run(() -> {
+      if (breaker != null && permit == generation.get()) {
+        breaker.releasePermission();
+      }
+    });
   }
 
   private static BreakerState convert(CircuitBreaker.State state) {
