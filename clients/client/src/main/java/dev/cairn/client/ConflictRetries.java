@@ -31,7 +31,8 @@ public final class ConflictRetries {
   /// no time for one.
   public boolean awaitNextAttempt() {
     var delay = backoff.next();
-    if (escalation.hasTimedOut() || deadline.remaining().compareTo(delay) <= 0) {
+    boolean isLate = escalation.hasTimedOut() || deadline.remaining().compareTo(delay) <= 0;
+    if (!escalation.takeExtraAttempt() && isLate) {
       return false;
     }
     context.router().metrics().onRetry(ClientMetrics.RetryLevel.TRANSACTION);

@@ -16,13 +16,17 @@ final class NestedTransactionTest {
 
   @Test
   void itWritesAHotKeyThatItsCallerHasRead(CairnClient client) {
+    countAtOnce(client, /* isNested= */ false);
+    countAtOnce(client, /* isNested= */ true);
+    assertThat(client.txn().snapshot().get("counter")).contains("x".repeat(2 * CALLS));
+  }
+
+  private static void countAtOnce(CairnClient client, boolean isNested) {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 0; i < CALLS; i++) {
-        threads.execute(() -> count(client.txn(), /* isNested= */ false));
+        threads.execute(() -> count(client.txn(), isNested));
       }
     }
-    count(client.txn(), /* isNested= */ true);
-    assertThat(client.txn().snapshot().get("counter")).contains("x".repeat(CALLS + 1));
   }
 
   private static void count(Transactions transactions, boolean isNested) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The locks that an optimistic transaction takes before its snapshot, so that it cannot conflict
@@ -74,16 +75,30 @@ final class EarlyLocks {
     }
   }
 
+  /// Whether the locks are speculative, and one of their keys matches.
+  boolean speculatesOn(Predicate<ByteString> matches) {
+    return escalation.isSpeculative() && keys.stream().anyMatch(matches);
+  }
+
+  /// May run on any thread.
+  boolean mayExpire() {
+    return state.get() == State.MAY_EXPIRE;
+  }
+
   /// Returns true, once, if the caller must release the locks. May run on any thread.
   boolean tryExpire() {
-    return state.compareAndSet(State.MAY_EXPIRE, State.EXPIRED);
+    boolean isExpired = state.compareAndSet(State.MAY_EXPIRE, State.EXPIRED);
+    if (isExpired) {
+      keys.forEach(escalation::suspendSpeculation);
+    }
+    return isExpired;
   }
 
   /// Prevents the expiry. Returns false if it has already happened.
   boolean tryKeep() {
     boolean isKept = state.compareAndExchange(State.MAY_EXPIRE, State.KEPT) != State.EXPIRED;
     if (!isKept) {
-      escalation.onSpeculationExpired();
+      escalation.onLocksExpired();
     }
     return isKept;
   }
@@ -92,7 +107,7 @@ final class EarlyLocks {
   void keep() {
     if (!tryKeep()) {
       throw new ConflictException(
-          "write conflict: the transaction took too long to keep its turn at hot key "
+          "write conflict: the transaction has given up its turn at hot key "
               + KeyErrorMapper.formatKey(lastKey),
           null);
     }

@@ -12,7 +12,8 @@ import kvproto.kvrpcpb.KeyError;
 import org.jspecify.annotations.Nullable;
 
 /// Not a public API. Chooses the keys that the attempts at one optimistic transaction lock before
-/// their snapshot: those of repeated conflicts, and [HotKeys]. Not thread-safe.
+/// their snapshot: those of repeated conflicts, and [HotKeys]. Not thread-safe, except where
+/// stated.
 public final class LockEscalation {
   private static final int CONFLICTS_BEFORE_LOCKING = 2;
   private static final int KEYS_MAX = 16;
@@ -33,7 +34,11 @@ public final class LockEscalation {
   private boolean isLocking;
   private boolean hasTimedOut;
   private boolean isSpeculative;
-  private boolean maySpeculate = true;
+  private boolean hasExpired;
+  private boolean hasExtraAttempt;
+
+  /// Its entries in [HotKeys] are the keys whose locks have just expired.
+  private record SlowCaller(Object caller) {}
 
   LockEscalation(HotKeys hotKeys, Object caller, CallDeadline deadline) {
     this.hotKeys = hotKeys;
@@ -48,9 +53,9 @@ public final class LockEscalation {
 
   /// The keys to lock, in order, for an attempt that begins by using `firstKeys`.
   List<ByteString> keysToLock(Collection<ByteString> firstKeys) {
-    if (maySpeculate && !hotKeys.isEmpty()) {
+    if (!hasExpired && !hotKeys.isEmpty()) {
       for (var key : firstKeys) {
-        if (keys.size() < KEYS_MAX && hotKeys.contains(caller, key)) {
+        if (keys.size() < KEYS_MAX && isHot(key) && !isSpeculationSuspended(key)) {
           isSpeculative |= keys.add(key);
           isLocking = true;
         }
@@ -65,12 +70,28 @@ public final class LockEscalation {
     return isSpeculative;
   }
 
+  /// Tells the caller's other calls that a lock has expired. May run on any thread.
+  void suspendSpeculation(ByteString key) {
+    hotKeys.add(new SlowCaller(caller), key);
+  }
+
+  boolean isSpeculationSuspended(ByteString key) {
+    return hotKeys.contains(new SlowCaller(caller), key);
+  }
+
   /// Further attempts lock only the keys of their own conflicts.
-  void onSpeculationExpired() {
-    keys.forEach(key -> hotKeys.remove(caller, key));
+  void onLocksExpired() {
     keys.clear();
     isSpeculative = false;
-    maySpeculate = false;
+    hasExtraAttempt |= !hasExpired;
+    hasExpired = true;
+  }
+
+  /// Returns true once after the first expiry: that attempt might have committed without locks.
+  public boolean takeExtraAttempt() {
+    boolean isDue = hasExtraAttempt;
+    hasExtraAttempt = false;
+    return isDue;
   }
 
   /// Counts a write conflict, except on the empty key, which cannot be the first lock. One is

@@ -95,16 +95,31 @@ public final class Transaction {
   public void lockContendedKeys(Collection<ByteString> aboutToRead) {
     if (state == null && escalation != null) {
       lockContendedKeys(escalation, aboutToRead, sender.deadlineIn(config.timeout()));
-      if (earlyLocks != null && escalation.isSpeculative()) {
-        scheduleExpiry(earlyLocks, ensureStarted(null));
+      if (earlyLocks != null) {
+        scheduleExpiry(earlyLocks, escalation);
       }
     }
   }
 
   /// The application may wait for another writer of the keys, such as a nested transaction.
-  private void scheduleExpiry(EarlyLocks locks, StartedState started) {
-    var time = Comparators.min(config.timeout(), config.lockTtl()).dividedBy(SPECULATION_DIVISOR);
-    sender.repeatInBackground(time, locks::tryExpire, () -> releaseLocks(started));
+  private void scheduleExpiry(EarlyLocks locks, LockEscalation attempts) {
+    var started = ensureStarted(null);
+    if (locks.speculatesOn(attempts::isSpeculationSuspended)) {
+      // Otherwise each call in the queue would delay that writer in turn.
+      expire(locks, started);
+      return;
+    }
+    var time =
+        attempts.isSpeculative()
+            ? Comparators.min(config.timeout(), config.lockTtl()).dividedBy(SPECULATION_DIVISOR)
+            : config.timeout().dividedBy(2);
+    sender.repeatInBackground(time, locks::mayExpire, () -> expire(locks, started));
+  }
+
+  private void expire(EarlyLocks locks, StartedState started) {
+    if (locks.tryExpire()) {
+      releaseLocks(started);
+    }
   }
 
   private void lockContendedKeys(
@@ -283,6 +298,10 @@ public final class Transaction {
       return Map.of();
     }
     if (earlyLocks != null) {
+      // The primary lock must now stay until the end, so it must be one that is needed.
+      if (earlyLocks.speculatesOn(key -> !keys.contains(key) && !writeBuffer.containsKey(key))) {
+        expire(earlyLocks, ensureStarted(null));
+      }
       earlyLocks.keep();
     }
     hasExplicitLocks = true;

@@ -152,6 +152,7 @@ final class HotKeyTest {
         execute(txn -> {
           txn.get("hot");
           cluster.lastDroppedTask.run();
+          cluster.pause(CONFIG.timeout());
           txn.put("cold", "1");
         });
     assertThat(requests)
@@ -160,6 +161,32 @@ final class HotKeyTest {
             PessimisticRollbackRequest.class,
             GetRequest.class,
             PrewriteRequest.class);
+  }
+
+  @Test
+  void theLockAfterACallsOwnConflictsAlsoExpires() {
+    execute(txn -> {
+      txn.get("hot");
+      if (cluster.lastDroppedTask == null) {
+        txn.put("hot", "2");
+      } else {
+        cluster.lastDroppedTask.run();
+        assertThat(cluster.requests(PessimisticRollbackRequest.class)).hasSize(1);
+      }
+    });
+  }
+
+  @Test
+  void anExplicitLockDoesNotKeepASpeculativeOneOnAKeyThatWasOnlyRead() {
+    commitsAheadBy = 0;
+    execute(HotKeyTest::append);
+    execute(txn -> {
+      txn.get("hot");
+      txn.getForUpdate("cold");
+    });
+    assertThat(cluster.requests(PrewriteRequest.class).getLast().getMutationsList())
+        .map(mutation -> mutation.getKey().toStringUtf8())
+        .containsExactly("cold");
   }
 
   @Test
