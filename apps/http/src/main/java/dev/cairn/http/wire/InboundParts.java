@@ -1,5 +1,6 @@
 package dev.cairn.http.wire;
 
+import dev.cairn.base.env.BriefLock;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -13,7 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -34,14 +35,15 @@ final class InboundParts extends SimpleChannelInboundHandler<HttpObject> {
   record Closed() implements Part {}
 
   private final Channel channel;
-  private final BlockingQueue<Part> parts = new LinkedBlockingQueue<>();
+  private final BriefLock lock = new BriefLock();
+  private final BlockingQueue<Part> parts = new LinkedTransferQueue<>();
 
   InboundParts(Channel channel) {
     this.channel = channel;
   }
 
   @Override
-  protected synchronized void channelRead0(ChannelHandlerContext context, HttpObject part) {
+  protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
     if (part.decoderResult().isFailure()) {
       parts.add(new Malformed(part.decoderResult().cause()));
     } else if (part instanceof HttpRequest request) {
@@ -52,9 +54,11 @@ final class InboundParts extends SimpleChannelInboundHandler<HttpObject> {
               ByteBuffer.wrap(ByteBufUtil.getBytes(content.content())),
               part instanceof LastHttpContent));
     }
-    if (parts.size() > QUEUED_MAX) {
-      channel.config().setAutoRead(false);
-    }
+    lock.run(() -> {
+      if (channel.config().isAutoRead() && parts.size() > QUEUED_MAX) {
+        channel.config().setAutoRead(false);
+      }
+    });
   }
 
   @Override
@@ -71,11 +75,11 @@ final class InboundParts extends SimpleChannelInboundHandler<HttpObject> {
   /// Null after the timeout. Throws if the connection has closed, and [ApiException] if the part is
   /// not HTTP.
   @Nullable Part next(Duration timeout) throws IOException, InterruptedException {
-    synchronized (this) {
+    lock.run(() -> {
       if (parts.isEmpty()) {
         channel.config().setAutoRead(true);
       }
-    }
+    });
     var part = parts.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
     if (part instanceof Closed) {
       throw new EOFException("the caller has closed the connection");

@@ -6,7 +6,7 @@ import dev.cairn.net.channel.EventLoops;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,7 +18,10 @@ import org.slf4j.LoggerFactory;
 public final class ClientTimers implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ClientTimers.class);
 
-  private final Map<Long, CompletableFuture<@Nullable Void>> waiting = new ConcurrentHashMap<>();
+  /// A hash map would take monitors; see [dev.cairn.base.env.BriefLock].
+  private final Map<Long, CompletableFuture<@Nullable Void>> waiting =
+      new ConcurrentSkipListMap<>();
+
   private final AtomicLong lastId = new AtomicLong();
   private final Loop loop;
   private volatile boolean closed;

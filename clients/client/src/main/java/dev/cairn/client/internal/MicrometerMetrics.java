@@ -46,9 +46,13 @@ public final class MicrometerMetrics implements ClientMetrics {
 
   @Override
   public void onCall(String operation, long nanos, @Nullable Throwable failure) {
-    calls
-        .computeIfAbsent(new CallKey(operation, outcome(failure)), this::callTimer)
-        .record(nanos, TimeUnit.NANOSECONDS);
+    var key = new CallKey(operation, outcome(failure));
+    // Only a read of the map is certain to take no monitor; see BriefLock.
+    var timer = calls.get(key);
+    if (timer == null) {
+      timer = calls.computeIfAbsent(key, this::callTimer);
+    }
+    timer.record(nanos, TimeUnit.NANOSECONDS);
   }
 
   private Timer callTimer(CallKey key) {

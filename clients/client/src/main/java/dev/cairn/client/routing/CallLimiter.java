@@ -7,6 +7,7 @@ import dev.cairn.base.admission.AdmissionQueue.Permit;
 import dev.cairn.base.admission.AdmissionQueue.Result;
 import dev.cairn.base.admission.Precedence;
 import dev.cairn.base.admission.Work;
+import dev.cairn.base.env.BriefLock;
 import dev.cairn.base.env.Clock;
 import dev.cairn.client.error.UnavailableException;
 import java.time.Duration;
@@ -105,7 +106,7 @@ public final class CallLimiter {
 
   /// The kind of a function's calls.
   public Kind functionKind(String name) {
-    return functions.size() < FUNCTIONS_MAX
+    return !functions.containsKey(name) && functions.size() < FUNCTIONS_MAX
         ? functions.computeIfAbsent(name, Kind::new)
         : functions.getOrDefault(name, OTHER_FUNCTIONS);
   }
@@ -116,7 +117,10 @@ public final class CallLimiter {
     return queue != null
         ? queue
         : queues.computeIfAbsent(
-            id, key -> new AdmissionQueue(policyOf(key.kind), clock::monotonicNanos, timers));
+            id,
+            key ->
+                new AdmissionQueue(
+                    policyOf(key.kind), clock::monotonicNanos, timers, new BriefLock()));
   }
 
   private AdmissionPolicy policyOf(Kind kind) {

@@ -1,6 +1,5 @@
 package dev.cairn.base.admission;
 
-import dev.cairn.base.env.BriefLock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -9,9 +8,11 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the work in flight within an [AdaptiveLimit]. Further work waits while its deadline
@@ -35,7 +36,7 @@ public final class AdmissionQueue {
   /// completions in any case.
   private static final int COMPLETIONS_PER_TURN_MAX = 32;
 
-  private final BriefLock lock = new BriefLock();
+  private final Lock lock;
   private final AdmissionPolicy policy;
   private final LongSupplier clock;
   private final BiConsumer<Duration, Runnable> timers;
@@ -103,7 +104,7 @@ public final class AdmissionQueue {
     /// Ends the permit. Only the first call counts.
     public void release(Result result) {
       long now = clock.getAsLong();
-      if (lock.call(() -> end(this, result, now))) {
+      if (callLocked(() -> end(this, result, now))) {
         dispatch();
       }
     }
@@ -111,7 +112,7 @@ public final class AdmissionQueue {
     /// Ends the permit after the target latency at the latest. For work that may wait for something
     /// other than the bottleneck, such as a lock.
     public void keepBriefly() {
-      lock.run(() -> addBrief(this));
+      runLocked(() -> addBrief(this));
     }
   }
 
@@ -119,8 +120,13 @@ public final class AdmissionQueue {
   ///
   /// @param clock monotonic nanoseconds
   /// @param timers runs a task after a delay, and must not block; used only while work waits
+  /// @param lock guards this queue alone
   public AdmissionQueue(
-      AdmissionPolicy policy, LongSupplier clock, BiConsumer<Duration, Runnable> timers) {
+      AdmissionPolicy policy,
+      LongSupplier clock,
+      BiConsumer<Duration, Runnable> timers,
+      Lock lock) {
+    this.lock = lock;
     this.policy = policy;
     this.clock = clock;
     this.timers = timers;
@@ -140,7 +146,7 @@ public final class AdmissionQueue {
 
   /// The cost that may be in flight now.
   public int limit() {
-    return lock.call(limit::get);
+    return callLocked(limit::get);
   }
 
   /// Whether the work in flight has reached the limit. Takes no lock.
@@ -150,18 +156,18 @@ public final class AdmissionQueue {
 
   /// The number of waiters.
   public int waiting() {
-    return lock.call(() -> setAsideCount + backlogs.stream().mapToInt(Backlog::size).sum());
+    return callLocked(() -> setAsideCount + backlogs.stream().mapToInt(Backlog::size).sum());
   }
 
   /// The recent mean latency of admitted work.
   public Duration latency() {
-    return lock.call(() -> Duration.ofNanos(limit.latencyNanos()));
+    return callLocked(() -> Duration.ofNanos(limit.latencyNanos()));
   }
 
   /// Admits work, or returns null if it has to [wait][#enqueue].
   public @Nullable Permit tryAcquire(long region, int cost) {
     long now = clock.getAsLong();
-    return lock.<@Nullable Permit>call(() -> {
+    return this.<@Nullable Permit>callLocked(() -> {
       boolean mustWait = countedCost >= limit.get() || hasBacklog() || blocked(region) != null;
       return mustWait ? null : start(region, cost, false, now);
     });
@@ -170,7 +176,7 @@ public final class AdmissionQueue {
   /// Admits work that must not wait, even beyond the limit.
   public Permit force(long region, int cost) {
     long now = clock.getAsLong();
-    return lock.call(() -> start(region, cost, true, now));
+    return callLocked(() -> start(region, cost, true, now));
   }
 
   /// Queues work. `callback` is called once, now or later: with a permit, or with null if the work
@@ -178,7 +184,7 @@ public final class AdmissionQueue {
   public void enqueue(Work work, Consumer<@Nullable Permit> callback) {
     long now = clock.getAsLong();
     boolean isQueued =
-        lock.call(() -> {
+        callLocked(() -> {
           long waitMax = waitNanosMax(work.timeLeft(), limit.targetNanos());
           var waiter = new Waiter(work, now, waitMax, callback);
           scheduleTick();
@@ -296,14 +302,14 @@ public final class AdmissionQueue {
       }
     } finally {
       if (turn != null) {
-        lock.run(() -> isDispatching = false);
+        runLocked(() -> isDispatching = false);
       }
     }
   }
 
   private @Nullable Runnable nextTurn(boolean isDispatcher) {
     long now = clock.getAsLong();
-    return lock.<@Nullable Runnable>call(() -> nextTurn(isDispatcher, now));
+    return this.<@Nullable Runnable>callLocked(() -> nextTurn(isDispatcher, now));
   }
 
   private @Nullable Runnable nextTurn(boolean isDispatcher, long now) {
@@ -362,7 +368,7 @@ public final class AdmissionQueue {
   private void tick() {
     long now = clock.getAsLong();
     var expired = new ArrayList<Waiter>();
-    lock.run(() -> {
+    runLocked(() -> {
       endBriefPermits(now);
       for (var region : regions.values()) {
         checkProgress(region, now);
@@ -386,6 +392,23 @@ public final class AdmissionQueue {
       region.stalls++;
       region.isStalled = true;
       region.progressNanos = now;
+    }
+  }
+
+  private void runLocked(Runnable section) {
+    var unused =
+        callLocked(() -> {
+          section.run();
+          return true;
+        });
+  }
+
+  private <T extends @Nullable Object> T callLocked(Supplier<T> section) {
+    lock.lock();
+    try {
+      return section.get();
+    } finally {
+      lock.unlock();
     }
   }
 }

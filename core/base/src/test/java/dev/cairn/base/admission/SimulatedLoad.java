@@ -4,6 +4,7 @@ import dev.cairn.base.admission.AdmissionQueue.Permit;
 import dev.cairn.base.admission.AdmissionQueue.Result;
 import dev.cairn.base.testing.ManualLoop;
 import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /// Callers, a queue, and behind it a server with a fixed rate and distance, in virtual time.
@@ -24,7 +25,7 @@ final class SimulatedLoad {
 
   AdmissionQueue newQueue() {
     var policy = new AdmissionPolicy(8, 256, Duration.ofMillis(40), 131_072, true);
-    return new AdmissionQueue(policy, this::now, loop::schedule);
+    return new AdmissionQueue(policy, this::now, loop::schedule, new ReentrantLock());
   }
 
   private long now() {

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -99,7 +100,8 @@ public final class StoreAdmission {
   }
 
   private AdmissionQueue newQueue() {
-    return new AdmissionQueue(policy, dependencies.clock::monotonicNanos, dependencies.timers);
+    return new AdmissionQueue(
+        policy, dependencies.clock::monotonicNanos, dependencies.timers, new ReentrantLock());
   }
 
   /// The number of requests that wait for admission.

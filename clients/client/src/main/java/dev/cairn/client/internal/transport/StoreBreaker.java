@@ -11,9 +11,12 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The circuit breaker of one store. Thread-safe.
@@ -25,6 +28,8 @@ final class StoreBreaker {
   static final long REFUSED = -1;
 
   private final BriefLock lock = new BriefLock();
+  private final Consumer<BreakerState> onTransition;
+  private final Queue<BreakerState> transitions = new ConcurrentLinkedQueue<>();
 
   /// Null if disabled.
   private final @Nullable CircuitBreaker breaker;
@@ -36,6 +41,7 @@ final class StoreBreaker {
   private volatile boolean hasEndedEarly;
 
   StoreBreaker(CircuitBreakerPolicy policy, Clock clock, Consumer<BreakerState> onTransition) {
+    this.onTransition = onTransition;
     if (policy.openDuration().isZero()) {
       breaker = null;
       return;
@@ -58,7 +64,7 @@ final class StoreBreaker {
           if (state == BreakerState.CLOSED) {
             hasEndedEarly = false;
           }
-          onTransition.accept(state);
+          transitions.add(state);
         });
   }
 
@@ -79,7 +85,7 @@ final class StoreBreaker {
     if (breaker == null || breaker.getState() == CircuitBreaker.State.CLOSED) {
       return permit;
     }
-    return lock.call(() -> breaker.tryAcquirePermission() ? generation.get() : REFUSED);
+    return callLocked(() -> breaker.tryAcquirePermission() ? generation.get() : REFUSED);
   }
 
   /// Whether a request would be admitted now. This also ends the open state when its time is up.
@@ -87,7 +93,7 @@ final class StoreBreaker {
     if (breaker == null || breaker.getState() == CircuitBreaker.State.CLOSED) {
       return true;
     }
-    return lock.call(() -> {
+    return callLocked(() -> {
       boolean admitted = breaker.tryAcquirePermission();
       if (admitted) {
         breaker.releasePermission();
@@ -102,7 +108,7 @@ final class StoreBreaker {
 
   /// Admits the probe now. If that fails, the breaker waits for its full time until it has closed.
   void endOpenStateEarly() {
-    lock.run(() -> {
+    runLocked(() -> {
       if (breaker != null && mayEndOpenStateEarly()) {
         hasEndedEarly = true;
         breaker.transitionToHalfOpenState();
@@ -116,7 +122,7 @@ final class StoreBreaker {
   }
 
   void onSuccess(long permit) {
-    lock.run(() -> {
+    runLocked(() -> {
       if (breaker != null && permit == generation.get()) {
         breaker.onSuccess(0, TimeUnit.NANOSECONDS);
       }
@@ -125,7 +131,7 @@ final class StoreBreaker {
 
   /// Returns whether the failure was counted.
   boolean onFailure(long permit) {
-    return lock.call(() -> {
+    return callLocked(() -> {
       if (breaker == null || permit != generation.get()) {
         return false;
       }
@@ -136,11 +142,29 @@ final class StoreBreaker {
 
   /// Returns the permit of a request whose result says nothing about the store.
   void release(long permit) {
-    lock.run(() -> {
+    runLocked(() -> {
       if (breaker != null && permit == generation.get()) {
         breaker.releasePermission();
       }
     });
+  }
+
+  private <T> T callLocked(Supplier<T> section) {
+    T result = lock.call(section);
+    reportTransitions();
+    return result;
+  }
+
+  private void runLocked(Runnable section) {
+    lock.run(section);
+    reportTransitions();
+  }
+
+  /// Outside the lock, because the application's logging may block.
+  private void reportTransitions() {
+    for (var state = transitions.poll(); state != null; state = transitions.poll()) {
+      onTransition.accept(state);
+    }
   }
 
   private static BreakerState convert(CircuitBreaker.State state) {
