@@ -83,7 +83,8 @@ final class StoreWarmUp implements WarmUp.Workload {
     try (var eventLoops = EventLoops.open(WarmUp.THREAD_PREFIX + "grpc", 1);
         var loopback =
             new ClusterConnections(handles.cluster(), eventLoops, warmUp.scratchLoops());
-        var teardown = new Teardown()) {
+        var teardown = new Teardown();
+        var clientChannels = loopback.channels().on(eventLoops)) {
       var leader = open(context(disk, "leader"), eventLoops, loopback, teardown);
       var follower = open(context(disk, "follower"), eventLoops, loopback, teardown);
       follower.start(REGION, FOLLOWER, address(leader));
@@ -97,7 +98,7 @@ final class StoreWarmUp implements WarmUp.Workload {
               .build();
       var requests =
           new WarmUpRequests(
-              new WarmUpClient(loopback.channels(), address(leader), warmUp.callTimeout()),
+              new WarmUpClient(clientChannels, address(leader), warmUp.callTimeout()),
               target,
               real.config().storage().rawFormat(),
               PdClient.await(loopback.pd().timestamp()));

@@ -28,9 +28,6 @@ import kvproto.tikvpb.TikvGrpc;
 public final class WarmUpClient {
   private static final Duration RETRY_DELAY = Duration.ofMillis(2);
 
-  /// Apart from the connections that carry Raft messages.
-  private static final int LANE = -1;
-
   private final Channel channel;
   private final CallOptions options;
   private final BlockingClientCall<BatchCommandsRequest, BatchCommandsResponse> stream;
@@ -38,9 +35,11 @@ public final class WarmUpClient {
       new EnumMap<>(Response.CmdCase.class);
   private long nextId = 1;
 
-  /// All calls fail once `timeout` has passed, and end when `channels` is closed.
+  /// All calls fail once `timeout` has passed, and end when `channels` is closed. The pool must not
+  /// be that of a Raft transport, which closes all channels to a store whose link is idle or
+  /// broken.
   public WarmUpClient(ChannelPool channels, String address, Duration timeout) {
-    channel = channels.channel(address, LANE);
+    channel = channels.channel(address);
     options = CallOptions.DEFAULT.withDeadlineAfter(timeout);
     stream =
         ClientCalls.blockingBidiStreamingCall(channel, TikvGrpc.getBatchCommandsMethod(), options);
