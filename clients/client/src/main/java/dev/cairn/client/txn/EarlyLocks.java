@@ -6,6 +6,7 @@ import dev.cairn.client.error.DeadlockException;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.routing.CallDeadline;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +32,9 @@ final class EarlyLocks {
   private final List<ByteString> keys;
   private final ByteString lastKey;
 
+  /// The keys that the application has neither written nor locked.
+  private final Set<ByteString> unneeded;
+
   /// The value of `lastKey` at `lockTs`, which came with its lock.
   private Optional<ByteString> lastValue = Optional.empty();
 
@@ -44,6 +48,7 @@ final class EarlyLocks {
     this.escalation = escalation;
     this.atStart = atStart;
     this.keys = keys;
+    this.unneeded = new HashSet<>(keys);
     this.lastKey = keys.get(keys.size() - 1);
   }
 
@@ -78,6 +83,23 @@ final class EarlyLocks {
   /// Whether the locks are speculative, and one of their keys matches.
   boolean speculatesOn(Predicate<ByteString> matches) {
     return escalation.isSpeculative() && keys.stream().anyMatch(matches);
+  }
+
+  void markNeeded(ByteString key) {
+    unneeded.remove(key);
+  }
+
+  boolean isUnneeded(ByteString key) {
+    return unneeded.contains(key);
+  }
+
+  boolean areAllNeeded() {
+    return unneeded.isEmpty();
+  }
+
+  /// Undoes [#keep].
+  void allowExpiry() {
+    state.compareAndSet(State.KEPT, State.MAY_EXPIRE);
   }
 
   /// May run on any thread.
@@ -143,9 +165,7 @@ final class EarlyLocks {
   /// Locks the other written keys, or throws [ConflictException] if one has changed since the
   /// snapshot. A prewrite would also count the changes during the wait for the early locks.
   void beforeCommit(Set<ByteString> written, CallDeadline deadline) {
-    if (!written.isEmpty()) {
-      keep();
-    }
+
     keys.stream().filter(key -> !written.contains(key)).forEach(escalation::onNotWritten);
     var others = written.stream().filter(key -> !locks.held().contains(key)).toList();
     if (others.isEmpty()) {

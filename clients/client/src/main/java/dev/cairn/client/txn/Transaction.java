@@ -128,6 +128,7 @@ public final class Transaction {
     if (!keys.isEmpty()) {
       var started = ensureStarted(keys.get(0), deadline);
       earlyLocks = new EarlyLocks(started.locks(), attempts, started.snapshot(), keys);
+      writeBuffer.keySet().forEach(earlyLocks::markNeeded);
       earlyLocks.acquire(deadline);
     }
   }
@@ -267,6 +268,13 @@ public final class Transaction {
   private void write(Mutation mutation) {
     checkOpen();
     writeBuffer.put(mutation.getKey(), mutation);
+    if (earlyLocks != null) {
+      earlyLocks.markNeeded(mutation.getKey());
+      if (hasExplicitLocks && earlyLocks.areAllNeeded()) {
+        // The commit reports an expiry that has already happened.
+        var unused = earlyLocks.tryKeep();
+      }
+    }
   }
 
   private void checkOpen() {
@@ -298,17 +306,25 @@ public final class Transaction {
       return Map.of();
     }
     if (earlyLocks != null) {
-      // The primary lock must now stay until the end, so it must be one that is needed.
-      if (earlyLocks.speculatesOn(key -> !keys.contains(key) && !writeBuffer.containsKey(key))) {
+      keys.forEach(earlyLocks::markNeeded);
+      // A guess must not put the application's own locks at risk of expiry.
+      if (earlyLocks.speculatesOn(earlyLocks::isUnneeded)) {
         expire(earlyLocks, ensureStarted(null));
       }
       earlyLocks.keep();
     }
     hasExplicitLocks = true;
     boolean isStartTsNew = state == null;
-    return ensureStarted(keys.get(0), deadline)
-        .locks()
-        .lock(List.copyOf(keys), isStartTsNew, deadline);
+    try {
+      return ensureStarted(keys.get(0), deadline)
+          .locks()
+          .lock(List.copyOf(keys), isStartTsNew, deadline);
+    } finally {
+      if (earlyLocks != null && escalation != null && !earlyLocks.areAllNeeded()) {
+        earlyLocks.allowExpiry();
+        scheduleExpiry(earlyLocks, escalation);
+      }
+    }
   }
 
   /// Commits all writes atomically. For a transaction that only locked keys, this verifies that no
@@ -376,6 +392,9 @@ public final class Transaction {
         lockContendedKeys(attempts, writeBuffer.keySet(), deadline);
       }
       if (earlyLocks != null) {
+        if (hasExplicitLocks || !writeBuffer.isEmpty()) {
+          earlyLocks.keep();
+        }
         earlyLocks.beforeCommit(writeBuffer.keySet(), deadline);
       }
       if (state == null && isSmall()) {

@@ -190,6 +190,45 @@ final class HotKeyTest {
   }
 
   @Test
+  void aLockOnAKeyThatWasOnlyReadExpiresDespiteAnExplicitLock() {
+    commitsAheadBy = 0;
+
+    var requests =
+        execute(txn -> {
+          txn.get("hot");
+          if (cluster.lastDroppedTask == null) {
+            txn.put("hot", "2");
+          } else if (cluster.requests(PessimisticRollbackRequest.class).isEmpty()) {
+            txn.getForUpdate("cold");
+            cluster.lastDroppedTask.run();
+          }
+        });
+
+    // The attempt has lost its locks, so it runs again instead of committing.
+    assertThat(requests.subList(requests.size() - 2, requests.size()))
+        .hasExactlyElementsOfTypes(PessimisticRollbackRequest.class, GetRequest.class);
+  }
+
+  @Test
+  void anExplicitLockStaysOnceTheHotKeyIsWritten() {
+    commitsAheadBy = 0;
+
+    execute(txn -> {
+      txn.get("hot");
+      if (cluster.lastDroppedTask == null) {
+        txn.put("hot", "2");
+      } else {
+        txn.getForUpdate("cold");
+        txn.put("hot", "2");
+        cluster.lastDroppedTask.run();
+      }
+    });
+
+    assertThat(cluster.requests(PessimisticRollbackRequest.class)).isEmpty();
+    assertThat(cluster.requests(PrewriteRequest.class).getLast().getMutationsCount()).isEqualTo(2);
+  }
+
+  @Test
   void anExplicitLockDoesNotExpire() {
     commitsAheadBy = 0;
     execute(HotKeyTest::append);
