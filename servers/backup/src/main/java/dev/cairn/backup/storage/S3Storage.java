@@ -35,7 +35,7 @@ final class S3Storage implements StreamingStorage {
   private final S3Client client;
 
   S3Storage(S3Url url, S3Limits limits) {
-    this(url, S3WriteOptions.NONE, limits);
+    this(url, url.writeOptions(), limits);
   }
 
   S3Storage(S3Url url, S3WriteOptions options, S3Limits limits) {

@@ -22,7 +22,8 @@ record S3Url(
     @Nullable URI endpoint,
     @Nullable String region,
     @Nullable Credentials credentials,
-    boolean pathStyle) {
+    boolean pathStyle,
+    S3WriteOptions writeOptions) {
   static final String SCHEME = "s3://";
 
   private static final List<String> PARAMETERS =
@@ -32,7 +33,9 @@ record S3Url(
           "access-key",
           "secret-access-key",
           "session-token",
-          "force-path-style");
+          "force-path-style",
+          "sse",
+          "sse-kms-key-id");
   private static final Pattern BUCKET = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{2,254}");
   private static final Pattern ENDPOINT =
       Pattern.compile("https?://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+])(:\\d{1,5})?(/[\\w./-]*)?");
@@ -56,7 +59,9 @@ record S3Url(
         path -> {
           // BR also accepts these spellings of a parameter.
           var normalized = path.toLowerCase(Locale.ROOT).replace('_', '-');
-          if (PARAMETERS.stream().anyMatch(name -> normalized.contains(name + "="))) {
+          // "sse=" holds no secret, and ends ordinary words.
+          if (PARAMETERS.stream()
+              .anyMatch(name -> !name.equals("sse") && normalized.contains(name + "="))) {
             throw invalid("parameters must follow a '?'");
           }
           return anyPrefix(unescape("the prefix", path));
@@ -97,7 +102,18 @@ record S3Url(
         endpoint,
         region == null && endpoint != null ? "us-east-1" : region,
         credentials(query),
-        pathStyle.equals("true"));
+        pathStyle.equals("true"),
+        encryption(query.get("sse"), query.get("sse-kms-key-id")));
+  }
+
+  private static S3WriteOptions encryption(@Nullable String sse, @Nullable String kmsKeyId) {
+    if (sse != null && !List.of("AES256", "aws:kms", "aws:kms:dsse").contains(sse)) {
+      throw invalid("sse must be AES256, aws:kms or aws:kms:dsse");
+    }
+    if (kmsKeyId != null && (sse == null || !sse.startsWith("aws:kms"))) {
+      throw invalid("sse-kms-key-id needs sse=aws:kms");
+    }
+    return new S3WriteOptions(null, null, sse, kmsKeyId);
   }
 
   /// Like BR, ignores slashes at both ends.

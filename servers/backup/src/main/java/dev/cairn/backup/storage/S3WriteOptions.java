@@ -9,6 +9,4 @@ record S3WriteOptions(
     @Nullable String storageClass,
     @Nullable String acl,
     @Nullable String encryption,
-    @Nullable String kmsKeyId) {
-  static final S3WriteOptions NONE = new S3WriteOptions(null, null, null, null);
-}
+    @Nullable String kmsKeyId) {}

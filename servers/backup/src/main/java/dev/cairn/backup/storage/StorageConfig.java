@@ -70,6 +70,11 @@ public record StorageConfig(String url, String keyFile) {
     return endpoint == null ? "" : endpoint.toString();
   }
 
+  /// Whether it has a key file, or asks S3 for server-side encryption. The URL need not be valid.
+  public boolean isEncrypted() {
+    return !keyFile.isEmpty() || query().matches("(?s).*[?&]sse=[^&].*");
+  }
+
   /// With its `?`, or empty.
   private String query() {
     return url.startsWith(S3Url.SCHEME) && url.contains("?") ? url.substring(url.indexOf('?')) : "";

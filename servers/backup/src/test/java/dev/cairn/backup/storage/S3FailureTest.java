@@ -60,7 +60,7 @@ final class S3FailureTest {
           script.handle(exchange);
         });
     var url =
-        "s3://bucket/p?access-key=id&secret-access-key=secret&session-token=token"
+        "s3://bucket/p?access-key=id&secret-access-key=secret&session-token=token&sse=AES256"
             + (server instanceof HttpsServer ? "&endpoint=https" : "&endpoint=http")
             + "://127.0.0.1:"
             + server.getAddress().getPort();
@@ -94,7 +94,7 @@ final class S3FailureTest {
     }
     assertThat(requests).hasSize(3).containsOnly("PUT /bucket/p/a");
     assertThat(headers)
-        .contains("Content-md5", "X-amz-security-token")
+        .contains("Content-md5", "X-amz-security-token", "X-amz-server-side-encryption")
         .noneMatch(name -> name.matches(".*(checksum|trailer|decoded).*|Expect"));
   }
 

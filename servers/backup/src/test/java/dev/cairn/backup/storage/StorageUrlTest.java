@@ -23,21 +23,32 @@ final class StorageUrlTest {
     var url =
         S3Url.parse(
             "s3://bucket/a/b/?endpoint=http%3A%2F%2F127.0.0.1:1&region=eu-west-1&access-key=id"
-                + "&secret-access-key=SECRET+/%26=&session-token=t&force-path-style=false");
+                + "&secret-access-key=SECRET+/%26=&session-token=t&force-path-style=false"
+                + "&sse=aws:kms&sse-kms-key-id=alias/k");
+    var sse = new S3WriteOptions(null, null, "aws:kms", "alias/k");
     var credentials = new S3Url.Credentials("id", "SECRET+/&=", "t");
     var endpoint = URI.create("http://127.0.0.1:1");
     assertThat(url)
-        .isEqualTo(new S3Url("bucket", "a/b/", endpoint, "eu-west-1", credentials, false));
+        .isEqualTo(new S3Url("bucket", "a/b/", endpoint, "eu-west-1", credentials, false, sse));
     assertThat(url.location()).isEqualTo("s3://bucket/a/b");
     assertThat(url.toString()).doesNotContain("SECRET");
   }
 
   @Test
+  void aKeyFileOrServerSideEncryptionCountsAsEncrypted() {
+    assertThat(new StorageConfig("s3://bucket?region=r&sse=AES256", "").isEncrypted()).isTrue();
+    assertThat(new StorageConfig("/backup", "/key").isEncrypted()).isTrue();
+    assertThat(new StorageConfig("s3://bucket?region=r", "").isEncrypted()).isFalse();
+  }
+
+  @Test
   void anEndpointImpliesPathStyleAndARegion() {
+    var plain = new S3WriteOptions(null, null, null, null);
     assertThat(S3Url.parse("s3://bucket"))
-        .isEqualTo(new S3Url("bucket", "", null, null, null, false));
+        .isEqualTo(new S3Url("bucket", "", null, null, null, false, plain));
     assertThat(S3Url.parse("s3://bucket/?endpoint=http://[::1]"))
-        .isEqualTo(new S3Url("bucket", "", URI.create("http://[::1]"), "us-east-1", null, true));
+        .isEqualTo(
+            new S3Url("bucket", "", URI.create("http://[::1]"), "us-east-1", null, true, plain));
   }
 
   @ParameterizedTest
@@ -53,6 +64,8 @@ final class StorageUrlTest {
     "s3://bucket?session-token=SECRET%0A, printable",
     "s3://bucket?session-token=%SECRET, percent escape",
     "s3://bucket?region=, needs a value",
+    "s3://bucket?sse=SECRET, sse must be",
+    "s3://bucket?sse=AES256&sse-kms-key-id=k, needs sse=aws:kms",
     "s3://bucket?region=a&region=b, given twice",
     "s3://bucket?region=a/b, region may contain",
     "s3://bucket?force-path-style=SECRET, true or false",

@@ -8,11 +8,12 @@ import java.util.stream.Collectors;
 public final class StorageUrls {
   /// The parameters that are known not to be secret.
   private static final Pattern PUBLIC_PARAMETER =
-      Pattern.compile("(endpoint|region|force-path-style)=[^@?=]*");
+      Pattern.compile("(endpoint|region|force-path-style|sse|sse-kms-key-id)=[^@?=]*");
 
   private StorageUrls() {}
 
-  /// Removes all that may be secret, and keeps the parameters that find the storage.
+  /// Removes all that may be secret, and keeps the parameters that find the storage or ask for its
+  /// encryption.
   public static String withoutCredentials(String url) {
     if (isLocal(url)) {
       return url;
