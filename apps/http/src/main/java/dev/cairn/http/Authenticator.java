@@ -2,6 +2,7 @@ package dev.cairn.http;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Comparators;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import dev.cairn.base.env.Clock;
@@ -13,6 +14,7 @@ import dev.cairn.net.channel.Deadline;
 import dev.cairn.net.placement.AccessTokens;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import java.time.Duration;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -78,10 +80,8 @@ final class Authenticator {
   private String nameOfToken(String id) {
     var lookup = lookups.getIfPresent(id);
     if (lookup == null || lookup.validity.expired()) {
-      // The time counts from before the lookup, which a revocation may overlap.
-      var validity = Deadline.in(AccessTokens.CACHE_TIME, clock);
       try {
-        lookup = new Lookup(tokens.find(id).get(id), validity);
+        lookup = lookUp(id);
       } catch (CairnException e) {
         throw new ApiException(
             ApiError.UNAVAILABLE, "cannot check the token, because PD does not answer", e);
@@ -89,8 +89,25 @@ final class Authenticator {
       lookups.put(id, lookup);
     }
     if (lookup.name == null) {
-      throw ApiError.UNAUTHENTICATED.because("the token is unknown or revoked");
+      throw ApiError.UNAUTHENTICATED.because("the token is unknown, revoked or expired");
     }
     return lookup.name;
+  }
+
+  private Lookup lookUp(String id) {
+    // The time counts from before the lookup, which a revocation may overlap.
+    var validity = Deadline.in(AccessTokens.CACHE_TIME, clock);
+    var token =
+        tokens.find(id).stream().filter(found -> found.id().equals(id)).findFirst().orElse(null);
+    if (token == null) {
+      return new Lookup(null, validity);
+    }
+    if (token.expires() == null) {
+      return new Lookup(token.name(), validity);
+    }
+    var left = Duration.between(tokens.now(), token.expires());
+    return left.isPositive()
+        ? new Lookup(token.name(), Deadline.in(Comparators.min(left, validity.remaining()), clock))
+        : new Lookup(null, validity);
   }
 }

@@ -3,13 +3,21 @@ package dev.cairn.cli.http;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
+import dev.cairn.cli.raw.RawCommand;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.access.CertificateNames;
+import dev.cairn.net.placement.AccessToken;
+import dev.cairn.net.placement.AccessToken.Creation;
 import dev.cairn.net.placement.AccessTokens;
-import dev.cairn.tools.io.TextTable;
+import dev.cairn.net.tls.KeyHashes;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `cairn token`.
@@ -23,11 +31,6 @@ import picocli.CommandLine.Parameters;
     })
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 public final class TokenCommand extends CommandGroup {
-  private static final int SHOWN_ID_LENGTH = 16;
-
-  private static String shorten(String id) {
-    return id.substring(0, Math.min(id.length(), SHOWN_ID_LENGTH));
-  }
 
   @Command(name = "create", description = "Prints a new token. It cannot be shown again.")
   static final class Create extends CliCommand {
@@ -38,31 +41,57 @@ public final class TokenCommand extends CommandGroup {
         description = "The name in the roles file whose data rights the token has.")
     private String name = "";
 
+    @Option(
+        names = "--ttl",
+        paramLabel = "DURATION",
+        converter = RawCommand.SecondsConverter.class,
+        description = "The token expires after this time, such as 90d. Default: never.")
+    private @Nullable Duration ttl;
+
     @Override
     public Integer call() {
       if (!name.matches("\\P{Cc}{1,64}")) {
         throw new CairnException(
             ErrorCode.CONFIG_INVALID, "a name has 1 to 64 characters, and no control character");
       }
+      if (ttl != null && ttl.toSeconds() < 1) {
+        throw new CairnException(
+            ErrorCode.CONFIG_INVALID,
+            "--ttl must be at least 1s; leave it out for a token that never expires");
+      }
       try (var cluster = flags.connect(1)) {
-        var token = new AccessTokens(cluster.pd()).create(name);
+        var tokens = new AccessTokens(cluster.pd());
+        var now = tokens.now();
+        var expires = ttl == null ? null : now.plus(ttl);
+        var token = tokens.create(name, expires, creation(now));
         say(token);
-        note("its id is " + shorten(AccessTokens.id(token)));
+        note("its id is " + AccessToken.shorten(AccessTokens.id(token)));
+        if (expires != null) {
+          note("it expires at " + TokenTable.format(expires));
+        }
         return Exit.OK;
+      }
+    }
+
+    private Creation creation(Instant now) {
+      try (var tls = flags.tls()) {
+        if (!tls.isOn() || tls.credentials().chain().isEmpty()) {
+          return new Creation(now, "", "");
+        }
+        var own = tls.credentials().chain().getFirst();
+        return new Creation(now, CertificateNames.commonName(own), KeyHashes.of(own));
       }
     }
   }
 
-  @Command(name = "list", description = "Lists the ids and names of the tokens.")
+  @Command(name = "list", description = "Lists the tokens with their expiry and creator.")
   static final class ListAll extends CliCommand {
     @Mixin private final ClusterFlags flags = new ClusterFlags();
 
     @Override
     public Integer call() {
       try (var cluster = flags.connect(1)) {
-        var table = new TextTable("ID", "NAME");
-        new AccessTokens(cluster.pd()).find("").forEach((id, name) -> table.row(shorten(id), name));
-        table.lines().forEach(this::say);
+        TokenTable.lines(new AccessTokens(cluster.pd())).forEach(this::say);
         return Exit.OK;
       }
     }
@@ -81,8 +110,8 @@ public final class TokenCommand extends CommandGroup {
     public Integer call() throws InterruptedException {
       try (var cluster = flags.connect(1)) {
         var tokens = new AccessTokens(cluster.pd());
-        var found = tokens.find(id).keySet();
-        if (id.length() < SHOWN_ID_LENGTH || found.size() != 1) {
+        var found = tokens.find(id);
+        if (id.length() < AccessToken.SHORT_ID_LENGTH || found.isEmpty()) {
           throw new CairnException(
               ErrorCode.REQUEST_FAILED, "no token has this id; see 'cairn token list'");
         }

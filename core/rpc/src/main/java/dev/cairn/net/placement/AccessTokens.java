@@ -3,44 +3,105 @@ package dev.cairn.net.placement;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
+import dev.cairn.base.tso.Timestamps;
+import dev.cairn.net.placement.AccessToken.Creation;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// The tokens of the HTTP API. Each is an etcd key `/cairn-tokens/ID` in PD, whose value is the
-/// name that it stands for. The id is the SHA-256 of the token, so every role may read these keys.
-/// Only admins can write them. Blocking.
+/// The tokens of the HTTP API, as etcd keys in PD. The id is the SHA-256 of the token, so every
+/// role may read these keys. Only admins can write them. Blocking.
+///
+/// ```
+/// "/cairn-tokens/" ID ["/" expiresMillis] = name
+/// "/cairn-token-creations/" ID            = millis " " keyHash " " name
+/// ```
+///
+/// The expiry is in the key so that an HTTP server of release 0.4, which would ignore it, does not
+/// find the token. The commands of that release still list and revoke it.
 public record AccessTokens(PdClient pd) {
   /// How long a server may rely on a lookup.
   public static final Duration CACHE_TIME = Duration.ofSeconds(5);
 
-  private static final String DIRECTORY = "/cairn-tokens/";
+  private static final Pattern EXPIRING = Pattern.compile("(.+)/([1-9][0-9]{0,17})");
+  private static final Pattern CREATION = Pattern.compile("([0-9]{1,18}) ([0-9a-f]*) (\\P{Cc}*)");
   private static final int RANDOM_BYTES = 32;
 
   public static String id(String token) {
     return Hashing.sha256().hashString(token, UTF_8).toString();
   }
 
+  /// The time by which tokens expire.
+  public Instant now() {
+    return Timestamps.toInstant(PdClient.await(pd.timestamp()));
+  }
+
   /// Returns the new token, which is stored nowhere.
-  public String create(String name) {
+  public String create(String name, @Nullable Instant expires, Creation creation) {
     var random = new byte[RANDOM_BYTES];
     new SecureRandom().nextBytes(random);
     var token = "cairn_" + HexFormat.of().formatHex(random);
-    directory().put(id(token), name);
+    // This comes first, so that a failure leaves no token without its creator.
+    creationDirectory()
+        .put(
+            id(token),
+            creation.time().toEpochMilli() + " " + creation.keyHash() + " " + creation.name());
+    tokenDirectory().put(key(new AccessToken(id(token), name, expires)), name);
     return token;
   }
 
-  /// The names of the tokens whose ids begin with `idPrefix`, by id.
-  public Map<String, String> find(String idPrefix) {
-    return directory().find(idPrefix);
+  /// The tokens whose ids begin with `idPrefix`, also expired ones.
+  public List<AccessToken> find(String idPrefix) {
+    return tokenDirectory().find(idPrefix).entrySet().stream()
+        .map(entry -> parse(entry.getKey(), entry.getValue()))
+        .toList();
   }
 
-  public void delete(String id) {
-    directory().delete(id);
+  /// By the token's id. A token of release 0.4 has none.
+  public Map<String, Creation> creations() {
+    var creations = new HashMap<String, Creation>();
+    for (var entry : creationDirectory().find("").entrySet()) {
+      var parts = CREATION.matcher(entry.getValue());
+      if (parts.matches()) {
+        creations.put(
+            entry.getKey(), new Creation(instant(parts.group(1)), parts.group(3), parts.group(2)));
+      }
+    }
+    return creations;
   }
 
-  private EtcdDirectory directory() {
-    return new EtcdDirectory(pd, DIRECTORY);
+  public void delete(AccessToken token) {
+    tokenDirectory().delete(key(token));
+    creationDirectory().delete(token.id());
+  }
+
+  private static String key(AccessToken token) {
+    var expires = token.expires();
+    return expires == null ? token.id() : token.id() + "/" + expires.toEpochMilli();
+  }
+
+  private static AccessToken parse(String key, String name) {
+    var parts = EXPIRING.matcher(key);
+    return parts.matches()
+        ? new AccessToken(parts.group(1), name, instant(parts.group(2)))
+        : new AccessToken(key, name, null);
+  }
+
+  private static Instant instant(String millis) {
+    return Instant.ofEpochMilli(Long.parseLong(millis));
+  }
+
+  private EtcdDirectory tokenDirectory() {
+    return new EtcdDirectory(pd, "/cairn-tokens/");
+  }
+
+  private EtcdDirectory creationDirectory() {
+    return new EtcdDirectory(pd, "/cairn-token-creations/");
   }
 }

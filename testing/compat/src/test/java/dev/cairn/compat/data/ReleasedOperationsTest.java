@@ -16,6 +16,7 @@ import dev.cairn.client.KeyValue;
 import dev.cairn.client.Range;
 import dev.cairn.client.WatchOptions;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.placement.AccessToken;
 import dev.cairn.net.placement.AccessTokens;
 import dev.cairn.net.revocation.Revocations;
 import dev.cairn.net.revocation.RevokedKeys;
@@ -122,7 +123,8 @@ final class ReleasedOperationsTest {
 
   private void checkCredentials(FixtureCluster cluster) throws IOException {
     var id = AccessTokens.id(Files.readString(root.resolve("token")));
-    assertThat(new AccessTokens(cluster.client.pd()).find(id)).containsEntry(id, "app");
+    assertThat(new AccessTokens(cluster.client.pd()).find(id))
+        .containsExactly(new AccessToken(id, "app", null));
     eventually(() ->
         assertThat(RevokedKeys.fromJson(get(cluster.pd, "tls/revoked")))
             .isEqualTo(OperationsData.REVOKED));

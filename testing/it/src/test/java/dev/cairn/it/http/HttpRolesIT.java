@@ -14,6 +14,7 @@ import dev.cairn.http.wire.RequestMemory;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.placement.AccessTokens;
+import dev.cairn.net.placement.EtcdDirectory;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.net.tls.TlsConfig;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -225,7 +227,7 @@ final class HttpRolesIT {
     var token = cluster.createToken("writer");
     var id = AccessTokens.id(token).substring(0, 16);
     assertThat(cluster.admin("token", "list"))
-        .containsPattern(id + " +writer")
+        .containsPattern(id + " +writer +never +\\S+Z +admin +[0-9a-f]{16}")
         .doesNotContain(token);
     assertThat(Command.cairn(cluster.line("http", "token", "create", "admin")).code()).isOne();
     try (var user = User.withToken(token)) {
@@ -236,6 +238,40 @@ final class HttpRolesIT {
       assertThat(watch.body().limit(1_000)).anyMatch(line -> line.contains("unauthenticated"));
     }
     assertThat(Command.cairn(cluster.line("admin", "token", "revoke", id)).code()).isOne();
+  }
+
+  @Test
+  void anExpiredTokenLosesItsRequestsAndItsWatch() {
+    RealCluster.awaiting("a watch that opens before its token expires")
+        .until(() -> {
+          var token = cluster.createToken("writer", "--ttl=2s");
+          try (var user = User.withToken(token)) {
+            var watch = user.send("/v1/watch", "");
+            assertThat(watch.body().limit(1_000).toList())
+                .anyMatch(line -> line.contains("expired"));
+            assertThat(user.send("/v1/raw/scan", "{}").statusCode()).isEqualTo(401);
+            assertThat(cluster.admin("token", "list"))
+                .containsPattern(AccessTokens.id(token).substring(0, 16) + " +writer +expired");
+            return watch.statusCode() == 200;
+          }
+        });
+  }
+
+  @Test
+  void aServerThatIgnoresExpiryFindsOnlyTheTokensWithoutOne() {
+    var lasting = AccessTokens.id(cluster.createToken("writer"));
+    var expiring = AccessTokens.id(cluster.createToken("writer", "--ttl=1d"));
+    try (var admin = cluster.connect("admin")) {
+      // Release 0.4 looks a token up in this way.
+      var released = new EtcdDirectory(admin.pd(), "/cairn-tokens/");
+      assertThat(released.find(lasting)).containsExactly(Map.entry(lasting, "writer"));
+      assertThat(released.find(expiring)).hasSize(1).doesNotContainKey(expiring);
+
+      var tokens = new AccessTokens(admin.pd());
+      tokens.find(expiring).forEach(tokens::delete);
+      assertThat(released.find(expiring)).isEmpty();
+      assertThat(tokens.creations()).containsKey(lasting).doesNotContainKey(expiring);
+    }
   }
 
   @Test

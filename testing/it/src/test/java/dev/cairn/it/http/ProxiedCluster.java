@@ -1,6 +1,8 @@
 package dev.cairn.it.http;
 
+import com.google.common.collect.ObjectArrays;
 import dev.cairn.client.CairnClientBuilder;
+import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.http.HttpApiConfig;
 import dev.cairn.http.HttpApiServer;
 import dev.cairn.it.cluster.CairnClients;
@@ -119,21 +121,29 @@ final class ProxiedCluster implements AutoCloseable {
 
   /// An HTTP server in this JVM with that certificate, not yet started.
   HttpApiServer httpServer(String name) {
-    var tls =
-        new TlsConfig(
-            authority.file("ca.pem"),
-            authority.file(name + ".pem"),
-            authority.file(name + ".key"),
-            List.of());
+
     return new HttpApiServer(
         new HttpApiConfig(
             new HostPort("127.0.0.1", 0),
             List.of(pd),
-            Tls.once(tls),
+            tls(name),
             _ -> client(name),
             "DEFAULT",
             RealCluster.DEADLINE,
             RealCluster.DEADLINE));
+  }
+
+  private Tls tls(String name) {
+    return Tls.once(
+        new TlsConfig(
+            authority.file("ca.pem"),
+            authority.file(name + ".pem"),
+            authority.file(name + ".key"),
+            List.of()));
+  }
+
+  ClusterConnection connect(String name) {
+    return ClusterConnection.connect(List.of(pd), RealCluster.DEADLINE, 1, tls(name));
   }
 
   CairnClientBuilder client(String name) {
@@ -158,8 +168,8 @@ final class ProxiedCluster implements AutoCloseable {
     return Command.cairn(line("admin", arguments)).checkedOutput();
   }
 
-  String createToken(String name) {
-    return admin("token", "create", name)
+  String createToken(String... arguments) {
+    return admin(ObjectArrays.concat(new String[] {"token", "create"}, arguments, String.class))
         .lines()
         .filter(line -> line.startsWith("cairn_"))
         .findFirst()
