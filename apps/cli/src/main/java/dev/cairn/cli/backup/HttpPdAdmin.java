@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.backup.cluster.PdAdmin;
 import dev.cairn.backup.format.FullManifest.Keyspace;
+import dev.cairn.tools.io.KeyspaceCreator;
 import dev.cairn.tools.io.PdHttpClient;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,8 +35,13 @@ record HttpPdAdmin(PdHttpClient http) implements PdAdmin {
   }
 
   @Override
-  public int createKeyspace(String name, Map<String, String> config) {
-    return http.send("POST", KEYSPACES, withConfig(config).put("name", name)).path("id").asInt();
+  public boolean canChooseKeyspaceIds() {
+    return new KeyspaceCreator(http).canChooseIds();
+  }
+
+  @Override
+  public void createKeyspace(int id, String name, Map<String, String> config) {
+    var _ = new KeyspaceCreator(http).create(id, name, config);
   }
 
   @Override

@@ -1,11 +1,15 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.cairn.tools.io.KeyspaceCreator;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `cairn ctl keyspace`.
@@ -52,8 +56,18 @@ final class KeyspaceCtl extends CtlSubcommand {
         description = "Keyspace name: 1 to 20 letters, digits, - and _.")
     private String name = "";
 
+    @Option(
+        names = "--id",
+        paramLabel = "ID",
+        description =
+            "The id that the keyspace has in another cluster or in a backup. It gets any keys and roles that have this id. Default: the next id.")
+    private @Nullable Integer id;
+
     @Override
     JsonNode send(PdHttpClient pd) {
+      if (id != null) {
+        return describe(new KeyspaceCreator(pd).create(id, name, Map.of()));
+      }
       return describe(pd.send("POST", PATH, NODES.objectNode().put("name", name)));
     }
   }

@@ -179,7 +179,7 @@ final class RestoreCommandTest {
   @Test
   void keyspacesKeepTheirIdsAndAPrefixStaysInsideThem() {
     var shop = new Keyspace(1, "shop", "ENABLED", Map.of("owner", "ann"));
-    var keyspaces = List.of(shop, new Keyspace(2, "old", "ARCHIVED", Map.of()));
+    var keyspaces = List.of(shop, new Keyspace(3, "old", "ARCHIVED", Map.of()));
     var records =
         List.of(
             raw(RawFormat.V2, "r\0\0\1k", "raw", RawFormat.NEVER),
@@ -193,9 +193,13 @@ final class RestoreCommandTest {
       assertThat(restore(cluster, Exit.OK, backup)).contains("warning: keys of keyspace id 5");
       assertThat(cluster.run(Exit.OK, "ctl", "keyspace"))
           .containsPattern("1 +shop +enabled")
-          .containsPattern("2 +old +archived");
+          .containsPattern("3 +old +archived");
       assertThat(cluster.run(Exit.OK, "ctl", "keyspace", "--json")).contains("ann");
       assertThat(cluster.rawGet("r\0\0\1k")).isEqualTo("raw");
+
+      assertThat(cluster.run(Exit.OK, "ctl", "keyspace", "create", "new")).contains("id 6,");
+      assertThat(cluster.run(Exit.OK, "ctl", "keyspace", "create", "five", "--id", "5"))
+          .contains("id 5,");
 
       restore(cluster, Exit.OK, backup, "--prefix", "copy/");
       assertThat(cluster.rawGet("r\0\0\1copy/k")).isEqualTo("raw");

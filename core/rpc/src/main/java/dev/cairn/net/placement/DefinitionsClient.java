@@ -15,6 +15,24 @@ import kvproto.cairnpb.PutDefinitionsResponse;
 
 /// The calls of `cairnpb.Definitions`. Each result is empty if PD is of a release without them.
 public record DefinitionsClient(PdClient pd, PdRetries retries) {
+  /// The kind of the definition whose value is the lowest id for a new keyspace. A cluster has it
+  /// only if that does not follow from its keyspaces.
+  public static final String KEYSPACE_ID_FLOOR = "keyspace id floor";
+
+  public static Definition keyspaceIdFloor(int floor) {
+    return Definition.newBuilder()
+        .setKind(KEYSPACE_ID_FLOOR)
+        .setId("cluster")
+        .setValue(Integer.toString(floor))
+        .build();
+  }
+
+  /// Keeps PD from assigning keyspace ids below `floor`. False if its release cannot do that.
+  public CompletableFuture<Boolean> reserveKeyspaceIds(int floor) {
+    return put(List.of(keyspaceIdFloor(floor)))
+        .thenApply(response -> response.isPresent() && response.get().getRefusalsCount() == 0);
+  }
+
   public CompletableFuture<Optional<GetDefinitionsResponse>> get(ByteString knownDigest) {
     return call(
         new PdCall<>(

@@ -9,8 +9,11 @@ public interface PdAdmin {
   /// All keyspaces, in id order.
   List<Keyspace> keyspaces();
 
-  /// Creates an enabled keyspace with the next id, which it returns.
-  int createKeyspace(String name, Map<String, String> config);
+  /// False if PD is of a release that only assigns ids in sequence.
+  boolean canChooseKeyspaceIds();
+
+  /// Creates an enabled keyspace.
+  void createKeyspace(int id, String name, Map<String, String> config);
 
   /// Adds or replaces entries of a keyspace's configuration.
   void updateKeyspaceConfig(String name, Map<String, String> config);

@@ -11,6 +11,7 @@ import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.placement.BreakClient;
+import dev.cairn.net.placement.DefinitionsClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRetries;
 import java.time.Duration;
@@ -295,13 +296,21 @@ public final class RestoreJob {
       }
       if (isChecked) {
         // In a live cluster, another keyspace could otherwise take an id that the keys use.
-        keyspaces.apply(options.prefix().isEmpty());
+        restoreKeyspaces();
       }
       write(remaining);
       if (!isChecked) {
-        keyspaces.apply(true);
+        restoreKeyspaces();
       }
-      keyspaces.undefined(survey.heads()).forEach(id -> warnings.add(undefinedKeyspace(id)));
+    }
+
+    private void restoreKeyspaces() {
+      keyspaces.apply(options.prefix().isEmpty());
+      warnings.addAll(
+          keyspaces.reserveIds(
+              new DefinitionsClient(cluster.pd(), journal.retries()),
+              source.definitions().keyspaceIdFloor(),
+              survey.heads()));
     }
 
     private void write(List<BackupSource.Part> some) {
@@ -395,11 +404,6 @@ public final class RestoreJob {
         reason
             + "; the restore is unfinished: repeat the command to continue, or give it up with 'cairn restore abort'",
         cause);
-  }
-
-  private static String undefinedKeyspace(int id) {
-    return "keys of keyspace id %d were restored, but the backup does not define it; create keyspaces in their original order with 'cairn ctl keyspace create'"
-        .formatted(id);
   }
 
   /// Checks the raw format and returns the limits of the stores.

@@ -4,7 +4,10 @@ import dev.cairn.backup.format.FullManifest.Keyspace;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.placement.DefinitionsClient;
+import dev.cairn.net.placement.PdClient;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +15,6 @@ import java.util.Locale;
 import java.util.TreeSet;
 
 /// Recreates the keyspaces of a backup. Their ids are part of the keys, so they must stay the same.
-/// PD assigns ids in sequence and never frees one, so creating them in order reproduces the ids.
 ///
 /// @param wanted the keyspaces of the backup
 record RestoreKeyspaces(PdAdmin pd, List<Keyspace> wanted) {
@@ -27,6 +29,7 @@ record RestoreKeyspaces(PdAdmin pd, List<Keyspace> wanted) {
   /// Throws unless every keyspace exists with its name and id, or can be created with them.
   void check() {
     var existing = pd.keyspaces();
+    boolean canChooseIds = pd.canChooseKeyspaceIds();
     int nextId = existing.getLast().id() + 1;
     for (var keyspace : wanted) {
       if (rank(keyspace) < 0) {
@@ -36,11 +39,13 @@ record RestoreKeyspaces(PdAdmin pd, List<Keyspace> wanted) {
         if ((other.id() == keyspace.id()) != other.name().equals(keyspace.name())) {
           throw conflict(
               keyspace,
-              "the target has keyspace %s with id %d".formatted(other.name(), other.id()));
+              "the target has keyspace %s with id %d; restore into a new cluster"
+                  .formatted(other.name(), other.id()));
         }
       }
-      if (keyspace.id() > nextId) {
-        throw conflict(keyspace, "neither the backup nor the target has id " + nextId);
+      boolean isMissing = existing.stream().noneMatch(other -> other.id() == keyspace.id());
+      if (keyspace.id() != nextId && isMissing && !canChooseIds) {
+        throw conflict(keyspace, "the target's PD only assigns ids in sequence, so upgrade it");
       }
       nextId = Math.max(nextId, keyspace.id() + 1);
     }
@@ -54,10 +59,7 @@ record RestoreKeyspaces(PdAdmin pd, List<Keyspace> wanted) {
     for (var keyspace : wanted) {
       var current = existing.get(keyspace.id());
       if (current == null) {
-        int id = pd.createKeyspace(keyspace.name(), keyspace.config());
-        if (id != keyspace.id()) {
-          throw conflict(keyspace, "PD assigned id " + id + ", as another was created meanwhile");
-        }
+        pd.createKeyspace(keyspace.id(), keyspace.name(), keyspace.config());
         advanceState(keyspace, 0);
       } else if (updatesExisting && rank(current) < STATES.indexOf("ARCHIVED")) {
         if (!current.config().entrySet().containsAll(keyspace.config().entrySet())) {
@@ -70,8 +72,31 @@ record RestoreKeyspaces(PdAdmin pd, List<Keyspace> wanted) {
     }
   }
 
+  /// Keeps the target from giving a new keyspace an id that the source has used, since keys and
+  /// roles may still have it. Returns warnings.
+  ///
+  /// @param sourceFloor the source has used or skipped the ids below it
+  /// @param heads those of the restored keys
+  List<String> reserveIds(DefinitionsClient definitions, int sourceFloor, List<Key> heads) {
+    var warnings = new ArrayList<String>();
+    int floor = sourceFloor;
+    for (int id : undefined(heads)) {
+      floor = Math.max(floor, id + 1);
+      warnings.add(
+          "keys of keyspace id %1$d were restored, but the backup does not define it; name it with 'cairn ctl keyspace create NAME --id %1$d'"
+              .formatted(id));
+    }
+    if (floor > pd.keyspaces().getLast().id() + 1
+        && !PdClient.await(definitions.reserveKeyspaceIds(floor))) {
+      warnings.add(
+          "the target's PD is of an earlier release, and may give a new keyspace an id below %d, which the source has used; check the roles before you create one"
+              .formatted(floor));
+    }
+    return warnings;
+  }
+
   /// The ids that occur in these heads of keys but that no keyspace has.
-  List<Integer> undefined(List<Key> heads) {
+  private List<Integer> undefined(List<Key> heads) {
     var ids = new TreeSet<Integer>();
     for (var head : heads) {
       if (head.length() == RestoreKeys.KEYSPACE_HEAD_BYTES) {

@@ -215,7 +215,7 @@ public final class BrSource implements BackupSource {
 
   @Override
   public RestoredDefinitions definitions() {
-    return new RestoredDefinitions(false, List.of(), List.of(), List.of(), List.of());
+    return new RestoredDefinitions(false, List.of(), 0, List.of(), List.of(), List.of());
   }
 
   @Override

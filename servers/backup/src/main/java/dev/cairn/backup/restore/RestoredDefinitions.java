@@ -15,23 +15,24 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The definitions that belong to a restored state.
 ///
 /// @param isRecorded false for a backup of a release that recorded only keyspaces
+/// @param keyspaceIdFloor the source has used or skipped the ids below it, if only later
 /// @param uncertain the names of those that changed at about the restored time
 /// @param warnings about lost files, in which they may have changed
 public record RestoredDefinitions(
     boolean isRecorded,
     List<Keyspace> keyspaces,
+    int keyspaceIdFloor,
     List<Item> items,
     List<String> uncertain,
     List<String> warnings) {
   static RestoredDefinitions ofFull(ExternalStorage full, FullManifest manifest) {
-    return combine(manifest, readFull(full), null, List.of());
+    return combine(manifest, readFull(full), null, 0, List.of());
   }
 
   /// The last definitions up to `ts`. If the next change may have come before `ts`, what it added
@@ -65,6 +66,7 @@ public record RestoredDefinitions(
         manifest,
         before,
         after != null && Timestamps.isBefore(after.sinceTs(), ts) ? after : null,
+        KeyspaceHistory.lastIdFloor(log, times.tailSet(ts, false)),
         warnings.stream().toList());
   }
 
@@ -76,28 +78,33 @@ public record RestoredDefinitions(
       FullManifest manifest,
       @Nullable DefinitionsFile before,
       @Nullable DefinitionsFile after,
+      int laterIdFloor,
       List<String> warnings) {
-    var keyspaces = new TreeMap<Integer, Keyspace>();
-    manifest.keyspaces().forEach(keyspace -> keyspaces.put(keyspace.id(), keyspace));
+
     var items = new LinkedHashMap<String, Item>();
     if (before != null) {
-      before.keyspaces().forEach(keyspace -> keyspaces.put(keyspace.id(), keyspace));
-      before.items().forEach(item -> items.put(item.describe(), item));
+
+      otherItems(before).forEach(item -> items.put(item.describe(), item));
     }
     var uncertain = new TreeSet<String>();
     if (after != null) {
-      Sets.symmetricDifference(Set.copyOf(items.values()), Set.copyOf(after.items()))
+      Sets.symmetricDifference(Set.copyOf(items.values()), Set.copyOf(otherItems(after)))
           .forEach(item -> uncertain.add(item.describe()));
-      after.keyspaces().forEach(keyspace -> keyspaces.putIfAbsent(keyspace.id(), keyspace));
-      after.items().forEach(item -> items.putIfAbsent(item.describe(), item));
+
+      otherItems(after).forEach(item -> items.putIfAbsent(item.describe(), item));
     }
     return new RestoredDefinitions(
         before != null || after != null,
         manifest.rawFormat() == RawFormat.V2
-            ? List.copyOf(keyspaces.values())
+            ? KeyspaceHistory.merge(before, manifest, after)
             : manifest.keyspaces(),
+        Math.max(laterIdFloor, before == null ? 0 : KeyspaceHistory.idFloor(before)),
         List.copyOf(items.values()),
         List.copyOf(uncertain),
         warnings);
+  }
+
+  private static List<Item> otherItems(DefinitionsFile file) {
+    return file.items().stream().filter(item -> !KeyspaceHistory.isIdFloor(item)).toList();
   }
 }

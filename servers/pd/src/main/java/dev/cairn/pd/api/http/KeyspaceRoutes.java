@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// PUT   /keyspaces/{name}/state    {"state": "disabled"}
 /// PATCH /keyspaces/{name}/config   {"config": {"key": null}}
 /// ```
+///
+/// Cairn adds `POST /keyspaces/id/{id}`, which creates a keyspace with that id, and the list's
+/// field `next_id`, by which commands know that PD has that route.
 record KeyspaceRoutes(KeyspaceManager keyspaces) {
   void register(JsonRouter router) {
     router.get("/keyspaces", this::list);
@@ -35,6 +38,12 @@ record KeyspaceRoutes(KeyspaceManager keyspaces) {
             respond(() ->
                 keyspaces.create(body.path("name").asText(), stringMap(body.path("config")))));
     router.get("/keyspaces/id/{id}", ctx -> respond(() -> keyspaces.get(id(ctx))));
+    router.post(
+        "/keyspaces/id/{id}",
+        (ctx, body) ->
+            respond(() ->
+                keyspaces.create(
+                    id(ctx), body.path("name").asText(), stringMap(body.path("config")))));
     router.get("/keyspaces/{name}", ctx -> respond(() -> keyspaces.get(name(ctx))));
     router.put("/keyspaces/{name}/state", this::updateState);
     router.patch(
@@ -66,6 +75,7 @@ record KeyspaceRoutes(KeyspaceManager keyspaces) {
     var out = JsonNodeFactory.instance.objectNode();
     var page = out.putArray("keyspaces");
     out.put("next_page_token", "");
+    out.put("next_id", keyspaces.nextId());
     for (var entry : keyspaces.listFrom(from)) {
       if (limit > 0 && page.size() == limit) {
         out.put("next_page_token", String.valueOf(entry.getId()));

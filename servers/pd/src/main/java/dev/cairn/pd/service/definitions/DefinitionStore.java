@@ -7,6 +7,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.net.placement.DefinitionsClient;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.label.LabelJson;
 import dev.cairn.pd.schedule.label.LabelRule;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// | `function` | its name | the `FunctionDefinition`, in Base64 |
 /// | `placement rule group` | the group | a [RuleBundle] as JSON |
 /// | `Region label rule` | the rule | see [LabelJson] |
+/// | `keyspace id floor` | `cluster` | [KeyspaceManager#nextId], which a put only raises |
 ///
 /// The default placement rule follows each cluster's own `max-replicas` and `location-labels`, so
 /// it is restored only if it has constraints, a range or another role.
@@ -57,6 +59,7 @@ public final class DefinitionStore {
   private volatile @Nullable Encoded latest;
 
   private record Sources(
+      int nextKeyspaceId,
       List<KeyspaceMeta> keyspaces,
       List<KeyValue> groups,
       List<KeyValue> quotas,
@@ -78,6 +81,7 @@ public final class DefinitionStore {
   public GetDefinitionsResponse read() {
     var sources =
         new Sources(
+            keyspaces.nextId(),
             keyspaces.listFrom(0),
             etcd.list(ResourceGroups.DIRECTORY),
             etcd.list(TenantQuota.DIRECTORY),
@@ -124,6 +128,9 @@ public final class DefinitionStore {
     sources.labels.stream()
         .filter(rule -> !rule.id().startsWith(RegionLabeler.KEYSPACE_RULE_PREFIX))
         .forEach(rule -> add(out, LABEL_RULE, rule.id(), LabelJson.toJson(rule).toString()));
+    if (sources.nextKeyspaceId > sources.keyspaces.getLast().getId() + 1) {
+      out.addDefinitions(DefinitionsClient.keyspaceIdFloor(sources.nextKeyspaceId));
+    }
     return out.setDigest(
             ByteString.copyFrom(Hashing.sha256().hashBytes(out.build().toByteArray()).asBytes()))
         .build();
@@ -162,6 +169,8 @@ public final class DefinitionStore {
       case FUNCTION -> putFunction(Base64.getDecoder().decode(value));
       case RULE_GROUP -> putBundle(RuleBundle.parse(definition.getId(), parse(value)));
       case LABEL_RULE -> putLabelRule(parse(value));
+      case DefinitionsClient.KEYSPACE_ID_FLOOR ->
+          keyspaces.reserveIdsBelow(Integer.parseInt(value));
       default -> throw new IllegalArgumentException("this release does not know its kind");
     }
   }

@@ -103,16 +103,43 @@ public final class KeyspaceManager {
   /// @param name 1 to 20 letters, digits, `-` and `_`
   /// @param config arbitrary entries to store with it
   public synchronized KeyspaceMeta create(String name, Map<String, String> config) {
+    int id = nextId();
+    if (id > ID_MAX) {
+      throw new KeyspaceException(
+          Reason.ILLEGAL,
+          "the sequence of keyspace ids has ended; choose an unused id with 'cairn ctl keyspace create --id'");
+    }
+    return create(id, name, config);
+  }
+
+  /// Creates a keyspace with an id that no other has, even if the sequence has skipped it.
+  public synchronized KeyspaceMeta create(int id, String name, Map<String, String> config) {
     checkName(name);
+    if (id < 1 || id > ID_MAX) {
+      throw new KeyspaceException(Reason.ILLEGAL, "a keyspace id must be between 1 and " + ID_MAX);
+    }
     if (find(name) != null) {
       throw new KeyspaceException(Reason.TAKEN, "keyspace already exists: " + name);
     }
-    long id =
-        Math.max(byId.lastKey() + 1, MetaNumberCodec.read(meta, MetaKeys.KEYSPACE_ID_FLOOR, 0));
-    if (id > ID_MAX) {
-      throw new KeyspaceException(Reason.ILLEGAL, "all " + ID_MAX + " keyspace ids are in use");
+    var owner = byId.get(id);
+    if (owner != null) {
+      throw new KeyspaceException(
+          Reason.TAKEN, "keyspace %s already has id %d".formatted(owner.getName(), id));
     }
-    return insert((int) id, name, config);
+    return insert(id, name, config);
+  }
+
+  /// The next id of the sequence. It is above every id that is in use, skipped or reserved.
+  public synchronized int nextId() {
+    return Math.clamp(
+        MetaNumberCodec.read(meta, MetaKeys.KEYSPACE_ID_FLOOR, 0), byId.lastKey() + 1, ID_MAX + 1);
+  }
+
+  /// Makes the sequence skip the ids below `floor`, which keys or roles may still refer to.
+  public synchronized void reserveIdsBelow(int floor) {
+    if (floor > nextId()) {
+      meta.apply(new MetaBatch().put(MetaKeys.KEYSPACE_ID_FLOOR, floor));
+    }
   }
 
   /// Adds to `changes` that new keyspaces skip a range of ids, because keyspaces that `meta` lacks

@@ -69,4 +69,19 @@ final class KeyspaceManagerTest {
     assertThatThrownBy(() -> keyspaces.updateConfig("shop", changes))
         .hasMessageContaining("archived");
   }
+
+  @Test
+  void aChosenIdMustBeFreeAndTheSequenceStaysAboveChosenAndReservedOnes() {
+    assertThat(keyspaces.create(101, "shop", Map.of()).getId()).isEqualTo(101);
+    assertThatThrownBy(() -> keyspaces.create(101, "bank", Map.of()))
+        .hasMessageContaining("shop already has id 101");
+    assertThatThrownBy(() -> keyspaces.create(1 << 24, "bank", Map.of()))
+        .hasMessageContaining("between 1 and");
+    assertThat(keyspaces.nextId()).isEqualTo(102);
+
+    keyspaces.reserveIdsBelow(200);
+    keyspaces.reserveIdsBelow(150);
+    assertThat(keyspaces.create(7, "old", Map.of()).getId()).isEqualTo(7);
+    assertThat(open().create("bank", Map.of()).getId()).isEqualTo(200);
+  }
 }
