@@ -36,10 +36,13 @@ final class AwsKmsTest extends ServerFixture {
           "aws.disableEc2Metadata",
           "true");
 
+  private static final String ARN = "arn:aws:kms:us-west-2:111122223333:key/";
+
   /// By the KMS key and the ciphertext.
   private final Map<List<String>, String> plaintexts = new ConcurrentHashMap<>();
 
   private volatile boolean mayDecrypt = true;
+  private volatile String aliasTarget = "one";
   private HttpServer kms;
 
   @BeforeEach
@@ -72,17 +75,25 @@ final class AwsKmsTest extends ServerFixture {
         && field(request, "KeySpec").equals("AES_256")) {
       var ciphertext = Base64.getEncoder().encodeToString(SecureBytes.next(184));
       var plaintext = Base64.getEncoder().encodeToString(SecureBytes.next(32));
-      plaintexts.put(List.of(field(request, "KeyId"), ciphertext), plaintext);
+      plaintexts.put(List.of(keyOf(request), ciphertext), plaintext);
       return "{'CiphertextBlob':'%s','Plaintext':'%s'}".formatted(ciphertext, plaintext);
     }
     if (!operation.equals("TrentService.Decrypt") || !mayDecrypt) {
       return "{'__type':'AccessDeniedException'}";
     }
-    var plaintext =
-        plaintexts.get(List.of(field(request, "KeyId"), field(request, "CiphertextBlob")));
-    return plaintext == null
-        ? "{'__type':'IncorrectKeyException'}"
-        : "{'Plaintext':'" + plaintext + "'}";
+    for (var key :
+        request.contains("\"KeyId\"") ? List.of(keyOf(request)) : List.of("one", "two")) {
+      var plaintext = plaintexts.get(List.of(key, field(request, "CiphertextBlob")));
+      if (plaintext != null) {
+        return "{'KeyId':'%s','Plaintext':'%s'}".formatted(ARN + key, plaintext);
+      }
+    }
+    return "{'__type':'IncorrectKeyException'}";
+  }
+
+  private String keyOf(String request) {
+    var id = field(request, "KeyId");
+    return id.contains("alias/") ? aliasTarget : id;
   }
 
   private static String field(String json, String name) {
@@ -133,5 +144,30 @@ final class AwsKmsTest extends ServerFixture {
     run("");
     mayDecrypt = false;
     assertRefusedUnchanged(ON + kmsKey("one"), "Decrypt", "AccessDeniedException");
+  }
+
+  @Test
+  void aStartFollowsAnAliasAndThenNeedsOnlyItsNewKey() throws IOException {
+    var settings = ON + kmsKey("alias/cairn");
+    var before = run(settings);
+    aliasTarget = "two";
+
+    var after = run(settings);
+
+    // ARN
+    assertThat(after.masterKey()).isEqualTo(before.masterKey()).isEqualTo("kms:alias/cairn");
+    plaintexts.keySet().removeIf(key -> key.contains("one"));
+    run(settings);
+    assertThat(plaintexts).hasSize(1);
+    assertRefusedUnchanged(ON + kmsKey("one"), ARN + "two");
+  }
+
+  @Test
+  void encryptionCanBeTurnedOffAfterAnAliasHasMoved() throws IOException {
+    var key = kmsKey("arn:aws:kms:us-west-2:111122223333:alias/cairn");
+    run(ON + key);
+    aliasTarget = "two";
+
+    assertThat(run("previous-" + key).method()).isEqualTo("plaintext");
   }
 }
