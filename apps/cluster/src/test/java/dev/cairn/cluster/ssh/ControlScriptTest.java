@@ -49,6 +49,17 @@ final class ControlScriptTest {
   }
 
   @Test
+  void aUnitWaitsForTheDisksOfTheDataAndTheRaftLog() throws IOException {
+    var server = host.install("STORE", "s1", "/mnt/a 100%");
+    Files.writeString(
+        server.resolve("revisions/1/config.toml"), "raft-engine.dir = \"/mnt/log\"\n");
+
+    assertThat(host.succeed("unit", "system", "s1").lines())
+        .contains("RequiresMountsFor=\"/mnt/a 100%%\"", "RequiresMountsFor=\"/mnt/log\"");
+    assertThat(host.succeed("unit", "system", "s0")).containsOnlyOnce("RequiresMountsFor");
+  }
+
+  @Test
   void aServerThatDoesNotExitIsKilled() throws IOException {
     host.start("s0");
     Files.createFile(store.resolve("slow"));
