@@ -3,6 +3,7 @@ package dev.cairn.tools.replicate;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
 import dev.cairn.base.error.ReleasedMessages;
+import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.CairnClientBuilder;
 import dev.cairn.client.error.RejectedException;
@@ -170,7 +171,7 @@ public final class Site implements AutoCloseable {
   CairnClient connect(String name, long token) {
     var builder = builders.get().fenceToken(token);
     if (name.equals(NO_KEYSPACE)) {
-      return builder.connect();
+      return builder.apiVersion(ApiVersion.V1).connect();
     }
     return (isWholeCluster() ? builder.allowDisabledKeyspace() : builder).keyspace(name).connect();
   }
