@@ -252,6 +252,19 @@ final class LauncherTest {
     assertThat(ids).hasSize(2).containsOnly(ids.getFirst());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"store", "pd", "sim", "cluster", "restore"})
+  void theDebugFlagChangesNoJvmOption(String command) throws IOException, InterruptedException {
+    javaHome("25");
+    box.set("CAIRN_AOT", "off");
+    box.succeeds("cairn", "build");
+    var plain = box.succeeds("cairn", command);
+    for (var flag : List.of("--debug", "--debug=true")) {
+      assertThat(box.succeeds("cairn", flag, command))
+          .isEqualTo(plain.replace(".Main\n", ".Main\n" + flag + "\n"));
+    }
+  }
+
   @Test
   void serversInlineLessOnlyOnFewCores() throws IOException, InterruptedException {
     javaHome("25");
