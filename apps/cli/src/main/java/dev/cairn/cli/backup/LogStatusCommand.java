@@ -3,6 +3,7 @@ package dev.cairn.cli.backup;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.backup.cluster.LogIndexReader;
 import dev.cairn.backup.cluster.LogTaskHealth;
+import dev.cairn.backup.cluster.LogVerifier;
 import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.backup.restore.LogInspection;
 import dev.cairn.backup.storage.ExternalStorage;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.TreeSet;
 import kvproto.cairnpb.LogStoreStatus;
 import kvproto.metapb.Store;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,7 @@ import picocli.CommandLine.Option;
     name = "status",
     description = {
       "Shows the task and each store's progress, or with --storage what a log contains.",
-      "Exits with 1 if the task is paused, stalled, failing or failed. With --storage, it exits with 1 if the log has ended or has lost a file."
+      "Exits with 1 if the task is paused, stalled, failing or failed. With --storage, it reads every file, and exits with 1 if the log has ended or a file is missing or damaged."
     })
 final class LogStatusCommand extends CliCommand {
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
@@ -174,11 +176,15 @@ final class LogStatusCommand extends CliCommand {
             "contents",
             "%d flushes, %d data files, %d bytes"
                 .formatted(index.flushes().size(), sizes.size(), bytes)));
-    return showLosses(index, LogInspection.of(storage, index), result, lines);
+    return showLosses(storage, index, result, lines);
   }
 
   private int showLosses(
-      LogBackupIndex index, LogInspection found, ObjectNode result, List<String> lines) {
+      ExternalStorage storage, LogBackupIndex index, ObjectNode result, List<String> lines) {
+    var found = LogInspection.of(storage, index);
+    var damaged = new TreeSet<>(found.damagedFiles());
+    damaged.addAll(new LogVerifier(storage, index, () -> {}).unusableFiles());
+    found.missingFiles().forEach(damaged::remove);
     var missing = result.putArray("missing_manifests");
     for (var gap : index.gaps()) {
       missing.add(gap.name());
@@ -186,19 +192,23 @@ final class LogStatusCommand extends CliCommand {
     }
     found.missingFiles().forEach(result.putArray("missing_files")::add);
     found.missingFiles().forEach(name -> lines.add(field("missing", name)));
-    result.put("intact", found.isIntact());
+    damaged.forEach(result.putArray("damaged_files")::add);
+    damaged.forEach(name -> lines.add(field("damaged", name)));
+    result.put("intact", found.isIntact() && damaged.isEmpty());
     LogOutput.warn(console(), result, found.warnings());
     var window = found.window();
     var problem = "";
     if (!found.missingFiles().isEmpty()) {
       problem = "the log has lost files, such as " + found.missingFiles().getFirst();
+    } else if (!damaged.isEmpty()) {
+      problem = "the log has damaged files, such as " + damaged.first();
     } else if (!found.isIntact()) {
       LogOutput.putTime(result, "complete", window.to());
       problem =
           window
               .describeBreak()
               .orElse(
-                  "the log is complete only up to %s, because the flush manifest %s is missing"
+                  "the log is complete only up to %s, because the flush manifest %s is missing or damaged"
                       .formatted(LogOutput.time(window.to()), window.lostManifest()));
     }
     return output.show(

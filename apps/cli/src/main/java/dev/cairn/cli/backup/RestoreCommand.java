@@ -136,7 +136,7 @@ public final class RestoreCommand extends CommandGroup {
         names = "--to",
         paramLabel = "TIME",
         required = true,
-        description = TimeArgument.FORMS + "; or 'latest' for the log's checkpoint.")
+        description = TimeArgument.FORMS + "; or 'latest' for the newest recoverable state.")
     private String to = "";
 
     @Option(
@@ -150,7 +150,7 @@ public final class RestoreCommand extends CommandGroup {
     @Option(
         names = "--allow-incomplete",
         description =
-            "Restore although commits may be missing in a range that was destroyed soon after that time.")
+            "Restore although data or definitions may be missing, as in a gap of raw data.")
     private boolean allowIncomplete;
 
     @Mixin private final RestoreFlags flags = new RestoreFlags();
@@ -169,8 +169,23 @@ public final class RestoreCommand extends CommandGroup {
       }
       var choice = choose(env, given);
       choice.warnings().forEach(warning -> note("warning: " + warning));
-      note("Using the full backup " + choice.full() + " and the log " + choice.log());
-      return restore(env, choice.full(), choice.log(), given, _ -> choice.index());
+      if (choice.possibleLoss() != null) {
+        checkLoss(choice.possibleLoss());
+        note("warning: " + choice.possibleLoss());
+      }
+      var log = choice.log();
+      if (log == null) {
+        try (var full = Storages.open(choice.full(), env)) {
+          return flags.restore(
+              console(),
+              env,
+              choice.full().url(),
+              ZoneId.systemDefault(),
+              _ -> checked(RestoreSource.full(full)));
+        }
+      }
+      note("Using the full backup " + choice.full() + " and the log " + log.config());
+      return restore(env, choice.full(), log.config(), given, _ -> log.index());
     }
 
     /// A rerun keeps the full backup of the first run, although a newer one may exist by now.
@@ -206,31 +221,44 @@ public final class RestoreCommand extends CommandGroup {
             zone,
             job -> {
               var index = indexReader.apply(log);
-              var time = given == null ? new TimeArgument(latest(job, full, index), zone) : given;
+              var time = given;
+              if (time == null) {
+                var alone = RestoreSource.full(full);
+                var window = RestoreWindow.of(alone.manifest(), index);
+                if (window.endsBeforeBackup()) {
+                  note(
+                      "warning: restoring the full backup alone, because the log does not reach it");
+                  return checked(alone);
+                }
+                time = new TimeArgument(latest(job, window), zone);
+              }
+              var point = new RestoreSource.Point(time.tso(), given == null);
               note("Reading the log up to " + time.describe());
               return checked(
                   RestoreSource.point(
-                      full, log, index, time.tso(), scratch.engine(), LogIndexReader::fetchAll));
+                      full, log, index, point, scratch.engine(), LogIndexReader::fetchAll));
             });
       }
     }
 
     private RestoreSource checked(RestoreSource source) {
-      var loss = source.possibleLoss();
-      if (loss != null && !allowIncomplete) {
-        throw new CairnException(
-            ErrorCode.REQUEST_FAILED,
-            loss + "; restore to that time or earlier, or add --allow-incomplete");
-      }
+      checkLoss(source.possibleLoss());
       return source;
     }
 
+    private void checkLoss(@Nullable String loss) {
+      if (loss != null && !allowIncomplete) {
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED, loss + "; choose another time, or add --allow-incomplete");
+      }
+    }
+
     /// A rerun keeps the time of the first run, although the checkpoint may have advanced since.
-    private static long latest(RestoreJob job, ExternalStorage full, LogBackupIndex index) {
+    private static long latest(RestoreJob job, RestoreWindow window) {
       var unfinished = job.unfinished();
       return unfinished != null && unfinished.restoredTs() != unfinished.backupTs()
           ? unfinished.restoredTs()
-          : RestoreWindow.of(RestoreSource.full(full).manifest(), index).latest();
+          : window.latest();
     }
   }
 

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,8 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// Restores from copies of a log that a store has written, each of which lacks some files.
+/// Restores from copies of a log that a store has written, each with a lost or damaged file.
 @Tag("full")
 @Timeout(180)
 final class LostLogFilesTest {
@@ -82,21 +85,27 @@ final class LostLogFilesTest {
     return log.relativize(file).toString();
   }
 
-  private String restore(int code, String to) {
+  /// Changes one byte in the newest file of a directory, and returns its name in the log.
+  private String damageLast(String directory) throws IOException {
+    var file = filesIn(log.resolve(directory)).getLast();
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[bytes.length / 2] ^= 1;
+    Files.write(file, bytes);
+    return log.relativize(file).toString();
+  }
+
+  private String restore(int code, String to, String... options) {
     prefix = RESTORES.incrementAndGet() + "/";
     var full = shared.resolve("full").toString();
-    return target.run(
-        code,
-        "restore",
-        "point",
-        "--full",
-        full,
-        "--log",
-        log.toString(),
-        "--to",
-        to,
-        "--prefix",
-        prefix);
+    var line =
+        Stream.of(
+            "restore",
+            "point",
+            "--full=" + full,
+            "--log=" + log,
+            "--to=" + to,
+            "--prefix=" + prefix);
+    return target.run(code, Stream.concat(line, Stream.of(options)).toArray(String[]::new));
   }
 
   private String restored(String key) {
@@ -135,7 +144,9 @@ final class LostLogFilesTest {
   void lostDefinitionsAreReported() throws IOException {
     var lost = loseLast("log/definitions");
 
-    assertThat(restore(Exit.OK, "latest")).contains("are complete only up to", lost);
+    assertThat(restore(Exit.FAILED, "latest")).contains(lost, "--allow-incomplete");
+    assertThat(restore(Exit.OK, "latest", "--allow-incomplete"))
+        .contains("are complete only up to", lost);
     assertThat(restore(Exit.OK, Long.toString(beforeDestruction))).contains("verified 1 keys");
     assertThat(status(Exit.FAILED)).contains(lost);
   }
@@ -145,5 +156,17 @@ final class LostLogFilesTest {
     var lost = loseLast("log/data");
 
     assertThat(status(Exit.FAILED)).contains(lost);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"log/data,1", "log/meta,1", "log/definitions,1", "log/inventory,0"})
+  void aDamagedFileFailsTheStatusAndOnlyTheTimesThatNeedIt(String directory, int codeOfLatest)
+      throws IOException {
+    var damaged = damageLast(directory);
+
+    assertThat(status(Exit.FAILED)).contains(damaged);
+    assertThat(restore(codeOfLatest, "latest")).contains(directory);
+    restore(Exit.OK, Long.toString(beforeDestruction));
+    assertThat(restored("a") + restored("b")).isEqualTo("destroyed");
   }
 }

@@ -15,6 +15,7 @@ import dev.cairn.backup.schedule.BackupSchedule.Owner;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.channel.Deadline;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -166,6 +168,32 @@ final class ScheduleCommandTest {
   }
 
   @Test
+  void aDamagedLogShrinksTheWindowAndAPausedOneHidesNoBackup() throws IOException {
+    set();
+    long early = cluster.put("second", "2");
+    cluster.cairn(Exit.OK, "log", "flush");
+    long late = cluster.put("third", "3");
+    cluster.cairn(Exit.OK, "log", "flush");
+    try (var files = Files.walk(log().resolve("log/data"))) {
+      Files.writeString(files.max(Path::compareTo).orElseThrow(), "garbage");
+    }
+
+    assertThat(schedule(Exit.OK, "run", "--wait")).contains("lost or damaged files");
+    assertThat(Instant.parse(status().at("/recoverable/from").asText()))
+        .isAfter(Timestamps.toInstant(late));
+
+    cluster.cairn(Exit.OK, "log", "pause");
+    cluster.put("fourth", "4");
+    schedule(Exit.FAILED, "run", "--wait");
+    assertThat(restore(Exit.OK, "a/", early)).contains(" 2 keys");
+    assertThat(restore(Exit.OK, "b/", "latest")).contains("alone", " 4 keys");
+
+    Files.delete(firstFile(lastBackup().resolve("data")));
+    assertThat(restore(Exit.FAILED, "c/", "latest")).contains("--allow-incomplete");
+    assertThat(restore(Exit.OK, "c/", "latest", "--allow-incomplete")).contains(" 3 keys");
+  }
+
+  @Test
   void aStorageThatTheStoresCannotWriteOrDoNotShareIsRefused() throws IOException {
     var file = Files.createFile(dir.resolve("file"));
     assertThat(schedule(Exit.FAILED, "set", "--storage=" + file.resolve("below")))
@@ -277,7 +305,8 @@ final class ScheduleCommandTest {
     awaitRepair(status -> status.path("backups").asInt() == 3);
     assertThat(status().at("/last_failure/message").asText()).contains("the log ended at");
 
-    Files.writeString(firstFile(log().resolve(FlushManifest.DIRECTORY)), "garbage");
+    var manifest = firstFile(log().resolve(FlushManifest.DIRECTORY));
+    Files.copy(manifest, Path.of(manifest + "0"));
     schedule(Exit.OK, "run");
     awaitRepair(status -> status.path("backups").asInt() == 5);
     assertThat(status().at("/last_failure/message").asText()).contains("the log is damaged");

@@ -8,6 +8,7 @@ import dev.cairn.backup.schedule.Retention;
 import dev.cairn.backup.schedule.Retention.State;
 import dev.cairn.backup.schedule.ScheduleCatalog.FullEntry;
 import dev.cairn.backup.schedule.ScheduleCatalog.LogEntry;
+import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.error.CairnException;
@@ -25,6 +26,9 @@ import org.slf4j.LoggerFactory;
 /// allows, and finds the recoverable window.
 final class ScheduledCleanup {
   private static final Logger log = LoggerFactory.getLogger(ScheduledCleanup.class);
+
+  /// A run reads this much of the older log again, or the size of a full backup if that is more.
+  private static final long REREAD_BYTES_MIN = 1L << 30;
 
   private final ScheduledRun run;
 
@@ -241,14 +245,22 @@ final class ScheduledCleanup {
     try (var storage = run.open(config)) {
       var index = LogBackupIndex.readSummary(storage, LogIndexReader::fetchAll);
       long startTs = Math.max(index.header().startTs(), index.header().truncatedTs());
-      long lossTs = LogInspection.lastLoss(storage, index);
+      long lossTs = Math.max(LogInspection.lastLoss(storage, index), lastDamage(storage, index));
       if (lossTs > startTs) {
         run.lease()
             .incident(
-                "the log has lost files with changes up to %s; see `cairn log status --storage %s`"
+                "the log has lost or damaged files with changes up to %s; see `cairn log status --storage %s`"
                     .formatted(Timestamps.toInstant(lossTs), config));
       }
       return Math.max(startTs, lossTs);
     }
+  }
+
+  private long lastDamage(ExternalStorage storage, LogBackupIndex index) {
+    var progress = run.lease().progress();
+    var verifier = new LogVerifier(storage, index, run.lease()::check);
+    long rereadBytes = Math.max(REREAD_BYTES_MIN, progress.getLastBackup().getStoredBytes());
+    progress.setLogVerification(verifier.advance(progress.getLogVerification(), rereadBytes));
+    return verifier.lastLoss(progress.getLogVerification());
   }
 }

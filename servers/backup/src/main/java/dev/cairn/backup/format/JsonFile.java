@@ -14,10 +14,12 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.UnusableDataException;
 import dev.cairn.base.bytes.Key;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HexFormat;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes and reads manifests: records as JSON in an [Envelope], with keys in hexadecimal.
@@ -62,6 +64,17 @@ public final class JsonFile {
       return manifest;
     } catch (IOException e) {
       throw new StorageException(where + " is not a valid " + type.getSimpleName(), e);
+    }
+  }
+
+  /// Like [#read], but treats a damaged file as missing, and passes its name to `onDamage`.
+  public static <T extends Record> @Nullable T readIfIntact(
+      ExternalStorage storage, String name, Class<T> type, Consumer<String> onDamage) {
+    try {
+      return read(storage, name, type);
+    } catch (UnusableDataException _) {
+      onDamage.accept(name);
+      return null;
     }
   }
 

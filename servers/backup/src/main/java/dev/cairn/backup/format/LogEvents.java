@@ -4,6 +4,7 @@ import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import java.util.HexFormat;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /// A directory of a log backup for changes that pass through no Region's Raft log. Each is a
@@ -41,6 +42,11 @@ public record LogEvents<T extends Record>(String directory, Class<T> type) {
       throw new StorageException(name(ts) + " in " + log.location() + " is missing");
     }
     return event;
+  }
+
+  /// Returns empty if the file is missing or damaged.
+  public Optional<T> readIfIntact(ExternalStorage log, long ts) {
+    return Optional.ofNullable(JsonFile.readIfIntact(log, name(ts), type, _ -> {}));
   }
 
   public void delete(ExternalStorage log, long ts) {

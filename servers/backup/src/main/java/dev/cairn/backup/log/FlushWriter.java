@@ -7,10 +7,10 @@ import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogBreak;
+import dev.cairn.backup.format.LogDataFile;
 import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.format.RecordBatch;
-import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.scan.SnapshotWriter;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
@@ -179,7 +179,7 @@ final class FlushWriter {
   }
 
   private FileRef writeFile(List<RecordBatch> batches, long flushTs, int number) {
-    return RecordFile.write(
+    return LogDataFile.write(
         storage, "log/data/%d/%016x-%d".formatted(store, flushTs, number), batches);
   }
 

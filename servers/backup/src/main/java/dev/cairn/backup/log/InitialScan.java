@@ -69,7 +69,7 @@ final class InitialScan {
     var name =
         "log/data/%d/%016x-scan-%d-%d"
             .formatted(store, stamp, view.region().id(), start.position().index());
-    var writer = new SnapshotWriter(storage, name, start.position(), stamp, fileBytes);
+    var writer = SnapshotWriter.forLog(storage, name, start.position(), stamp, fileBytes);
     Runnable checkActive =
         () -> {
           if (subscription.isCancelled()) {

@@ -25,6 +25,9 @@ final class FoldRules {
   private final RangeMax<Position> versionEvents = new RangeMax<>(Position.ZERO);
   private final Map<ColumnFamily, RangeMax<Position>> rawEvents = new EnumMap<>(ColumnFamily.class);
 
+  /// The positions of the images that count although they are after the timestamp.
+  private final RangeMax<Position> lateImages = new RangeMax<>(Position.ZERO);
+
   /// When each key was last destroyed, after the full backup's timestamp; 0 if it was not.
   private final RangeMax<Long> destroyed = new RangeMax<>(0L);
 
@@ -40,6 +43,12 @@ final class FoldRules {
     if (!Timestamps.isAfter(image.stamp(), ts)) {
       rawEvents.values().forEach(events -> events.raise(image.range(), image.position()));
     }
+  }
+
+  /// Lets an image from after the timestamp count, with its pairs.
+  void addLateImage(FlushManifest.Image image) {
+    lateImages.raise(image.range(), image.position());
+    rawEvents.values().forEach(events -> events.raise(image.range(), image.position()));
   }
 
   /// Such a range has no position, so it kills by time. It must be from after the backup ts.
@@ -75,7 +84,8 @@ final class FoldRules {
                   && (Timestamps.isAfter(commitTs, full.manifest().backupTs())
                       || addsToBackup(key, position));
           case BackupRecord.Raw(_, var key, _) ->
-              !Timestamps.isAfter(stamp, ts) && addsToBackup(key, position);
+              (!Timestamps.isAfter(stamp, ts) || position.equals(lateImages.get(key)))
+                  && addsToBackup(key, position);
           case BackupRecord.VersionsDeleted _, BackupRecord.RawDeleted _ -> false;
         };
     return inTime && survives(record, position, stamp);

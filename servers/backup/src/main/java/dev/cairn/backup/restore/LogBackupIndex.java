@@ -41,7 +41,7 @@ public final class LogBackupIndex {
   static final String DATA_DIRECTORY = "log/data/";
 
   private static final Pattern MANIFEST_NAME =
-      Pattern.compile(FlushManifest.DIRECTORY + "([0-9a-f]{16})-[0-9]+");
+      Pattern.compile(FlushManifest.DIRECTORY + "([0-9a-f]{16})-([0-9]{1,18})");
 
   /// A destroyed range is dated this much after its destruction at most, if its store has died.
   private static final long DESTRUCTION_DELAY_MAX = Timestamps.ofMillis(60_000);
@@ -50,9 +50,10 @@ public final class LogBackupIndex {
   private final List<FlushManifest> flushes;
   private final LogInventories inventories;
   private final List<Gap> gaps;
+  private final List<String> damagedFiles;
   private final @Nullable LogBreak end;
 
-  /// A flush manifest that is missing although the log was not truncated that far.
+  /// A flush manifest that is missing or damaged although the log was not truncated that far.
   ///
   /// @param firstTs its store may have lost all manifests from this flush ts on, since a lost one
   ///   cannot name the one before it
@@ -63,8 +64,10 @@ public final class LogBackupIndex {
       LogHeader header,
       NavigableMap<String, FlushManifest> byName,
       LogInventories inventories,
-      @Nullable LogBreak end) {
+      @Nullable LogBreak end,
+      Set<String> damaged) {
     this.header = header;
+    this.damagedFiles = damaged.stream().filter(this::isRetained).sorted().toList();
     this.end = end;
     this.flushes = List.copyOf(byName.values());
     this.inventories = inventories;
@@ -81,7 +84,18 @@ public final class LogBackupIndex {
         .forEach(one ->
             named.put(
                 one.lastManifest(), gap(one.lastManifest(), one.store(), one.maxTs(), byName)));
+    for (var name : damagedFiles) {
+      var parts = MANIFEST_NAME.matcher(name);
+      if (parts.matches()) {
+        named.putIfAbsent(name, gap(name, Long.parseLong(parts.group(2)), flushTs(name), byName));
+      }
+    }
     this.gaps = List.copyOf(named.values());
+  }
+
+  private boolean isRetained(String name) {
+    return !MANIFEST_NAME.matcher(name).matches()
+        || Timestamps.isAfter(flushTs(name), header.truncatedTs());
   }
 
   private boolean isLost(String name, Map<String, FlushManifest> byName) {
@@ -103,7 +117,7 @@ public final class LogBackupIndex {
   }
 
   /// Reads the index, also while stores flush. Throws [StorageException] if there is no log backup
-  /// or a manifest is invalid. A lost manifest is not an error here; see [#gaps].
+  /// or a manifest is invalid. A lost or damaged one is not an error here; see [#gaps].
   public static LogBackupIndex read(ExternalStorage log) {
     return read(log, List::forEach);
   }
@@ -151,9 +165,10 @@ public final class LogBackupIndex {
       Consumer<NavigableMap<String, FlushManifest>> complete) {
     long taskStartTs = readHeader(log).startTs();
     var byName = new ConcurrentSkipListMap<String, FlushManifest>();
+    Set<String> damaged = ConcurrentHashMap.newKeySet();
     var seen = new LinkedHashSet<>(log.list(FlushManifest.DIRECTORY));
     // Read after the listing, they cover all its flushes but those that are just ending.
-    var inventories = LogInventories.read(log, taskStartTs, forEach);
+    var inventories = LogInventories.read(log, taskStartTs, forEach, damaged::add);
     inventories
         .all()
         .map(LogInventory::lastManifest)
@@ -164,7 +179,7 @@ public final class LogBackupIndex {
       forEach.accept(
           pending,
           name -> {
-            var flush = JsonFile.read(log, name, FlushManifest.class);
+            var flush = JsonFile.readIfIntact(log, name, FlushManifest.class, damaged::add);
             if (flush != null) {
               validate(flush, name, taskStartTs, log);
               byName.put(name, compact.apply(flush));
@@ -181,10 +196,15 @@ public final class LogBackupIndex {
       pending = missed;
     }
     complete.accept(byName);
-    var end =
-        LogEvents.BREAKS.list(log).stream().findFirst().map(ts -> LogEvents.BREAKS.read(log, ts));
+    var end = LogEvents.BREAKS.list(log).stream().findFirst().map(ts -> readBreak(log, ts));
     // A truncation writes the header first, so this one accounts for all that it has deleted.
-    return new LogBackupIndex(readHeader(log), byName, inventories, end.orElse(null));
+    return new LogBackupIndex(readHeader(log), byName, inventories, end.orElse(null), damaged);
+  }
+
+  private static LogBreak readBreak(ExternalStorage log, long ts) {
+    return LogEvents.BREAKS
+        .readIfIntact(log, ts)
+        .orElse(new LogBreak(ts, "the history had a break, whose record is damaged"));
   }
 
   /// Every flush of a store repeats its ranges, which would take most of the index's memory.
@@ -285,6 +305,23 @@ public final class LogBackupIndex {
   /// last manifest of a store's session shows only in [#firstUnsupportedScan].
   public List<Gap> gaps() {
     return gaps;
+  }
+
+  /// The manifests and inventories that are damaged. They count as lost.
+  List<String> damagedFiles() {
+    return damagedFiles;
+  }
+
+  /// The flush ts at which the checkpoint reached `ts`, or the highest timestamp if it has not.
+  long flushThatReaches(long ts) {
+    var checkpoints = initialCheckpoints();
+    for (var flush : flushes) {
+      flush.checkpoints().forEach(reached -> checkpoints.raise(reached.range(), reached.ts()));
+      if (!Timestamps.isBefore(flush.maxTs(), ts) && !Timestamps.isBefore(checkpoints.min(), ts)) {
+        return flush.flushTs();
+      }
+    }
+    return Timestamps.MAX;
   }
 
   /// The timestamp up to which the whole key space was flushed, regardless of [#gaps].
@@ -401,28 +438,8 @@ public final class LogBackupIndex {
             flush.images().stream().anyMatch(image -> Timestamps.isAfter(image.stamp(), ts)));
   }
 
-  /// Whether the raw writes just before `ts` may be missing for some keys, because an image follows
-  /// `ts` before their checkpoint has reached it. If so, the oldest such checkpoint.
-  OptionalLong rawGapStart(long ts) {
-    var checkpoints = initialCheckpoints();
-    long start = ts;
-    for (var flush : flushes) {
-      for (var image : flush.images()) {
-        if (Timestamps.isAfter(image.stamp(), ts) && Timestamps.isBefore(checkpoints.min(), ts)) {
-          for (var span : checkpoints.spans()) {
-            if (span.range().overlaps(image.range()) && Timestamps.isBefore(span.value(), start)) {
-              start = span.value();
-            }
-          }
-        }
-      }
-      flush.checkpoints().forEach(reached -> checkpoints.raise(reached.range(), reached.ts()));
-    }
-    return start == ts ? OptionalLong.empty() : OptionalLong.of(start);
-  }
-
   /// A truncation never passes the checkpoint, so its timestamp stands in for what it deleted.
-  private RangeMax<Long> initialCheckpoints() {
+  RangeMax<Long> initialCheckpoints() {
     return new RangeMax<>(Timestamps.max(header.startTs(), header.truncatedTs()));
   }
 }

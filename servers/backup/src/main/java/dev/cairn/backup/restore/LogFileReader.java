@@ -9,6 +9,8 @@ import dev.cairn.backup.format.RecordBatch;
 import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.scan.SnapshotWriter;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.StrictStorage;
 import dev.cairn.base.error.Invariant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,26 +31,47 @@ record LogFileReader(ExternalStorage log, BiConsumer<List<FileRef>, Consumer<Fil
     void visit(BackupRecord record, Position position, long stamp);
   }
 
-  /// Passes all records to `visitor`, in order and on the caller's thread.
-  void read(Collection<FileRef> files, RecordVisitor visitor) {
+  /// Passes all records to `visitor`, in order and on the caller's thread. A file that is missing
+  /// or damaged goes to `onUnusable`; a failure of the storage is thrown.
+  void read(
+      Collection<FileRef> files,
+      RecordVisitor visitor,
+      BiConsumer<FileRef, StorageException> onUnusable) {
     var group = new ArrayList<FileRef>();
     long bytes = 0;
     for (var file : files) {
       group.add(file);
       bytes += file.dataBytes() + file.records() * SnapshotWriter.RECORD_OVERHEAD_BYTES;
       if (bytes >= GROUP_BYTES || group.size() == GROUP_FILES_MAX) {
-        readGroup(group, visitor);
+        readGroup(group, visitor, onUnusable);
         group.clear();
         bytes = 0;
       }
     }
-    readGroup(group, visitor);
+    readGroup(group, visitor, onUnusable);
   }
 
-  private void readGroup(List<FileRef> group, RecordVisitor visitor) {
+  private void readGroup(
+      List<FileRef> group,
+      RecordVisitor visitor,
+      BiConsumer<FileRef, StorageException> onUnusable) {
     var fetched = new ConcurrentHashMap<String, List<RecordBatch>>();
-    forEach.accept(group, file -> fetched.put(file.name(), RecordFile.read(log, file)));
+    var unusable = new ConcurrentHashMap<String, StorageException>();
+    forEach.accept(
+        group,
+        file -> {
+          try {
+            fetched.put(file.name(), RecordFile.read(new StrictStorage(log), file));
+          } catch (StorageException e) {
+            unusable.put(file.name(), e);
+          }
+        });
     for (var file : group) {
+      var problem = unusable.get(file.name());
+      if (problem != null) {
+        onUnusable.accept(file, problem);
+        continue;
+      }
       for (var batch : Invariant.present(fetched.get(file.name()), "fetched log file")) {
         for (int i = 0; i < batch.records().size(); i++) {
           visitor.visit(batch.records().get(i), batch.position().plus(i), batch.stamp());

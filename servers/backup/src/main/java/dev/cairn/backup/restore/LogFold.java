@@ -10,12 +10,10 @@ import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.Engine;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// A full backup with a log backup folded over it. Thread-safe once built.
 ///
@@ -36,38 +34,41 @@ final class LogFold {
   private final Set<Key> changed = new HashSet<>();
 
   private final List<String> warnings = new ArrayList<>();
-  private boolean hasRaw;
-  private @Nullable String possibleLoss;
+  private final List<String> possibleLosses = new ArrayList<>();
+  private final RawGaps rawGaps;
 
-  private LogFold(FullBackupReader full, long ts, Engine scratch) {
+  private LogFold(FullBackupReader full, LogBackupIndex index, long ts, Engine scratch) {
     this.full = full;
     this.rules = new FoldRules(full, ts);
     this.winners = new WinnerTable(scratch);
-    this.hasRaw = full.manifest().segments().stream().anyMatch(segment -> segment.rawPairs() > 0);
+    this.rawGaps = new RawGaps(full.manifest(), index, ts);
   }
 
   static LogFold of(
       FullBackupReader full,
       LogFileReader log,
       LogBackupIndex index,
-      long ts,
+      RestoreSource.Point point,
       Engine scratch,
       long partBytes) {
+    long ts = point.ts();
     var manifest = full.manifest();
     var window = RestoreWindow.of(manifest, index);
     window.require(ts);
-    var fold = new LogFold(full, ts, scratch);
-    var files = new LinkedHashMap<String, FileRef>();
-    // Flushes after `ts` count too: they may have late commits, imports and a former leader's tail.
+    var fold = new LogFold(full, index, ts, scratch);
     for (var flush : index.flushes()) {
       if (Timestamps.isAfter(flush.maxTs(), manifest.backupTs())) {
         flush.images().forEach(fold.rules::addImage);
-        flush.files().forEach(file -> files.put(file.name(), file));
       }
     }
+    if (point.isLatest()) {
+      fold.rawGaps.images().forEach(fold.rules::addLateImage);
+    }
+    var selection = new LogFileSelection(manifest, index, point, fold.rawGaps);
     log.read(
-        files.values().stream().filter(FileRef::hasRangeDeletions).toList(),
-        fold.rules::addRangeDeletion);
+        selection.files().stream().filter(FileRef::hasRangeDeletions).toList(),
+        fold.rules::addRangeDeletion,
+        selection::onUnusable);
     var afterBackup =
         new RestoreWindow(
             manifest.finishedTs(), window.to(), window.lostManifest(), window.breakCause());
@@ -79,16 +80,22 @@ final class LogFold {
       fold.rules.addDestroyed(event);
     }
     log.read(
-        files.values(),
+        selection.files(),
         (record, position, stamp) -> {
           if (fold.rules.isIrreversible(record, position, stamp)) {
             afterBackup.require(ts);
           }
           fold.add(record, position, stamp);
-        });
+        },
+        selection::onUnusable);
+    selection.possibleLoss().ifPresent(fold::notePossibleLoss);
     fold.winners.flush();
     manifest.segments().forEach(segment -> fold.plan(segment, partBytes));
-    index.rawGapStart(ts).ifPresent(start -> fold.warnOfRawGap(start, ts));
+    if (!point.isLatest()) {
+      fold.rawGaps
+          .describe()
+          .ifPresent(fold.rawGaps.coverRawData() ? fold::notePossibleLoss : fold.warnings::add);
+    }
     if (index.scansAcross(ts).findAny().isPresent()) {
       log.destroyedRanges(index, ts, Timestamps.MAX).stream()
           .flatMapToLong(destroyed -> index.scanAfterDestruction(destroyed, ts).stream())
@@ -101,23 +108,22 @@ final class LogFold {
   }
 
   private void noteDestroyedCommits(long since) {
-    possibleLoss =
+    notePossibleLoss(
         "a range that UnsafeDestroyRange removed soon afterwards is complete only up to %s, because its Region had to be scanned again; this matters only if it was written to until then"
-            .formatted(RestoreWindow.describe(since));
-    warnings.add(possibleLoss);
+            .formatted(RestoreWindow.describe(since)));
   }
 
-  @Nullable String possibleLoss() {
-    return possibleLoss;
+  private void notePossibleLoss(String reason) {
+    possibleLosses.add(reason);
+    warnings.add(reason);
   }
 
-  private void warnOfRawGap(long start, long ts) {
-    long since = Timestamps.max(start, full.manifest().backupTs());
-    if (hasRaw && Timestamps.isBefore(since, ts)) {
-      warnings.add(
-          "some raw keys may have their values from as early as %s, because at about the requested time the log was paused, a store exceeded its log backup memory quota, or their Region changed its leader or range"
-              .formatted(RestoreWindow.describe(since)));
-    }
+  List<String> possibleLosses() {
+    return List.copyOf(possibleLosses);
+  }
+
+  long rawGapsEndTs() {
+    return rawGaps.endTs();
   }
 
   List<String> warnings() {
@@ -125,7 +131,7 @@ final class LogFold {
   }
 
   private void add(BackupRecord record, Position position, long stamp) {
-    hasRaw |= record instanceof BackupRecord.Raw;
+    rawGaps.observe(record);
     if (rules.counts(record, position, stamp)) {
       winners.offer(record, position);
       var segment = full.segmentOf(WinnerTable.keyOf(record)).range().start();

@@ -1,20 +1,26 @@
 package dev.cairn.backup.restore;
 
+import com.google.common.collect.Streams;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.LogEvents;
+import dev.cairn.backup.format.LogInventory;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.tso.Timestamps;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// What a log backup lacks, as far as its index and a listing show.
+/// What a log backup lacks, apart from damage in its data files.
 ///
 /// @param window that of a full backup from the log's first time, according to the manifests
 /// @param missingFiles the data files and the files of definitions that are lost
+/// @param damagedFiles the manifests, inventories and files of definitions that are damaged
 /// @param warnings about losses that would not show
 public record LogInspection(
-    RestoreWindow window, List<String> missingFiles, List<String> warnings) {
+    RestoreWindow window,
+    List<String> missingFiles,
+    List<String> damagedFiles,
+    List<String> warnings) {
   /// Inspects `log`, whose `index` the caller has just read.
   public static LogInspection of(ExternalStorage log, LogBackupIndex index) {
     var listed = Set.copyOf(log.list(LogBackupIndex.DATA_DIRECTORY));
@@ -30,18 +36,34 @@ public record LogInspection(
     return new LogInspection(
         window,
         Stream.concat(data, definitions).distinct().toList(),
+        Stream.concat(
+                index.damagedFiles().stream(),
+                damagedDefinitions(log).map(LogEvents.DEFINITIONS::name))
+            .toList(),
         index.undetectableLoss(window.from(), window.to()).stream().toList());
   }
 
-  /// A timestamp that is at least that of every change in the lost manifests and data files of
-  /// `log`; 0 if none is known to be lost. `index` may be a summary.
+  private static Stream<Long> damagedDefinitions(ExternalStorage log) {
+    return LogEvents.DEFINITIONS.list(log).stream()
+        .filter(ts -> LogEvents.DEFINITIONS.readIfIntact(log, ts).isEmpty());
+  }
+
+  /// A timestamp that is at least that of every change in the lost manifests, definitions and data
+  /// files of `log`; 0 if none is known to be lost. `index` may be a summary.
   public static long lastLoss(ExternalStorage log, LogBackupIndex index) {
     var listed = Set.copyOf(log.list(LogBackupIndex.DATA_DIRECTORY));
     var incomplete =
         index.flushes().stream()
             .filter(flush -> !flush.files().stream().map(FileRef::name).allMatch(listed::contains))
             .map(flush -> Timestamps.max(flush.maxTs(), flush.flushTs()));
-    return Stream.concat(incomplete, index.gaps().stream().map(LogBackupIndex.Gap::maxTs))
+    var definitions =
+        index.lostDefinitions(LogEvents.DEFINITIONS.list(log)).stream()
+            .map(LogInventory.Definitions::ts);
+    return Streams.concat(
+            incomplete,
+            definitions,
+            damagedDefinitions(log),
+            index.gaps().stream().map(LogBackupIndex.Gap::maxTs))
         .reduce(index.lastUnsupportedScanStart(log), Timestamps::max);
   }
 
@@ -49,6 +71,7 @@ public record LogInspection(
   public boolean isIntact() {
     return window.lostManifest().isEmpty()
         && window.breakCause().isEmpty()
-        && missingFiles.isEmpty();
+        && missingFiles.isEmpty()
+        && damagedFiles.isEmpty();
   }
 }

@@ -30,14 +30,17 @@ final class LogInventories {
     }
   }
 
-  /// Throws `StorageException` if one is invalid. Skips those that an undone start has left.
+  /// Skips those that are damaged, or that an undone start has left.
   static LogInventories read(
-      ExternalStorage log, long taskStartTs, BiConsumer<List<String>, Consumer<String>> forEach) {
+      ExternalStorage log,
+      long taskStartTs,
+      BiConsumer<List<String>, Consumer<String>> forEach,
+      Consumer<String> onDamage) {
     var found = new ConcurrentLinkedQueue<LogInventory>();
     forEach.accept(
         log.list(LogInventory.DIRECTORY),
         name -> {
-          var inventory = JsonFile.read(log, name, LogInventory.class);
+          var inventory = JsonFile.readIfIntact(log, name, LogInventory.class, onDamage);
           if (inventory != null && inventory.taskStartTs() == taskStartTs) {
             found.add(inventory);
           }

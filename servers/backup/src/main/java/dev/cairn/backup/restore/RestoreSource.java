@@ -6,8 +6,10 @@ import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.replicated.RawFormat;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -30,6 +32,12 @@ public final class RestoreSource implements BackupSource {
   private final List<Part> parts;
   private final Set<KeyRange> ranges;
   private final RestoredDefinitions definitions;
+
+  /// The time to restore.
+  ///
+  /// @param isLatest whether `ts` stands for the newest state. A gap of raw data is then filled
+  ///   with the values from its end.
+  public record Point(long ts, boolean isLatest) {}
 
   private RestoreSource(
       FullBackupReader full,
@@ -74,14 +82,14 @@ public final class RestoreSource implements BackupSource {
       ExternalStorage full,
       ExternalStorage log,
       LogBackupIndex index,
-      long ts,
+      Point point,
       Engine scratch,
       BiConsumer<List<FileRef>, Consumer<FileRef>> forEach) {
     return fold(
         new FullBackupReader(full),
         new LogFileReader(log, forEach),
         index,
-        ts,
+        point,
         scratch,
         PART_BYTES);
   }
@@ -92,7 +100,7 @@ public final class RestoreSource implements BackupSource {
         new FullBackupReader(full),
         new LogFileReader(log, List::forEach),
         LogBackupIndex.read(log),
-        ts,
+        new Point(ts, false),
         scratch,
         partBytes);
   }
@@ -101,13 +109,14 @@ public final class RestoreSource implements BackupSource {
       FullBackupReader reader,
       LogFileReader log,
       LogBackupIndex index,
-      long ts,
+      Point point,
       Engine scratch,
       long partBytes) {
-    var fold = LogFold.of(reader, log, index, ts, scratch, partBytes);
+    var fold = LogFold.of(reader, log, index, point, scratch, partBytes);
+    long lastTs = point.isLatest() ? Timestamps.max(point.ts(), fold.rawGapsEndTs()) : point.ts();
     var definitions =
-        RestoredDefinitions.at(ts, reader.storage(), reader.manifest(), log.log(), index);
-    return new RestoreSource(reader, ts, fold, fold.parts(), definitions);
+        RestoredDefinitions.at(lastTs, reader.storage(), reader.manifest(), log.log(), index);
+    return new RestoreSource(reader, point.ts(), fold, fold.parts(), definitions);
   }
 
   static long dataBytes(Segment segment) {
@@ -152,9 +161,13 @@ public final class RestoreSource implements BackupSource {
         : Stream.concat(fold.warnings().stream(), definitions.warnings().stream()).toList();
   }
 
-  /// Why committed transactions may be missing; null if none can be. It is among the [#warnings].
+  /// Why data or definitions may be missing; null if none can be. It is among the [#warnings].
   public @Nullable String possibleLoss() {
-    return fold == null ? null : fold.possibleLoss();
+    var losses = new ArrayList<>(definitions.warnings());
+    if (fold != null) {
+      losses.addAll(fold.possibleLosses());
+    }
+    return losses.isEmpty() ? null : String.join("; ", losses);
   }
 
   @Override

@@ -47,11 +47,16 @@ public record RestoreWindow(long from, long to, String lostManifest, String brea
         end.map(LogBreak::cause).orElse(""));
   }
 
+  /// Whether the log has lost nothing, and ends before the full backup, as it does while paused.
+  public boolean endsBeforeBackup() {
+    return lostManifest.isEmpty() && Timestamps.isAfter(from, to);
+  }
+
   /// The end of the log. Throws [StorageException] if a lost manifest ends the window before it.
   public long latest() {
     if (!lostManifest.isEmpty()) {
       throw new StorageException(
-          "cannot restore to the latest time, because the flush manifest %s is missing; the log is complete only up to %s%s"
+          "cannot restore to the latest time, because the flush manifest %s is missing or damaged; the log is complete only up to %s%s"
               .formatted(
                   lostManifest,
                   describe(to),
@@ -103,7 +108,7 @@ public record RestoreWindow(long from, long to, String lostManifest, String brea
                 ? ""
                 : "; the window ends there because the flush manifest "
                     + lostManifest
-                    + " is missing")
+                    + " is missing or damaged")
             + describeBreak().map(text -> "; " + text).orElse(""));
   }
 

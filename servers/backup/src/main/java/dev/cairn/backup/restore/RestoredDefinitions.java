@@ -14,6 +14,7 @@ import dev.cairn.engine.replicated.RawFormat;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,8 @@ public record RestoredDefinitions(
       ExternalStorage log,
       LogBackupIndex index) {
     var times = LogEvents.DEFINITIONS.list(log);
+    dropDamaged(times.headSet(ts, true).descendingSet(), log, index);
+    dropDamaged(times.tailSet(ts, false), log, index);
     var beforeTs = times.floor(ts);
     var afterTs = times.higher(ts);
     var before = readFull(full);
@@ -58,7 +61,7 @@ public record RestoredDefinitions(
                 Timestamps.isAfter(lost.ts(), knownTs) && Timestamps.isBefore(lost.sinceTs(), ts))
             .min(Comparator.comparingLong(LogInventory.Definitions::sinceTs))
             .map(lost ->
-                "the definitions, such as keyspaces and quotas, are complete only up to %s, because %s is missing"
+                "the definitions, such as keyspaces and quotas, are complete only up to %s, because %s is missing or damaged"
                     .formatted(
                         RestoreWindow.describe(Timestamps.max(knownTs, lost.sinceTs())),
                         LogEvents.DEFINITIONS.name(lost.ts())));
@@ -68,6 +71,20 @@ public record RestoredDefinitions(
         after != null && Timestamps.isBefore(after.sinceTs(), ts) ? after : null,
         KeyspaceHistory.lastIdFloor(log, times.tailSet(ts, false)),
         warnings.stream().toList());
+  }
+
+  /// Removes the damaged files at the start of `times`, if an inventory reports them as lost or the
+  /// full backup is newer.
+  private static void dropDamaged(
+      NavigableSet<Long> times, ExternalStorage log, LogBackupIndex index) {
+    var recorded =
+        index.lostDefinitions(Set.of()).stream().map(LogInventory.Definitions::ts).toList();
+    while (!times.isEmpty()
+        && (recorded.contains(times.first())
+            || !Timestamps.isAfter(times.first(), index.header().truncatedTs()))
+        && LogEvents.DEFINITIONS.readIfIntact(log, times.first()).isEmpty()) {
+      times.removeFirst();
+    }
   }
 
   private static @Nullable DefinitionsFile readFull(ExternalStorage full) {

@@ -2,12 +2,14 @@ package dev.cairn.backup.scan;
 
 import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.FileRef;
+import dev.cairn.backup.format.LogDataFile;
 import dev.cairn.backup.format.Position;
 import dev.cairn.backup.format.RecordBatch;
 import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /// Writes the records of one snapshot into data files of bounded size. Not thread-safe.
@@ -15,7 +17,7 @@ public final class SnapshotWriter implements Consumer<BackupRecord> {
   /// The heap that a record takes besides its key and value.
   public static final int RECORD_OVERHEAD_BYTES = 96;
 
-  private final ExternalStorage storage;
+  private final BiFunction<String, List<RecordBatch>, FileRef> fileWriter;
   private final String namePrefix;
   private final Position position;
   private final long stamp;
@@ -28,11 +30,36 @@ public final class SnapshotWriter implements Consumer<BackupRecord> {
   /// @param fileBytes a file exceeds this by less than one record
   public SnapshotWriter(
       ExternalStorage storage, String namePrefix, Position position, long stamp, int fileBytes) {
-    this.storage = storage;
+    this(
+        (name, batches) -> RecordFile.write(storage, name, batches),
+        namePrefix,
+        position,
+        stamp,
+        fileBytes);
+  }
+
+  private SnapshotWriter(
+      BiFunction<String, List<RecordBatch>, FileRef> fileWriter,
+      String namePrefix,
+      Position position,
+      long stamp,
+      int fileBytes) {
+    this.fileWriter = fileWriter;
     this.namePrefix = namePrefix;
     this.position = position;
     this.stamp = stamp;
     this.fileBytes = fileBytes;
+  }
+
+  /// Like the constructor, but the files are [LogDataFile]s.
+  public static SnapshotWriter forLog(
+      ExternalStorage log, String namePrefix, Position position, long stamp, int fileBytes) {
+    return new SnapshotWriter(
+        (name, batches) -> LogDataFile.write(log, name, batches),
+        namePrefix,
+        position,
+        stamp,
+        fileBytes);
   }
 
   /// The heap that a record takes.
@@ -59,7 +86,7 @@ public final class SnapshotWriter implements Consumer<BackupRecord> {
 
   private void writeFile() {
     var batch = new RecordBatch(position, stamp, records);
-    files.add(RecordFile.write(storage, namePrefix + "-" + files.size(), List.of(batch)));
+    files.add(fileWriter.apply(namePrefix + "-" + files.size(), List.of(batch)));
     records = new ArrayList<>();
     bytes = 0;
   }

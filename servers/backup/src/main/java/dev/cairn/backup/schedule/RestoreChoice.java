@@ -1,5 +1,7 @@
 package dev.cairn.backup.schedule;
 
+import com.google.common.collect.Streams;
+import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.full.BackupCatalog;
 import dev.cairn.backup.full.BackupVerifier;
@@ -24,10 +26,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The full backup and the log in a schedule's storage from which a time is restored.
 ///
-/// @param index that of `log`
+/// @param log null if the full backup alone is the latest state
 /// @param warnings about the newer backups that were passed over
+/// @param possibleLoss why a later state may have been backed up, if the latest was requested
 public record RestoreChoice(
-    StorageConfig full, StorageConfig log, LogBackupIndex index, List<String> warnings) {
+    StorageConfig full, @Nullable Log log, List<String> warnings, @Nullable String possibleLoss) {
+  /// A log and its index.
+  public record Log(StorageConfig config, LogBackupIndex index) {}
+
   /// What to restore.
   ///
   /// @param clusterId 0 for the only cluster in the storage
@@ -90,6 +96,7 @@ public record RestoreChoice(
     private final Function<ExternalStorage, LogBackupIndex> indexReader;
     private final Map<StorageConfig, LogBackupIndex> indexes = new HashMap<>();
     private final List<String> problems;
+    private final List<String> unreadableLogs = new ArrayList<>();
 
     Search(
         Request request,
@@ -137,20 +144,54 @@ public record RestoreChoice(
         throw new StorageException("it is damaged: " + found.error());
       }
       var log = request.log() == null ? logOf(backup) : request.log();
+      if (log == null) {
+        return useAlone(backup, "no log continues it");
+      }
       var index = indexes.computeIfAbsent(log, this::readIndex);
       try (var storage = open(full)) {
         var window = RestoreWindow.of(new BackupVerifier(storage).manifest(), index);
-        if (window.to() < window.from()) {
-          throw new StorageException(
-              "the log does not reach it; `cairn restore full` restores it alone");
+        if (window.endsBeforeBackup()) {
+          return useAlone(backup, "the log does not reach it");
         }
         request.ts().ifPresent(window::require);
+        return new RestoreChoice(
+            full, new Log(log, index), List.copyOf(problems), laterState(window.to()));
       }
-      return new RestoreChoice(full, log, index, List.copyOf(problems));
     }
 
-    /// The last log that was started before `backup`.
-    private StorageConfig logOf(FullEntry backup) {
+    private RestoreChoice useAlone(FullEntry backup, String reason) {
+      if (request.ts().isPresent()) {
+        throw new StorageException(reason + "; `cairn restore full` restores it alone");
+      }
+      problems.add("restoring %s alone, because %s".formatted(backup.name(), reason));
+      return new RestoreChoice(
+          request.storage().resolve(backup.name()),
+          null,
+          List.copyOf(problems),
+          laterState(backup.backupTs()));
+    }
+
+    /// Why the state at `ts` may not be the latest that was backed up; null if it is, or if a time
+    /// was requested.
+    private @Nullable String laterState(long ts) {
+      if (request.ts().isPresent()) {
+        return null;
+      }
+      var backups =
+          contents.backups().stream()
+              .filter(
+                  backup -> backup.state() != Retention.State.UNFINISHED && backup.backupTs() > ts)
+              .map(backup -> "the newer backup " + backup.name() + " cannot be used");
+      return Streams.concat(backups, contents.problems().stream(), unreadableLogs.stream())
+          .findFirst()
+          .map(cause ->
+              "the state of %s may not be the latest: %s"
+                  .formatted(Timestamps.toInstant(ts), cause))
+          .orElse(null);
+    }
+
+    /// The last log that was started before `backup`, or null.
+    private @Nullable StorageConfig logOf(FullEntry backup) {
       for (var entry : contents.logs().reversed()) {
         if (entry.startTs() <= backup.backupTs() && (!entry.hasOwnFiles() || hasHeader(entry))) {
           return entry.hasOwnFiles()
@@ -158,12 +199,16 @@ public record RestoreChoice(
               : request.storage().withLocation(entry.location());
         }
       }
-      throw new StorageException("no log continues it; `cairn restore full` restores it alone");
+      return null;
     }
 
     private boolean hasHeader(LogEntry entry) {
       try (var log = open(request.storage().resolve(entry.name()))) {
-        return log.read(LogHeader.NAME) != null;
+        boolean exists = log.read(LogHeader.NAME) != null;
+        if (!exists && !log.list(FlushManifest.DIRECTORY).isEmpty()) {
+          unreadableLogs.add(entry.name() + " has lost " + LogHeader.NAME);
+        }
+        return exists;
       }
     }
 

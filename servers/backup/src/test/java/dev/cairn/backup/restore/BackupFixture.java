@@ -9,6 +9,7 @@ import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.LogDataFile;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.format.LogInventory;
 import dev.cairn.backup.format.Position;
@@ -100,7 +101,7 @@ final class BackupFixture {
   }
 
   FileRef dataFile(long store, long ts, List<RecordBatch> batches) {
-    return RecordFile.write(log, "log/data/%d/%016x-%d".formatted(store, ts, files++), batches);
+    return LogDataFile.write(log, "log/data/%d/%016x-%d".formatted(store, ts, files++), batches);
   }
 
   /// A flush whose checkpoint for all keys is its flush ts.

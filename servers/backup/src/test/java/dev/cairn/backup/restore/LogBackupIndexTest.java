@@ -85,7 +85,7 @@ final class LogBackupIndexTest {
               backup.full,
               backup.log,
               index,
-              index.checkpoint(),
+              new RestoreSource.Point(index.checkpoint(), false),
               scratch,
               LogIndexReader::fetchAll);
       assertThat(source.timestamp()).isEqualTo(207);
@@ -118,7 +118,12 @@ final class LogBackupIndexTest {
 
     var visited = new ArrayList<Long>();
     new LogFileReader(backup.log, LogIndexReader::fetchAll)
-        .read(files, (_, _, stamp) -> visited.add(stamp));
+        .read(
+            files,
+            (_, _, stamp) -> visited.add(stamp),
+            (_, problem) -> {
+              throw problem;
+            });
 
     assertThat(visited).isEqualTo(stamps);
   }

@@ -252,7 +252,7 @@ final class RestoreSourceTest {
   @Test
   void aMissingDataFileFailsTheRestoreAndAnUnlistedOneIsIgnored() {
     backup.fullBackup();
-    var file = backup.flush(1, 200).files().getFirst().name();
+    var file = backup.flush(1, 200, entry(102, 160, raw("b", null))).files().getFirst().name();
     backup.dataFile(1, 150, List.of(entry(101, 150, raw("a", "1"))));
     assertThat(backup.restore(200)).isEmpty();
 

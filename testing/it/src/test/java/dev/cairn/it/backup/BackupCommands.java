@@ -36,7 +36,17 @@ final class BackupCommands {
 
   void restorePoint(long ts) {
     var full = destination.fullUrl();
-    runWithKey("restore", "point", "--full", full, "--log", destination.logUrl(), "--to", "" + ts);
+    // Failovers leave gaps of raw data. The caller checks the contents.
+    runWithKey(
+        "restore",
+        "point",
+        "--allow-incomplete",
+        "--full",
+        full,
+        "--log",
+        destination.logUrl(),
+        "--to",
+        "" + ts);
   }
 
   private void runWithKey(String... arguments) {

@@ -59,7 +59,8 @@ final class BackupScheduleIT {
     }
     try (var target = new RealCluster(1).inProcess()) {
       target.start();
-      withStorage(target, destination, "restore point --to=" + middle);
+      // PD may move a leader at that time, which leaves a gap of raw data.
+      withStorage(target, destination, "restore point --allow-incomplete --to=" + middle);
       try (var client = CairnClients.patient(target.pdAddresses()).connect()) {
         assertThat(client.txn().snapshot().get("state")).contains("middle");
         assertThat(client.raw().get("raw" + (VALUES - 1))).isPresent();

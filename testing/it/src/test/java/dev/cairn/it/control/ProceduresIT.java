@@ -199,6 +199,8 @@ final class ProceduresIT {
               List.of(
                   "restore",
                   "point",
+                  // PD may move a leader at that time, which leaves a gap of raw data.
+                  "--allow-incomplete",
                   "--storage=" + s3.url("scheduled"),
                   "--to=" + then.timestamp(),
                   "--pd=" + target.pdAddresses()))
