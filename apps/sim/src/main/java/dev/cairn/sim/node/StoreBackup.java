@@ -96,8 +96,7 @@ public final class StoreBackup {
   /// Starts a job of the full backup, unless the worker is busy.
   public void backUp(BackupSpec spec, BackupListener listener) {
     var _ =
-        fullWorker.start(
-            store, spec, () -> backup.connect(backup.fullStorage(), process), listener);
+        fullWorker.start(store, spec, _ -> backup.connect(backup.fullStorage(), process), listener);
   }
 
   public CompletableFuture<List<FlushResult>> forceFlush() {

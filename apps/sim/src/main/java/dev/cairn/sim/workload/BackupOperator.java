@@ -140,7 +140,7 @@ final class BackupOperator {
         }
         case RangeOutcome.Locked _ -> locksReported = true;
         case RangeOutcome.Unavailable _, RangeOutcome.Exported _ -> {}
-        case RangeOutcome.Failed(var message) -> trace("full backup fails: " + message);
+        case RangeOutcome.Failed(var message, _) -> trace("full backup fails: " + message);
       }
     }
 

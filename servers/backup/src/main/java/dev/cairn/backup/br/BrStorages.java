@@ -1,5 +1,6 @@
 package dev.cairn.backup.br;
 
+import dev.cairn.backup.storage.OutageWait;
 import dev.cairn.backup.storage.S3Backends;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
@@ -14,13 +15,13 @@ public final class BrStorages {
   private BrStorages() {}
 
   /// The storage that a request of BR names.
-  public static StreamingStorage open(StorageBackend backend, Env env) {
+  public static StreamingStorage open(StorageBackend backend, Env env, OutageWait wait) {
     return switch (backend.getBackendCase()) {
       case LOCAL -> {
         var config = new StorageConfig("local://" + backend.getLocal().getPath(), "");
         yield open(Storages.canonical(config), env);
       }
-      case S3 -> S3Backends.open(backend.getS3());
+      case S3 -> S3Backends.open(backend.getS3(), env, wait);
       case NOOP -> new NoopStorage();
       case GCS -> throw unsupported("Google Cloud Storage (gcs://)");
       case AZURE_BLOB_STORAGE -> throw unsupported("Azure Blob Storage (azure://)");

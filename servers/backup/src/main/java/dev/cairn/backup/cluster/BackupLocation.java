@@ -7,6 +7,7 @@ import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.full.ProgressFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.TreeSet;
@@ -60,19 +61,33 @@ final class BackupLocation {
 
   /// Makes `start`'s run the owner. A command that still runs here fails at its next write.
   void claim(ProgressFile start) {
-    JsonFile.write(storage, ProgressFile.NAME, start);
-    savedSegments = start.segments().size();
+    write(start, () -> checkNoManifestBut(null));
+  }
+
+  private void write(ProgressFile progress, Runnable check) {
+    storage.writeChecked(ProgressFile.NAME, JsonFile.encode(progress), check);
+    savedSegments = progress.segments().size();
+  }
+
+  private void checkNoManifestBut(byte @Nullable [] own) {
+    byte[] found = storage.read(FullManifest.NAME);
+    if (found != null && !Arrays.equals(found, own)) {
+      throw new StorageException(
+          "another backup command has finished the backup in " + storage.location());
+    }
   }
 
   void saveDefinitions(DefinitionsFile definitions) {
     JsonFile.write(storage, DefinitionsFile.NAME, definitions);
   }
 
-  void save(ProgressFile reached) {
-    if (reached.segments().size() != savedSegments) {
-      checkOwner(reached.run());
-      claim(reached);
+  /// Returns whether there was anything new to save.
+  boolean save(ProgressFile reached) {
+    boolean isNew = reached.segments().size() != savedSegments;
+    if (isNew) {
+      write(reached, () -> checkOwner(reached.run()));
     }
+    return isNew;
   }
 
   private void checkOwner(long run) {
@@ -99,15 +114,21 @@ final class BackupLocation {
         }
       }
     }
-    checkOwner(run);
-    JsonFile.write(storage, FullManifest.NAME, manifest);
+    byte[] file = JsonFile.encode(manifest);
+    storage.writeChecked(
+        FullManifest.NAME,
+        file,
+        () -> {
+          checkOwner(run);
+          checkNoManifestBut(file);
+        });
     try {
       storage.delete(ProgressFile.NAME);
       unlisted.stream().filter(FullManifest::isDataFile).forEach(storage::delete);
     } catch (StorageException e) {
       log.atWarn()
           .addKeyValue("reason", e.getMessage())
-          .log("the backup is complete, but unused files remain");
+          .log("the backup is finished, but unused files remain");
     }
   }
 }

@@ -300,7 +300,10 @@ public final class FullBackup {
   private void maintain() {
     gcHold.renewIfDue();
     if (nextSave.expired()) {
-      location.save(state.snapshot());
+      if (location.save(state.snapshot())) {
+        // A wait for the storage does not count towards the retry timeout.
+        state.markProgress();
+      }
       nextSave = Deadline.in(SAVE_INTERVAL, env.clock());
     }
   }

@@ -40,11 +40,16 @@ public final class JsonFile {
   private JsonFile() {}
 
   public static void write(ExternalStorage storage, String name, Record manifest) {
+    storage.write(name, encode(manifest));
+  }
+
+  /// The bytes of the file.
+  public static byte[] encode(Record manifest) {
     try {
       byte[] json = MAPPER.writeValueAsBytes(manifest);
-      storage.write(name, Envelope.seal(Envelope.Kind.JSON, json, json.length));
+      return Envelope.seal(Envelope.Kind.JSON, json, json.length);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot encode " + name, e);
+      throw new UncheckedIOException("cannot encode a " + manifest.getClass().getSimpleName(), e);
     }
   }
 

@@ -1,7 +1,9 @@
 package dev.cairn.backup.full;
 
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.OutageWait;
 import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.StorageUnavailableException;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
@@ -15,7 +17,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Runs one [BackupSpec], Region by Region. Its state belongs to the worker's loop.
@@ -60,7 +62,7 @@ final class BackupJob {
   }
 
   /// Checks the timestamp first, because one that is ahead of PD must not raise max_ts.
-  void start(Supplier<Target> opener) {
+  void start(Function<OutageWait, Target> opener) {
     var limit = dependencies.maxTsLimit();
     if (limit.allows(spec.backupTs())) {
       open(opener);
@@ -86,13 +88,15 @@ final class BackupJob {
                 }));
   }
 
-  private void open(Supplier<Target> opener) {
+  private void open(Function<OutageWait, Target> opener) {
     Runnable task =
         () -> {
           try {
-            var target = opener.get();
+            var target = opener.apply(OutageWait.forJob(throttle::pause));
             openStorage.set(target.storage());
             loop.execute(() -> plan(target));
+          } catch (CancellationException _) {
+            loop.execute(this::finish);
           } catch (RuntimeException e) {
             var outcome = failed(e);
             loop.execute(() -> finishWith(outcome));
@@ -164,7 +168,9 @@ final class BackupJob {
     if (!(e instanceof StorageException || e instanceof RecordException)) {
       dependencies.onFailure().accept(e);
     }
-    return new RangeOutcome.Failed(e.getMessage() == null ? e.toString() : e.getMessage());
+    return new RangeOutcome.Failed(
+        e.getMessage() == null ? e.toString() : e.getMessage(),
+        e instanceof StorageUnavailableException);
   }
 
   static RangeOutcome busy(KeyRange range, String reason) {

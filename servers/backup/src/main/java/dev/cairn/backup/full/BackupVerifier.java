@@ -9,6 +9,7 @@ import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.StorageUnavailableException;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
@@ -59,6 +60,8 @@ public final class BackupVerifier {
     checkCoverage(problems);
     try {
       var _ = JsonFile.read(storage, DefinitionsFile.NAME, DefinitionsFile.class);
+    } catch (StorageUnavailableException e) {
+      throw e;
     } catch (StorageException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
@@ -71,6 +74,8 @@ public final class BackupVerifier {
         }
         try {
           check.read(file);
+        } catch (StorageUnavailableException e) {
+          throw e;
         } catch (StorageException e) {
           problems.add(String.valueOf(e.getMessage()));
         }

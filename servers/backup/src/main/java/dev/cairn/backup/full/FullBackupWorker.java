@@ -3,6 +3,7 @@ package dev.cairn.backup.full;
 import dev.cairn.backup.br.BrFiles;
 import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.OutageWait;
 import dev.cairn.backup.storage.StreamingStorage;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
@@ -15,7 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Backs up the Regions that a store leads. Thread-safe.
@@ -64,8 +65,11 @@ public final class FullBackupWorker implements AutoCloseable {
   /// @param storage opens the storage, on the pool; the job closes it
   /// @return an action that cancels the job, or null if the worker is busy or closed
   public @Nullable Runnable start(
-      Store store, BackupSpec spec, Supplier<ExternalStorage> storage, BackupListener listener) {
-    return submit(store, spec, () -> segmentTarget(store, spec, storage.get()), listener);
+      Store store,
+      BackupSpec spec,
+      Function<OutageWait, ExternalStorage> storage,
+      BackupListener listener) {
+    return submit(store, spec, wait -> segmentTarget(store, spec, storage.apply(wait)), listener);
   }
 
   private BackupJob.Target segmentTarget(Store store, BackupSpec spec, ExternalStorage storage) {
@@ -89,11 +93,11 @@ public final class FullBackupWorker implements AutoCloseable {
       BackupSpec spec,
       SstSpec sst,
       SstScratch scratch,
-      Supplier<StreamingStorage> storage,
+      Function<OutageWait, StreamingStorage> storage,
       BackupListener listener) {
-    Supplier<BackupJob.Target> opener =
-        () -> {
-          var files = new BrFiles(storage.get(), sst.cipher(), dependencies.env().disk());
+    Function<OutageWait, BackupJob.Target> opener =
+        wait -> {
+          var files = new BrFiles(storage.apply(wait), sst.cipher(), dependencies.env().disk());
           var job = new SstExporter.Job(store.id(), spec, sst, scratch, files);
           return new BackupJob.Target(
               files.storage(),
@@ -103,7 +107,10 @@ public final class FullBackupWorker implements AutoCloseable {
   }
 
   private synchronized @Nullable Runnable submit(
-      Store store, BackupSpec spec, Supplier<BackupJob.Target> opener, BackupListener listener) {
+      Store store,
+      BackupSpec spec,
+      Function<OutageWait, BackupJob.Target> opener,
+      BackupListener listener) {
     jobs.removeIf(BackupJob::isFinished);
     if (closed || jobs.size() >= JOBS_MAX) {
       return null;

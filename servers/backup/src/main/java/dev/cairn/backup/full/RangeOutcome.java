@@ -24,6 +24,12 @@ public sealed interface RangeOutcome {
   /// @param locks up to a limit; for Cairn's own format, one of each transaction
   record Locked(KeyRange range, Map<Key, Lock> locks) implements RangeOutcome {}
 
-  /// A failure that a retry will not fix. It ends the job.
-  record Failed(String message) implements RangeOutcome {}
+  /// A failure that ends the job.
+  ///
+  /// @param isTransient whether a later job may succeed without anyone's action
+  record Failed(String message, boolean isTransient) implements RangeOutcome {
+    public Failed(String message) {
+      this(message, false);
+    }
+  }
 }

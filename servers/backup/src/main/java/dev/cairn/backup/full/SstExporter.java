@@ -82,7 +82,7 @@ final class SstExporter {
     }
     // GC removes a deletion together with the key, so it must not have passed the previous backup.
     var invalid = reader.validate(txn.afterTs());
-    if (invalid instanceof RangeOutcome.Failed(var reason)) {
+    if (invalid instanceof RangeOutcome.Failed(var reason, _)) {
       return incomplete(reason);
     }
     return invalid != null ? invalid : checkBreaks(txn);

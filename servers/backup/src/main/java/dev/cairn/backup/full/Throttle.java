@@ -78,9 +78,21 @@ final class Throttle {
     }
     long now = clock.monotonicNanos();
     time.take(bytes * NANOS_PER_SECOND / bytesPerSecond, now);
-    long waitNanos = time.debtNanos(now);
-    if (waitNanos == 0) {
-      return CompletableFuture.completedFuture(true);
+    return after(time.debtNanos(now));
+  }
+
+  /// Blocks, and reports that the job is alive. Throws [CancellationException] once it is
+  /// cancelled.
+  void pause(Duration length) {
+    loop.execute(() -> onProgress.accept(0));
+    if (!after(length.toNanos()).join()) {
+      throw new CancellationException();
+    }
+  }
+
+  private synchronized CompletableFuture<Boolean> after(long waitNanos) {
+    if (cancelled || waitNanos == 0) {
+      return CompletableFuture.completedFuture(!cancelled);
     }
     var wait = new CompletableFuture<Boolean>();
     waits.removeIf(CompletableFuture::isDone);

@@ -2,6 +2,7 @@ package dev.cairn.backup.restore;
 
 import dev.cairn.backup.br.BrFiles;
 import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.StorageUnavailableException;
 import dev.cairn.backup.storage.UnusableDataException;
 import dev.cairn.engine.replicated.RawFormat;
 import java.nio.file.Path;
@@ -53,6 +54,8 @@ public record BrVerification(@Nullable RawFormat rawFormat, List<String> problem
     for (int i = 0; i < items.size() && problems.size() < PROBLEMS_MAX; i++) {
       try {
         check.accept(items.get(i));
+      } catch (StorageUnavailableException e) {
+        throw e;
       } catch (StorageException e) {
         problems.add(String.valueOf(e.getMessage()));
       }

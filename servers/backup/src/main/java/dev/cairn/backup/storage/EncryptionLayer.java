@@ -13,6 +13,11 @@ record EncryptionLayer(ExternalStorage storage, @Nullable BackupCipher cipher)
   }
 
   @Override
+  public void writeChecked(String name, byte[] data, Runnable check) {
+    storage.writeChecked(name, cipher == null ? data : cipher.encrypt(name, data), check);
+  }
+
+  @Override
   public byte @Nullable [] read(String name) {
     byte[] object = storage.read(name);
     if (object == null) {

@@ -15,6 +15,14 @@ public interface ExternalStorage extends AutoCloseable {
   /// Creates or replaces an object atomically. It is durable when this returns.
   void write(String name, byte[] data);
 
+  /// Writes an object unless `check` throws. Where S3 supports conditional writes, the object
+  /// cannot change between the two: `check` then runs again. It may find `data` itself, after a
+  /// lost response.
+  default void writeChecked(String name, byte[] data, Runnable check) {
+    check.run();
+    write(name, data);
+  }
+
   /// Returns an object, or null if there is none.
   byte @Nullable [] read(String name);
 

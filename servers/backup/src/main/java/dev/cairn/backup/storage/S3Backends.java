@@ -1,5 +1,6 @@
 package dev.cairn.backup.storage;
 
+import dev.cairn.base.env.Env;
 import java.util.HashMap;
 import java.util.Map;
 import kvproto.backup.S3;
@@ -13,7 +14,7 @@ public final class S3Backends {
   private S3Backends() {}
 
   /// Throws [StorageException] if an option is invalid or not supported. It sends no request.
-  public static StreamingStorage open(S3 backend) {
+  public static StreamingStorage open(S3 backend, Env env, OutageWait wait) {
     if (!backend.getRoleArn().isEmpty() || !backend.getExternalId().isEmpty()) {
       throw new StorageException(
           "the S3 options role-arn and external-id are not supported; use the role's temporary"
@@ -33,7 +34,7 @@ public final class S3Backends {
             optional("sse-kms-key-id", backend.getSseKmsKeyId()));
     var url =
         S3Url.of(backend.getBucket(), S3Url.anyPrefix(backend.getPrefix()), parameters(backend));
-    return new S3Storage(url, options, S3Limits.DEFAULT);
+    return new S3Storage(url, options, S3Limits.DEFAULT, wait, env);
   }
 
   private static Map<String, String> parameters(S3 backend) {

@@ -26,6 +26,7 @@ final class S3ObjectStream extends StreamingStorage.BlockStream {
       Pattern.compile("bytes (\\d{1,18})-(\\d{1,18})/(\\d{1,18})");
 
   private final S3Client client;
+  private final S3Retries retries;
   private final GetObjectRequest object;
   private final Function<RuntimeException, StorageException> failure;
   private Range range = new Range(0, new byte[0], 0, null);
@@ -42,9 +43,11 @@ final class S3ObjectStream extends StreamingStorage.BlockStream {
   /// @param failure names the object in an error
   S3ObjectStream(
       S3Client client,
+      S3Retries retries,
       GetObjectRequest object,
       Function<RuntimeException, StorageException> failure) {
     this.client = client;
+    this.retries = retries;
     this.object = object;
     this.failure = failure;
   }
@@ -97,9 +100,10 @@ final class S3ObjectStream extends StreamingStorage.BlockStream {
 
   private Range request(long start) {
     var bytes = "bytes=" + start + "-" + (start + RANGE_BYTES - 1);
-    return client.getObject(
-        object.toBuilder().range(bytes).build(),
-        (response, body) -> receive(start, response, body));
+    return retries.call(() ->
+        client.getObject(
+            object.toBuilder().range(bytes).build(),
+            (response, body) -> receive(start, response, body)));
   }
 
   /// Runs inside the request, so that its timeout and retries also cover the body.

@@ -1,5 +1,6 @@
 package dev.cairn.backup.storage;
 
+import dev.cairn.base.env.Env;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -11,6 +12,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.RetryableException;
@@ -22,6 +25,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
 /// External storage below a prefix of an S3 bucket, which must exist.
@@ -29,19 +33,24 @@ final class S3Storage implements StreamingStorage {
   /// Larger objects are uploaded in parts of this size. S3 requires at least 5 MiB.
   static final int PART_BYTES = 8 << 20;
 
+  /// The statuses of a write whose condition does not hold, or is not implemented.
+  private static final Set<Integer> CONDITION_REFUSED = Set.of(404, 412, 501);
+
   private final S3Url url;
   private final int pageSize;
   private final S3WriteOptions options;
   private final S3Client client;
+  private final S3Retries retries;
 
-  S3Storage(S3Url url, S3Limits limits) {
-    this(url, url.writeOptions(), limits);
+  S3Storage(S3Url url, S3Limits limits, OutageWait wait, Env env) {
+    this(url, url.writeOptions(), limits, wait, env);
   }
 
-  S3Storage(S3Url url, S3WriteOptions options, S3Limits limits) {
+  S3Storage(S3Url url, S3WriteOptions options, S3Limits limits, OutageWait wait, Env env) {
     this.url = url;
     this.options = options;
     pageSize = limits.pageSize();
+    retries = new S3Retries(wait, env, url.location());
     client = S3Clients.create(url, limits);
   }
 
@@ -66,34 +75,90 @@ final class S3Storage implements StreamingStorage {
       if (length == PART_BYTES) {
         putInParts(key, buffer, content);
       } else {
-        client.putObject(
-            put ->
-                put.bucket(url.bucket())
-                    .key(key)
-                    .contentMD5(md5(buffer, length))
-                    .storageClass(options.storageClass())
-                    .acl(options.acl())
-                    .serverSideEncryption(options.encryption())
-                    .ssekmsKeyId(options.kmsKeyId()),
-            body(buffer, length));
+        put(key, buffer, length, _ -> {});
       }
     } catch (SdkException | UncheckedIOException | IOException e) {
       throw failure("write " + name + " to", e);
     }
   }
 
+  private void put(
+      String key, byte[] data, int length, Consumer<PutObjectRequest.Builder> condition) {
+    var request =
+        PutObjectRequest.builder()
+            .bucket(url.bucket())
+            .key(key)
+            .contentMD5(md5(data, length))
+            .storageClass(options.storageClass())
+            .acl(options.acl())
+            .serverSideEncryption(options.encryption())
+            .ssekmsKeyId(options.kmsKeyId())
+            .applyMutation(condition)
+            .build();
+    retries.call(() -> client.putObject(request, body(data, length)));
+  }
+
+  @Override
+  public void writeChecked(String name, byte[] data, Runnable check) {
+    var key = key(name);
+    ObjectRules.checkSize(name, data.length, location());
+    try {
+      var tag = entityTag(key);
+      check.run();
+      while (!putIfUnchanged(key, data, tag)) {
+        var refusedTag = tag;
+        tag = entityTag(key);
+        check.run();
+        if (tag.equals(refusedTag)) {
+          // The server has refused a condition that holds, so it does not support conditions.
+          write(name, data);
+          return;
+        }
+      }
+    } catch (SdkException | UncheckedIOException e) {
+      throw failure("write " + name + " to", e);
+    }
+  }
+
+  /// Empty if there is no such object.
+  private String entityTag(String key) {
+    try {
+      var found = retries.call(() -> client.headObject(head -> head.bucket(url.bucket()).key(key)));
+      return Objects.requireNonNullElse(found.eTag(), "");
+    } catch (NoSuchKeyException _) {
+      return "";
+    }
+  }
+
+  private boolean putIfUnchanged(String key, byte[] data, String tag) {
+    try {
+      put(
+          key,
+          data,
+          data.length,
+          tag.isEmpty() ? put -> put.ifNoneMatch("*") : put -> put.ifMatch(tag));
+      return true;
+    } catch (AwsServiceException e) {
+      if (CONDITION_REFUSED.contains(e.statusCode())) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
   /// @param buffer holds the first part
   private void putInParts(String key, byte[] buffer, InputStream rest) throws IOException {
     var id =
-        client
-            .createMultipartUpload(start ->
-                start
-                    .bucket(url.bucket())
-                    .key(key)
-                    .storageClass(options.storageClass())
-                    .acl(options.acl())
-                    .serverSideEncryption(options.encryption())
-                    .ssekmsKeyId(options.kmsKeyId()))
+        retries
+            .call(() ->
+                client.createMultipartUpload(start ->
+                    start
+                        .bucket(url.bucket())
+                        .key(key)
+                        .storageClass(options.storageClass())
+                        .acl(options.acl())
+                        .serverSideEncryption(options.encryption())
+                        .ssekmsKeyId(options.kmsKeyId())))
             .uploadId();
     try {
       var parts = new ArrayList<CompletedPart>();
@@ -101,14 +166,16 @@ final class S3Storage implements StreamingStorage {
       for (int length = PART_BYTES; length > 0; length = rest.readNBytes(buffer, 0, PART_BYTES)) {
         int number = parts.size() + 1;
         request.partNumber(number).contentMD5(md5(buffer, length));
-        var tag = client.uploadPart(request.build(), body(buffer, length)).eTag();
+        var part = body(buffer, length);
+        var tag = retries.call(() -> client.uploadPart(request.build(), part)).eTag();
         parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
       }
-      client.completeMultipartUpload(end ->
-          end.bucket(url.bucket())
-              .key(key)
-              .uploadId(id)
-              .multipartUpload(upload -> upload.parts(parts)));
+      retries.call(() ->
+          client.completeMultipartUpload(end ->
+              end.bucket(url.bucket())
+                  .key(key)
+                  .uploadId(id)
+                  .multipartUpload(upload -> upload.parts(parts))));
     } catch (RuntimeException | IOException e) {
       try {
         client.abortMultipartUpload(abort -> abort.bucket(url.bucket()).key(key).uploadId(id));
@@ -138,9 +205,10 @@ final class S3Storage implements StreamingStorage {
   public byte @Nullable [] read(String name) {
     var key = key(name);
     try {
-      return client.getObject(
-          get -> get.bucket(url.bucket()).key(key),
-          (response, body) -> download(name, response, body));
+      return retries.call(() ->
+          client.getObject(
+              get -> get.bucket(url.bucket()).key(key),
+              (response, body) -> download(name, response, body)));
     } catch (NoSuchKeyException _) {
       return null;
     } catch (SdkException | UncheckedIOException e) {
@@ -172,7 +240,8 @@ final class S3Storage implements StreamingStorage {
   @Override
   public @Nullable InputStream openStream(String name) {
     var object = GetObjectRequest.builder().bucket(url.bucket()).key(key(name)).build();
-    var stream = new S3ObjectStream(client, object, e -> failure("read " + name + " from", e));
+    var stream =
+        new S3ObjectStream(client, retries, object, e -> failure("read " + name + " from", e));
     return stream.open() ? stream : null;
   }
 
@@ -184,12 +253,13 @@ final class S3Storage implements StreamingStorage {
         client.listObjectsV2Paginator(
             list -> list.bucket(url.bucket()).prefix(prefix).maxKeys(pageSize));
     try {
-      return pages.contents().stream()
-          .filter(object -> object.key().startsWith(prefix))
-          .map(object -> object.key().substring(url.prefix().length()))
-          .filter(ObjectRules::isName)
-          .sorted()
-          .toList();
+      return retries.call(() ->
+          pages.contents().stream()
+              .filter(object -> object.key().startsWith(prefix))
+              .map(object -> object.key().substring(url.prefix().length()))
+              .filter(ObjectRules::isName)
+              .sorted()
+              .toList());
     } catch (SdkException | UncheckedIOException e) {
       throw failure("list", e);
     }
@@ -199,7 +269,7 @@ final class S3Storage implements StreamingStorage {
   public void delete(String name) {
     var key = key(name);
     try {
-      client.deleteObject(delete -> delete.bucket(url.bucket()).key(key));
+      retries.call(() -> client.deleteObject(delete -> delete.bucket(url.bucket()).key(key)));
     } catch (NoSuchKeyException _) {
       // AWS reports success for a missing object, but not every server does.
     } catch (SdkException | UncheckedIOException e) {
@@ -217,15 +287,17 @@ final class S3Storage implements StreamingStorage {
         cause instanceof AwsServiceException refused && refused.awsErrorDetails() != null
             ? refused.awsErrorDetails().errorCode()
             : null;
-    return new StorageException(
+    var message =
         "cannot %s %s%s: %s%s"
             .formatted(
                 action,
                 location(),
                 url.endpoint() == null ? "" : " at " + url.endpoint(),
                 code == null ? "" : code + ": ",
-                cause.getMessage()),
-        cause);
+                cause.getMessage());
+    return retries.isOutage(cause)
+        ? new StorageUnavailableException(message, cause)
+        : new StorageException(message, cause);
   }
 
   @Override

@@ -5,7 +5,8 @@ import dev.cairn.base.error.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /// External storage failed, or holds something that cannot be used. The message has no secrets.
-public sealed class StorageException extends CairnException permits UnusableDataException {
+public sealed class StorageException extends CairnException
+    permits StorageUnavailableException, UnusableDataException {
   private static final long serialVersionUID = 1;
 
   public StorageException(String message) {

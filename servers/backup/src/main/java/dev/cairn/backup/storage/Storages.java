@@ -11,17 +11,23 @@ public final class Storages {
   /// Throws [StorageException] if the URL or the key file is invalid. It does not access the
   /// storage itself.
   public static ExternalStorage open(StorageConfig config, Env env) {
+    return open(config, env, OutageWait.forCommand(env));
+  }
+
+  /// The same, for a store.
+  public static ExternalStorage open(StorageConfig config, Env env, OutageWait wait) {
     var cipher =
         config.keyFile().isEmpty() ? null : BackupCipher.load(path(config.keyFile()), env.disk());
-    return new EncryptionLayer(backend(config, env), cipher);
+    return new EncryptionLayer(backend(config, env, wait), cipher);
   }
 
   /// Opens a storage that another program has written: the key file is not used, and an S3 prefix
   /// may have any characters.
   public static StreamingStorage openForeign(StorageConfig config, Env env) {
+    var wait = OutageWait.forCommand(env);
     return config.url().startsWith(S3Url.SCHEME)
-        ? new S3Storage(S3Url.parseWithAnyPrefix(config.url()), S3Limits.DEFAULT)
-        : backend(config, env);
+        ? new S3Storage(S3Url.parseWithAnyPrefix(config.url()), S3Limits.DEFAULT, wait, env)
+        : backend(config, env, wait);
   }
 
   /// Throws [StorageException] if `config` names a directory that does not exist, which a listing
@@ -50,9 +56,9 @@ public final class Storages {
     return new StorageConfig("local://" + path(config.localPath()), config.keyFile()).toAbsolute();
   }
 
-  private static StreamingStorage backend(StorageConfig config, Env env) {
+  private static StreamingStorage backend(StorageConfig config, Env env, OutageWait wait) {
     if (config.url().startsWith(S3Url.SCHEME)) {
-      return new S3Storage(S3Url.parse(config.url()), S3Limits.DEFAULT);
+      return new S3Storage(S3Url.parse(config.url()), S3Limits.DEFAULT, wait, env);
     }
     if (config.isLocal() && !config.localPath().isEmpty()) {
       return new DirectoryStorage(path(config.localPath()), env.disk(), env.random());

@@ -15,6 +15,11 @@ public record StrictStorage(ExternalStorage storage) implements ExternalStorage 
   }
 
   @Override
+  public void writeChecked(String name, byte[] data, Runnable check) {
+    storage.writeChecked(name, data, check);
+  }
+
+  @Override
   public byte @Nullable [] read(String name) {
     try {
       return storage.read(name);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
+import dev.cairn.backup.storage.OutageWait;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.UnusableDataException;
 import dev.cairn.base.bytes.MemComparable;
@@ -83,7 +84,7 @@ final class BrFilesTest {
   @Test
   void backendsAndOptionsThatAreNotSupportedAreRefusedByName() {
     var backend = StorageBackend.newBuilder();
-    ThrowingCallable open = () -> BrStorages.open(backend.build(), ENV);
+    ThrowingCallable open = () -> BrStorages.open(backend.build(), ENV, OutageWait.NONE);
     assertThatThrownBy(open).hasMessageContaining("missing or unknown");
     backend.getAzureBlobStorageBuilder().setSharedKey("SECRET");
     assertThatThrownBy(open).hasMessageContaining("Azure").hasMessageNotContaining("SECRET");

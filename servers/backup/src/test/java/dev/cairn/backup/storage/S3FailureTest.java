@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.cairn.base.env.SystemEnv;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -64,7 +65,11 @@ final class S3FailureTest {
             + (server instanceof HttpsServer ? "&endpoint=https" : "&endpoint=http")
             + "://127.0.0.1:"
             + server.getAddress().getPort();
-    return new S3Storage(S3Url.parse(url), new S3Limits(3, idleTimeout, requestTimeout, 10));
+    return new S3Storage(
+        S3Url.parse(url),
+        new S3Limits(3, idleTimeout, requestTimeout, 10),
+        OutageWait.NONE,
+        SystemEnv.create());
   }
 
   private static void reply(HttpExchange exchange, int status, String body) throws IOException {
@@ -119,7 +124,7 @@ final class S3FailureTest {
             .setAcl("private")
             .setSse("aws:kms")
             .setSseKmsKeyId("key");
-    try (var storage = S3Backends.open(backend.build())) {
+    try (var storage = S3Backends.open(backend.build(), SystemEnv.create(), OutageWait.NONE)) {
       storage.write("a", DATA);
     }
     assertThat(headers)

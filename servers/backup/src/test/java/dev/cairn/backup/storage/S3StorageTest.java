@@ -3,6 +3,7 @@ package dev.cairn.backup.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.base.env.SystemEnv;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -86,7 +87,9 @@ final class S3StorageTest extends StorageContract {
       }
     }
     var limits = new S3Limits(1, Duration.ofMinutes(1), Duration.ofMinutes(1), 2);
-    try (var paged = new S3Storage(S3Url.parse(server.url(prefix)), limits)) {
+    try (var paged =
+        new S3Storage(
+            S3Url.parse(server.url(prefix)), limits, OutageWait.NONE, SystemEnv.create())) {
       assertThat(paged.list("")).isEqualTo(names);
     }
   }

@@ -66,7 +66,7 @@ final class BackupResponder implements BackupListener {
                       Error.newBuilder()
                           .setMsg(error.message())
                           .setRegionError(ErrorMapper.regionError(error)));
-          case RangeOutcome.Failed(var message) ->
+          case RangeOutcome.Failed(var message, _) ->
               BackupResponse.newBuilder().setError(Error.newBuilder().setMsg(message));
         };
     out.onNext(response.setApiVersion(apiVersion(format)).build());

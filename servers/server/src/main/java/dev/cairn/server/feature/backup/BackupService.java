@@ -5,6 +5,7 @@ import dev.cairn.backup.full.FullBackupWorker;
 import dev.cairn.backup.full.ProgressFile;
 import dev.cairn.backup.full.SstScratch;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.OutageWait;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.backup.storage.StreamingStorage;
@@ -18,7 +19,6 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import kvproto.backup.BackupGrpc;
 import kvproto.backup.BackupRequest;
 import kvproto.backup.BackupResponse;
@@ -81,10 +81,10 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
               .asRuntimeException());
       return;
     }
-    Supplier<ExternalStorage> storage =
-        () ->
+    Function<OutageWait, ExternalStorage> storage =
+        wait ->
             ProgressFile.openShared(
-                () -> Storages.open(parsed.storage(), env), request.getCairn().getRun());
+                () -> Storages.open(parsed.storage(), env, wait), request.getCairn().getRun());
     var responder = new BackupResponder(out, parsed.spec().backupTs(), brParser.format());
     if (!startJob(out, store -> worker.start(store, parsed.spec(), storage, responder))) {
       out.onError(Status.UNAVAILABLE.withDescription(BUSY).asRuntimeException());
@@ -101,7 +101,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
       return;
     }
     var backend = request.getStorageBackend();
-    Supplier<StreamingStorage> storage = () -> BrStorages.open(backend, env);
+    Function<OutageWait, StreamingStorage> storage = wait -> BrStorages.open(backend, env, wait);
     var responder = new BrResponder(out, parsed.written());
     if (!startJob(
         out,

@@ -1,6 +1,7 @@
 package dev.cairn.server.feature.backup;
 
 import dev.cairn.backup.schedule.StorageProbe;
+import dev.cairn.backup.storage.OutageWait;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.backup.storage.Storages;
@@ -41,7 +42,7 @@ final class BackupStorageService extends BackupStorageGrpc.BackupStorageImplBase
   private void probe(ProbeStorageRequest request, StreamObserver<ProbeStorageResponse> out) {
     var error = "the test failed unexpectedly; see the store's log";
     var config = new StorageConfig(request.getStorageUrl(), request.getKeyFile());
-    try (var storage = Storages.open(config, env)) {
+    try (var storage = Storages.open(config, env, OutageWait.NONE)) {
       var probe = new StorageProbe(storage, request.getProbeId());
       request.getStoreIdsList().forEach(store -> step(probe, request.getStep(), store));
       error = "";

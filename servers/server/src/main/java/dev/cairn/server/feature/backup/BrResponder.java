@@ -54,7 +54,9 @@ record BrResponder(StreamObserver<BackupResponse> out, RawFormat written)
       case RangeOutcome.Locked(_, var locks) ->
           locks.forEach((key, lock) -> out.onNext(locked(key, lock)));
       case RangeOutcome.Unavailable(_, var error) -> out.onNext(retry(error));
-      case RangeOutcome.Failed(var message) -> out.onNext(failure(message));
+      case RangeOutcome.Failed(var message, var isTransient) ->
+          out.onNext(
+              isTransient ? retry(new RegionError.ServerBusy(message, 0)) : failure(message));
       case RangeOutcome.Done _ -> throw new IllegalStateException("a segment in a backup for BR");
     }
   }

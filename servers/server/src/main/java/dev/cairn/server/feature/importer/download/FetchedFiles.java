@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.backup.br.BrCipher;
 import dev.cairn.backup.br.BrFiles;
 import dev.cairn.backup.br.BrStorages;
+import dev.cairn.backup.storage.OutageWait;
 import dev.cairn.base.env.Env;
 import dev.cairn.engine.rocks.BackupSstReader;
 import java.io.IOException;
@@ -139,7 +140,8 @@ final class FetchedFiles {
     var cipher = BrCipher.of(request.getCipherInfo());
     var sst = request.getSst();
     BrFiles.Stored stored;
-    try (var storage = BrStorages.open(request.getStorageBackend(), env)) {
+    try (var storage =
+        BrStorages.open(request.getStorageBackend(), env, OutageWait.forJob(call::pause))) {
       BrFiles.Pacer pacer =
           bytes -> {
             checkDiskSpace();
