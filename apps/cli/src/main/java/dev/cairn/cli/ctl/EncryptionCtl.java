@@ -84,10 +84,18 @@ final class EncryptionCtl extends CtlSubcommand {
     if (status.path("method").asText().equals("converting")) {
       note(server + " is still converting its files");
     }
+    var arn = status.path("kms_key_arn").asText();
+    var masterKey = arn.isEmpty() ? status.path("master_key").asText() : "kms:" + arn;
+    if (masterKey.contains("alias/")) {
+      note(
+          "warning: "
+              + server
+              + " does not report which key of its alias it uses; upgrade it before you disable a key in KMS");
+    }
     for (var key : status.path("keys")) {
       table.row(
           server,
-          status.path("master_key").asText(),
+          masterKey,
           key.path("id").asText() + (key.path("current").asBoolean() ? " (current)" : ""),
           key.path("method").asText(),
           key.path("created").asText(),

@@ -233,8 +233,10 @@ public final class DataEncryption implements AutoCloseable {
     var now = state;
     var method =
         now == wantedState() ? settings.dataEncryptionMethod().settingName() : "converting";
-    var masterKey = keys == null || now == EncryptionState.PLAINTEXT ? "" : keys.masterName();
-    return new EncryptionStatus.Summary(member, method, masterKey);
+    var masterKey = keys == null || now == EncryptionState.PLAINTEXT ? null : keys.savedMaster();
+    return masterKey == null
+        ? new EncryptionStatus.Summary(member, method, "", "")
+        : new EncryptionStatus.Summary(member, method, masterKey.name(), masterKey.kmsKeyArn());
   }
 
   EncryptionStatus status(String member) {

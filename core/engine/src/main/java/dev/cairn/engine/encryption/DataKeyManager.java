@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /// Loads, rotates and saves the data keys of one directory. A key is durable before any file uses
 /// it, and is never removed. Use it from one thread at a time, except for [#ring] and
-/// [#masterName].
+/// [#savedMaster].
 final class DataKeyManager {
   private static final Logger log = LoggerFactory.getLogger(DataKeyManager.class);
   private static final Duration CHECK_INTERVAL_MAX = Duration.ofMinutes(1);
@@ -28,8 +28,8 @@ final class DataKeyManager {
   private final MasterKey master;
   private final DataKeyRing ring;
 
-  /// The master key that the file on disk has; empty if there is no file.
-  private volatile String savedMasterName;
+  /// The master key that the file on disk has; null if there is no file.
+  private volatile @Nullable MasterKey savedMaster;
 
   /// Whether the file is missing or has the previous master key.
   private boolean isFileOutdated;
@@ -43,12 +43,12 @@ final class DataKeyManager {
     this.settings = settings;
     if (file == null) {
       isFileOutdated = true;
-      savedMasterName = "";
+
       master = MasterKey.create(env.disk(), settings.masterKey());
       ring = new DataKeyRing(List.of(newKey()));
     } else {
       var found = decrypt(file);
-      savedMasterName = found.master().name();
+      savedMaster = found.master();
       isFileOutdated = found.byPreviousKey() && settings.isOn();
       master = isFileOutdated ? MasterKey.create(env.disk(), settings.masterKey()) : found.master();
       ring = new DataKeyRing(found.keys());
@@ -67,7 +67,7 @@ final class DataKeyManager {
       }
       try {
         var key = MasterKey.load(env.disk(), source, file.kmsCiphertext());
-        return new Decrypted(key, file.decrypt(key), previous);
+        return new Decrypted(key, file.decrypt(key), previous || key.hasAliasMoved());
       } catch (CairnException e) {
         problems.add(name + ": " + e.getMessage());
       }
@@ -82,8 +82,8 @@ final class DataKeyManager {
     return ring;
   }
 
-  String masterName() {
-    return savedMasterName;
+  @Nullable MasterKey savedMaster() {
+    return savedMaster;
   }
 
   /// Saves the keys with a new current one, if the period is over or the settings have changed.
@@ -98,7 +98,7 @@ final class DataKeyManager {
     keys.add(key);
     KeyFile.write(env.disk(), directory, master, keys);
     isFileOutdated = false;
-    savedMasterName = master.name();
+    savedMaster = master;
     ring.add(key);
     log.atInfo()
         .addKeyValue("key_id", key)

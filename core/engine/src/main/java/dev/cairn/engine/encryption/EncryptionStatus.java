@@ -14,13 +14,20 @@ import java.util.stream.Collectors;
 /// @param member the PD member that answers, since one of release 0.3 would forward the request;
 ///   empty for a store
 /// @param method the method of new files, or `converting` until all files have the configured form
-/// @param masterKey the master key's name; empty without encryption
+/// @param masterKey the master key's name in the settings; empty without encryption
+/// @param kmsKeyArn the key in KMS that the data needs, even if the name is an alias that has moved
+///   since; empty without KMS
 /// @param keys the current data key and all others that protect a file, oldest first
 /// @param unencryptedBytes the size of the files without an intact header
 public record EncryptionStatus(
-    String member, String method, String masterKey, List<KeyUsage> keys, long unencryptedBytes) {
+    String member,
+    String method,
+    String masterKey,
+    String kmsKeyArn,
+    List<KeyUsage> keys,
+    long unencryptedBytes) {
   /// The part that is known without reading any file, for callers that poll.
-  public record Summary(String member, String method, String masterKey) {}
+  public record Summary(String member, String method, String masterKey, String kmsKeyArn) {}
 
   /// One data key and the files that it protects.
   ///
@@ -56,6 +63,7 @@ public record EncryptionStatus(
         summary.member(),
         summary.method(),
         summary.masterKey(),
+        summary.kmsKeyArn(),
         usage,
         sizes.getOrDefault(OptionalLong.empty(), none).getSum());
   }

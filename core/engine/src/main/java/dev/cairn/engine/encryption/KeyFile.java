@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// key  = id(8) created(8) length(1) secret   oldest first; big-endian
 /// ```
 ///
-/// The checksum distinguishes a damaged file from a wrong master key.
+/// The checksum distinguishes a damaged file from a wrong master key. The name is only for
+/// messages, and may be followed by the ARN of the key in KMS.
 final class KeyFile {
   static final String NAME = "KEYS";
 
@@ -86,7 +87,7 @@ final class KeyFile {
     var content = new ByteArrayOutputStream();
     var fields = new DataOutputStream(content);
     fields.writeLong(MAGIC_AND_VERSION);
-    fields.writeUTF(master.name());
+    fields.writeUTF(master.toString());
     fields.writeUTF(master.kmsCiphertext());
     fields.write(nonce);
     try {

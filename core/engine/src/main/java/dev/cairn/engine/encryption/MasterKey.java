@@ -18,7 +18,14 @@ import javax.crypto.spec.SecretKeySpec;
 ///
 /// @param name `file:FINGERPRINT` or `kms:KEY-ID`, which is not secret
 /// @param kmsCiphertext the key as KMS has encrypted it, in Base64; empty for a key from a file
-record MasterKey(String name, SecretKeySpec secret, String kmsCiphertext) {
+/// @param kmsKeyArn the key in KMS that decrypts it; empty for a key from a file
+/// @param hasAliasMoved whether the name is an alias that now stands for another key than that
+record MasterKey(
+    String name,
+    SecretKeySpec secret,
+    String kmsCiphertext,
+    String kmsKeyArn,
+    boolean hasAliasMoved) {
   /// The key for a new file of data keys.
   static MasterKey create(Disk disk, MasterKeySettings settings) {
     return settings.isKms() ? new AwsKms(settings).generate() : read(disk, settings.path());
@@ -41,7 +48,7 @@ record MasterKey(String name, SecretKeySpec secret, String kmsCiphertext) {
       int length = file.read(ByteBuffer.wrap(content), 0);
       var key = MasterKeyFile.parse(Arrays.copyOf(content, length), path);
       return new MasterKey(
-          "file:" + MasterKeyFile.fingerprint(key), new SecretKeySpec(key, "AES"), "");
+          "file:" + MasterKeyFile.fingerprint(key), new SecretKeySpec(key, "AES"), "", "", false);
     } catch (IOException | InvalidPathException e) {
       var reason =
           switch (e) {
@@ -56,6 +63,6 @@ record MasterKey(String name, SecretKeySpec secret, String kmsCiphertext) {
 
   @Override
   public String toString() {
-    return name;
+    return name.endsWith(kmsKeyArn) ? name : name + " (" + kmsKeyArn + ")";
   }
 }

@@ -154,7 +154,8 @@ final class AwsKmsTest extends ServerFixture {
 
     var after = run(settings);
 
-    // ARN
+    assertThat(before.kmsKeyArn()).isEqualTo(ARN + "one");
+    assertThat(after.kmsKeyArn()).isEqualTo(ARN + "two");
     assertThat(after.masterKey()).isEqualTo(before.masterKey()).isEqualTo("kms:alias/cairn");
     plaintexts.keySet().removeIf(key -> key.contains("one"));
     run(settings);
