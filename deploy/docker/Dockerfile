@@ -9,5 +9,6 @@ RUN /opt/cairn/cairn optimize
 USER cairn
 WORKDIR /data
 VOLUME /data
-ENTRYPOINT ["/opt/cairn/cairn"]
+# With USE_SYSTEM_CA_CERTS=1, the base image's script makes Java trust /certificates/*.crt, such as a private CA of S3.
+ENTRYPOINT ["/__cacert_entrypoint.sh", "/opt/cairn/cairn"]
 CMD ["--help"]

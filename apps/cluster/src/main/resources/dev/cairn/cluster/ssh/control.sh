@@ -201,6 +201,13 @@ has_unit() {
   [[ -e $(unit_directory system)/$(unit_name "$1") || -e $(unit_directory user)/$(unit_name "$1") ]]
 }
 
+# Prints the directories that server $1 has outside its own, with `\` and `"` escaped.
+outside_directories() (
+  cd "$root/servers/$1"
+  data_directory | sed -n 's/["\\]/\\&/g; /^\//p'
+  read_file "$(<revision)/config.toml" | sed -n 's|^raft-engine\.dir = "\(/.*\)"$|\1|p'
+)
+
 # Prints the unit of server $2 for scope $1.
 do_unit() {
   local path=${root//%/%%} quoted
@@ -217,6 +224,7 @@ Wants=network-online.target
 After=network-online.target time-sync.target
 RequiresMountsFor="$quoted"
 UNIT
+  [[ $1 == user ]] || outside_directories "$2" | sed 's/%/%%/g; s/.*/RequiresMountsFor="&"/'
   cat <<UNIT
 
 [Service]
