@@ -166,7 +166,8 @@ public final class RawKv {
     await(requests.batchDelete(keys));
   }
 
-  /// Deletes all keys of a range. Atomic within a Region, but not across Regions.
+  /// Deletes all keys of a range. Not atomic across Regions. Within one it is atomic, unless the
+  /// range also has many transactional keys of API V1, which stay.
   public void deleteRange(Range range) {
     await(requests.deleteRange(range));
   }

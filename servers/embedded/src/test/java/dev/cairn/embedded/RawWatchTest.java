@@ -26,6 +26,7 @@ import kvproto.cairnpb.RestoreWriteRequest;
 import kvproto.cdcpb.ChangeDataRequest;
 import kvproto.cdcpb.Event;
 import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterEach;
@@ -107,7 +108,10 @@ final class RawWatchTest {
     var value = "x".repeat(1_000);
     client.txn().execute(txn -> txn.put("b/1", value));
     client.raw().put("b/raw", "1");
-    byte[] valueKey = client.raw().scan(Range.prefix("b/1")).toList().getFirst().key();
+    var stored =
+        RawScanRequest.newBuilder().setContext(context).setStartKey(bytes("b/1")).setLimit(1);
+    byte[] valueKey =
+        TikvGrpc.newBlockingStub(store).rawScan(stored.build()).getKvs(0).getKey().toByteArray();
     // This range has the value, but not its write record.
     var range = Range.of(valueKey, "b0".getBytes(UTF_8));
     try (var watch = client.watchRaw(range, SNAPSHOT)) {
@@ -238,5 +242,39 @@ final class RawWatchTest {
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining("unknown format");
     }
+  }
+
+  @Test
+  void rawCallsPassMoreValuesOfTransactionsThanOneRequestCovers() {
+    var range = Range.prefix("mixed/");
+    var value = "v".repeat(300);
+    var keys = IntStream.range(0, 4_200).mapToObj("mixed/%04d"::formatted).toList();
+    client.txn().execute(txn -> keys.forEach(key -> txn.put(key, value)));
+    var raw = client.raw();
+    raw.batchPut(Map.of("mixed/0", "", "mixed/2", "", "mixed/9", ""));
+
+    assertThat(raw.scan(range).stream().count()).isEqualTo(3);
+    assertThat(raw.scan(range).reverse().stream().count()).isEqualTo(3);
+    try (var copy = new RawCopy(client, client.watchRaw(range))) {
+      raw.deleteRange(range);
+      assertThat(copy.catchUp()).hasToString("[mixed/0 deleted, mixed/2 deleted, mixed/9 deleted]");
+    }
+    assertThat(raw.scan(range).stream()).isEmpty();
+    assertThat(client.txn().snapshot().scan(range).stream().count()).isEqualTo(keys.size());
+  }
+
+  @Test
+  void rangeDeletionsSpareTransactionsThatCommitMeanwhile() {
+    var range = Range.prefix("racing/");
+    for (int i = 0; i < 100; i++) {
+      var key = "racing/" + i;
+      client.raw().put(key + "r".repeat(2_000), "");
+      var deletion = client.raw().async().deleteRange(range);
+      client.txn().execute(txn -> txn.put(key, "v".repeat(300)));
+      deletion.join();
+    }
+
+    assertThat(client.raw().scan(range).stream()).isEmpty();
+    assertThat(client.txn().snapshot().scan(range).stream().count()).isEqualTo(100);
   }
 }

@@ -41,7 +41,7 @@ public interface CallContext {
 
   /// Receives the pairs of a scan.
   interface Visitor {
-    /// `value` is null if the pair has expired.
+    /// `value` is null if the pair has expired or belongs to a transaction.
     boolean visit(Key key, byte @Nullable [] value);
   }
 }

@@ -3,6 +3,7 @@ package dev.cairn.server;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
 import dev.cairn.engine.replicated.DiskUsage;
+import dev.cairn.mvcc.concurrency.ValueLatchingKv;
 import dev.cairn.mvcc.history.BreakRecorder;
 import dev.cairn.mvcc.history.BreakRecordingKv;
 import dev.cairn.mvcc.record.PairClassifier;
@@ -69,7 +70,8 @@ final class RequestComponent {
                 paths.reads(),
                 shared.rawRules(),
                 () -> context.capAtOwnClock(txn.maxTsLimit().estimate()),
-                paths.rawWrites()),
+                paths.rawWrites(),
+                txn.valueLatch()),
             new TxnRpcs(paths.reads(), shared.txn(), shared.txnRules()),
             new RegionRpcs(
                 gate, paths.destroyer(), shared.format(), dependencies.safeTimestamp(), feedback));
@@ -105,7 +107,7 @@ final class RequestComponent {
     teardown.push("break recorder", breakLoop::close);
     var kv =
         new BreakRecordingKv(
-            gate,
+            new ValueLatchingKv(gate, dependencies.txn().valueLatch()),
             new BreakRecorder(
                 new BreakClient(dependencies.handles().cluster().pd()), breakLoop, env.random()),
             new PairClassifier(context.config().storage().rawFormat()));

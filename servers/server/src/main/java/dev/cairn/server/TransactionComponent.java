@@ -10,6 +10,8 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.concurrency.MaxTsLimit;
+import dev.cairn.mvcc.concurrency.TxnValueLatch;
+import dev.cairn.mvcc.concurrency.ValueLatchingKv;
 import dev.cairn.mvcc.gc.GarbageIndex;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.read.LatestWriteCache;
@@ -33,6 +35,7 @@ final class TransactionComponent implements AutoCloseable {
   private final ConcurrencyManager locks;
   private final LatestWriteCache newest;
   private final GarbageIndex garbage = new GarbageIndex();
+  private final TxnValueLatch valueLatch = new TxnValueLatch();
   private final DeadlockDetector detector;
   private final TxnRpcs.Dependencies dependencies;
   private final Teardown teardown;
@@ -79,7 +82,7 @@ final class TransactionComponent implements AutoCloseable {
       var transactions =
           new TxnScheduler(
               new TxnScheduler.Dependencies(
-                  gate,
+                  new ValueLatchingKv(gate, valueLatch),
                   env.clock(),
                   pool,
                   diskPool,
@@ -122,6 +125,10 @@ final class TransactionComponent implements AutoCloseable {
 
   ConcurrencyManager locks() {
     return locks;
+  }
+
+  TxnValueLatch valueLatch() {
+    return valueLatch;
   }
 
   GarbageIndex garbage() {

@@ -10,9 +10,9 @@ import picocli.CommandLine.Option;
 public final class DataFlags {
   /// For the help of those commands.
   public static final String SHARED_KEY_SPACE =
-      "On API V1, raw and transactional keys share one key space: a raw scan can return internal"
-          + " records of transactions, and a raw write can damage them. Give the two different"
-          + " prefixes, or use API V2, which keeps them apart.";
+      "Raw and transactional keys are separate, even under one prefix. On API V1, this needs"
+          + " stores newer than Cairn 0.4: with older ones or TiKV, raw calls can show and damage"
+          + " transactional data in their range.";
 
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
 

@@ -2,6 +2,7 @@ package dev.cairn.cli.transfer;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.backup.cluster.PairIngester;
+import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.tools.transfer.BulkWriter;
 import dev.cairn.tools.transfer.DataMode;
@@ -35,7 +36,13 @@ record IngestWriter(PairIngester ingester, KeyCodec codec, DataMode mode) implem
   /// An ordinary write decides about these, and explains a refusal.
   private boolean mayBeInvalid(ExportLine.Pair pair) {
     return pair.data().key().length == 0
+        || (!codec.isEncoded() && looksLikeVersion(pair.data().key()))
         || (mode == DataMode.TXN && pair.data().value().length == 0)
         || (pair.expiresAt() != ExportLine.Pair.NEVER && !ingester.format().hasExpiry());
+  }
+
+  /// In API V1, such a raw key may hold the value of a transaction.
+  private static boolean looksLikeVersion(byte[] key) {
+    return MemComparable.isEncoded(key, key.length - Long.BYTES);
   }
 }

@@ -10,6 +10,7 @@ import dev.cairn.engine.replicated.ReadSet;
 import dev.cairn.engine.replicated.Receipt;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.functions.CallContext;
+import dev.cairn.functions.FunctionException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class BatchData {
   private final Reads snapshot;
   private final RawFormat format;
+  private final HiddenPairs hidden;
   private final long nowSeconds;
   private final List<KeyRange> readRanges = new ArrayList<>();
 
@@ -33,9 +35,10 @@ final class BatchData {
   /// Takes back the writes of the current call, when run in reverse.
   private final List<Runnable> undo = new ArrayList<>();
 
-  BatchData(Reads snapshot, RawFormat format, long nowSeconds) {
+  BatchData(Reads snapshot, KeyFormat keys, long nowSeconds) {
     this.snapshot = snapshot;
-    this.format = format;
+    this.format = keys.format();
+    this.hidden = keys.hidden();
     this.nowSeconds = nowSeconds;
   }
 
@@ -49,7 +52,7 @@ final class BatchData {
       return written.orElse(null);
     }
     recordRead(new KeyRange(key, key.next()));
-    return ifLive(snapshot.get(ColumnFamily.DEFAULT, key.bytes()));
+    return isHidden(key) ? null : ifLive(snapshot.get(ColumnFamily.DEFAULT, key.bytes()));
   }
 
   /// The first key of `range` that exists, or null. `meter` sees each pair that is read.
@@ -61,18 +64,29 @@ final class BatchData {
             .map(Map.Entry::getKey)
             .findFirst();
     var stored =
-        scan(
+        scanStored(
             new KeyRange(range.start(), written.map(Key::next).orElse(range.end())),
             false,
             (key, value) -> {
               meter.accept(key, value);
-              return value == null || writes.containsKey(key);
+              return value == null || writes.containsKey(key) || isHidden(key);
             });
     return stored == null ? written.orElse(null) : stored;
   }
 
-  /// Visits the snapshot alone. Returns the key at which `visitor` stopped, if it did.
-  @Nullable Key scan(KeyRange range, boolean reverse, CallContext.Visitor visitor) {
+  private boolean isHidden(Key key) {
+    return hidden.mayContain().test(key.bytes()) && hidden.contains().test(snapshot, key.bytes());
+  }
+
+  /// Visits the snapshot alone. A hidden pair has no value, like an expired one.
+  void scan(KeyRange range, boolean reverse, CallContext.Visitor visitor) {
+    var _ =
+        scanStored(
+            range, reverse, (key, value) -> visitor.visit(key, isHidden(key) ? null : value));
+  }
+
+  /// Returns the key at which `visitor` stopped, if it did.
+  private @Nullable Key scanStored(KeyRange range, boolean reverse, CallContext.Visitor visitor) {
     try (var cursor = snapshot.cursor(ColumnFamily.DEFAULT, range)) {
       boolean more = reverse ? cursor.seekToLast() : cursor.seekToFirst();
       while (more) {
@@ -91,6 +105,17 @@ final class BatchData {
 
   /// A null value deletes the key.
   void write(Key key, byte @Nullable [] value) {
+    if (hidden.mayContain().test(key.bytes())) {
+      // The batch must run again if a transaction stores a value here meanwhile.
+      recordRead(new KeyRange(key, key.next()));
+    }
+    if (isHidden(key)) {
+      if (value == null) {
+        return;
+      }
+      throw new FunctionException(
+          "the raw key " + key + " holds the value of a transaction; use another key");
+    }
     var before = writes.put(key, Optional.ofNullable(value));
     undo.add(before == null ? () -> writes.remove(key) : () -> writes.put(key, before));
   }

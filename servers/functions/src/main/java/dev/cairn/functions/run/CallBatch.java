@@ -35,7 +35,7 @@ final class CallBatch {
     this.view = view;
     this.snapshot = snapshot;
     this.keys = keys;
-    this.data = new BatchData(snapshot, keys.format(), nowSeconds);
+    this.data = new BatchData(snapshot, keys, nowSeconds);
   }
 
   CallOutcome run(Call call) {

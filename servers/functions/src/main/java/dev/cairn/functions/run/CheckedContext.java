@@ -85,16 +85,14 @@ final class CheckedContext implements CallContext {
 
   @Override
   public void scan(boolean reverse, Visitor visitor) {
-    var _ =
-        data.scan(
-            keyFormat.toStored(call.ranges().getFirst()),
-            reverse,
-            (key, value) -> {
-              countScanned(key, value);
-              return visitor.visit(
-                  withoutPrefix(keyFormat.fromStored(key)),
-                  value == null ? null : format.value(value));
-            });
+    data.scan(
+        keyFormat.toStored(call.ranges().getFirst()),
+        reverse,
+        (key, value) -> {
+          countScanned(key, value);
+          return visitor.visit(
+              withoutPrefix(keyFormat.fromStored(key)), value == null ? null : format.value(value));
+        });
   }
 
   @Override
@@ -161,7 +159,7 @@ final class CheckedContext implements CallContext {
   }
 
   private void countScanned(Key storedKey, byte @Nullable [] value) {
-    if (value == null) {
+    if (value == null && format.hasExpiry()) {
       expired++;
       call.onExpired().accept(storedKey);
     }

@@ -9,8 +9,13 @@ import dev.cairn.engine.replicated.RawFormat;
 /// keyspace, and the latter are their memcomparable form.
 ///
 /// @param keyBytesMax the longest key that can be written
-public record KeyFormat(RawFormat format, int keyBytesMax) {
+public record KeyFormat(RawFormat format, int keyBytesMax, HiddenPairs hidden) {
   private static final int KEYSPACE_BYTES = 4;
+
+  /// For a store without hidden pairs.
+  public KeyFormat(RawFormat format, int keyBytesMax) {
+    this(format, keyBytesMax, HiddenPairs.NONE);
+  }
 
   int prefixBytes() {
     return format == RawFormat.V2 ? KEYSPACE_BYTES : 0;

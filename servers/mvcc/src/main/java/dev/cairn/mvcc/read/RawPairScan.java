@@ -5,19 +5,16 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.PairClassifier;
-import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.mvcc.record.WriteRecord;
 
 /// Finds the raw pairs of one column family, for backups and change feeds. It stops at every stored
 /// pair, so that the caller can pause anywhere. Not thread-safe; must be closed.
 public final class RawPairScan implements AutoCloseable {
-  private final Reads reads;
+
   private final ColumnFamily family;
   private final PairClassifier classifier;
   private final Cursor pairs;
-  private final Cursor writes;
+  private final TxnValues txnValues;
   private byte[] key = new byte[0];
   private boolean hasStarted;
 
@@ -28,11 +25,10 @@ public final class RawPairScan implements AutoCloseable {
       KeyRange range,
       KeyRange region,
       PairClassifier classifier) {
-    this.reads = reads;
     this.family = family;
     this.classifier = classifier;
     this.pairs = reads.cursor(family, range);
-    this.writes = reads.cursor(ColumnFamily.WRITE, region);
+    this.txnValues = new TxnValues(reads, region);
   }
 
   /// Moves to the next stored pair. Returns false at the end, after which it must not be called
@@ -49,7 +45,7 @@ public final class RawPairScan implements AutoCloseable {
   /// Whether the current pair is raw.
   public boolean isRaw() {
     boolean needsReference = classifier.format() == RawFormat.V1 && family == ColumnFamily.DEFAULT;
-    return !classifier.hasTxnShape(family, key) || (needsReference && !isTxnValue());
+    return !classifier.hasTxnShape(family, key) || (needsReference && !txnValues.contains(key));
   }
 
   /// The current stored key. Must not be modified.
@@ -62,25 +58,9 @@ public final class RawPairScan implements AutoCloseable {
     return pairs.value();
   }
 
-  /// Whether a write record or a lock refers to the current key of `default`.
-  private boolean isTxnValue() {
-    var owner = StoredKeys.key(key);
-    long startTs = StoredKeys.timestamp(key);
-    // Newer versions sort first, so this visits those from the start ts on, oldest first.
-    for (boolean more = writes.seekForPrevious(key);
-        more && StoredKeys.isVersionOf(writes.key(), owner);
-        more = writes.previous()) {
-      if (WriteRecord.decode(writes.key(), writes.value()).startTs() == startTs) {
-        return true;
-      }
-    }
-    byte[] lock = reads.get(ColumnFamily.LOCK, owner.bytes());
-    return lock != null && Lock.decode(owner, lock).startTs() == startTs;
-  }
-
   @Override
   public void close() {
     pairs.close();
-    writes.close();
+    txnValues.close();
   }
 }

@@ -16,7 +16,9 @@ import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.error.ErrorMapper;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
@@ -89,35 +91,54 @@ public record ReadExecutor(
     try {
       response = read.apply(view.cachedReads());
     } catch (CacheMissException _) {
-      if (diskPool.tryExecute(() -> readFromDisk(view, read, onRegionError, callback))) {
-        return;
-      }
-      response =
-          onRegionError.apply(
-              new RegionError.ServerBusy(
-                  "too many reads are waiting for the disk", BACKOFF_MILLIS_MIN));
+      queueDiskRead(() -> read.apply(view.reads()), onRegionError, callback::send);
+      return;
     } catch (CorruptDataException corrupt) {
       response = onRegionError.apply(RegionError.ServerBusy.of(corrupt));
     }
     callback.send(response);
   }
 
-  private static <R> void readFromDisk(
+  /// Runs a short read on a snapshot of a granted view. It uses the disk pool, and so waits for no
+  /// scan.
+  public <R> void readSnapshot(
       RegionView view,
       Function<Reads, R> read,
       Function<RegionError, R> onRegionError,
-      ResponseCallback<R> callback) {
+      Consumer<R> done) {
+    queueDiskRead(
+        () -> {
+          try (var snapshot = view.snapshot()) {
+            return read.apply(snapshot);
+          }
+        },
+        onRegionError,
+        done);
+  }
+
+  private <R> void queueDiskRead(
+      Supplier<R> read, Function<RegionError, R> onRegionError, Consumer<R> done) {
+    if (!diskPool.tryExecute(() -> readFromDisk(read, onRegionError, done))) {
+      done.accept(
+          onRegionError.apply(
+              new RegionError.ServerBusy(
+                  "too many reads are waiting for the disk", BACKOFF_MILLIS_MIN)));
+    }
+  }
+
+  private static <R> void readFromDisk(
+      Supplier<R> read, Function<RegionError, R> onRegionError, Consumer<R> done) {
     R response;
     try {
-      response = read.apply(view.reads());
+      response = read.get();
     } catch (CorruptDataException corrupt) {
       response = onRegionError.apply(RegionError.ServerBusy.of(corrupt));
     } catch (RuntimeException bug) {
       // The disk pool survives an exception, so the request needs a response.
-      callback.send(onRegionError.apply(new RegionError.Undetermined("internal error: " + bug)));
+      done.accept(onRegionError.apply(new RegionError.Undetermined("internal error: " + bug)));
       throw bug;
     }
-    callback.send(response);
+    done.accept(response);
   }
 
   /// Runs `task` on the read pool once the Region grants the read. `bytes` is the request size.

@@ -2,7 +2,6 @@ package dev.cairn.server.raw;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.engine.replicated.Mutation;
-import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.RequestHandler;
@@ -53,18 +52,19 @@ final class RawBatchDelete
       bytes += key.length;
       deletes.add(new Mutation.Delete(family, key));
     }
-    writer.write(
+    writer.submit(
         request.getContext(),
         new WriteCommand.Mutate(deletes),
         bytes,
-        error -> callback.send(toResponse(error)));
+        result -> callback.send(toResponse(result)));
   }
 
   private @Nullable String validate(RawBatchDeleteRequest request) {
     return writer.rules().validateWrites(name(), request.getContext(), request.getKeysList());
   }
 
-  private static RawBatchDeleteResponse toResponse(@Nullable RegionError error) {
+  private static RawBatchDeleteResponse toResponse(RawWriteResult result) {
+    var error = result.regionError();
     return error == null
         ? RawBatchDeleteResponse.getDefaultInstance()
         : RawBatchDeleteResponse.newBuilder()

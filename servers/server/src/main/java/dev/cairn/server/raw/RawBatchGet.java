@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.mvcc.read.TxnValues;
 import dev.cairn.net.channel.WireBytes;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
@@ -68,12 +69,15 @@ final class RawBatchGet implements RequestHandler<RawBatchGetRequest, RawBatchGe
         }
         keys.add(key);
       }
-      try (var snapshot = view.snapshot()) {
+      try (var snapshot = view.snapshot();
+          var txnValues = new TxnValues(snapshot, view.region().range())) {
+        boolean hides = rules.hidesTxnValues(request.getContext(), family);
         var response = RawBatchGetResponse.newBuilder();
         long now = rules.nowSeconds();
         long bytes = 0;
         for (int i = 0; i < keys.size(); i++) {
-          byte[] stored = snapshot.get(family, keys.get(i));
+          byte[] stored =
+              hides && txnValues.contains(keys.get(i)) ? null : snapshot.get(family, keys.get(i));
           view.countRead(keys.get(i), ReadExecutor.bytesRead(keys.get(i), stored));
           if (stored != null && rules.format().isLive(stored, now)) {
             bytes += stored.length + RawPairCollector.PAIR_OVERHEAD_BYTES;

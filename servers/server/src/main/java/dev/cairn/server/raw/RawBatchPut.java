@@ -2,7 +2,6 @@ package dev.cairn.server.raw;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.engine.replicated.Mutation;
-import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.RequestHandler;
@@ -60,11 +59,11 @@ final class RawBatchPut implements RequestHandler<RawBatchPutRequest, RawBatchPu
       bytes += (long) key.length + value.length;
       puts.add(new Mutation.Put(family, key, value));
     }
-    writer.write(
+    writer.submit(
         request.getContext(),
         new WriteCommand.Mutate(puts),
         bytes,
-        error -> callback.send(toResponse(error)));
+        result -> callback.send(toResponse(result)));
   }
 
   private @Nullable String validate(RawBatchPutRequest request) {
@@ -105,7 +104,11 @@ final class RawBatchPut implements RequestHandler<RawBatchPutRequest, RawBatchPu
     };
   }
 
-  private static RawBatchPutResponse toResponse(@Nullable RegionError error) {
+  private static RawBatchPutResponse toResponse(RawWriteResult result) {
+    if (result.rejection() != null) {
+      return error(result.rejection());
+    }
+    var error = result.regionError();
     return error == null
         ? RawBatchPutResponse.getDefaultInstance()
         : RawBatchPutResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build();

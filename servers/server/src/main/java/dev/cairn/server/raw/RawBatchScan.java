@@ -117,7 +117,8 @@ final class RawBatchScan implements RequestHandler<RawBatchScanRequest, RawBatch
             new RawPairCollector(rules, request.getEachLimit(), request.getKeyOnly(), permit);
         for (RawRangeScan scan : scans) {
           sink.nextRange();
-          scan.run(view, snapshot, family, sink);
+          scan.run(
+              view, snapshot, family, rules.hidesTxnValues(request.getContext(), family), sink);
         }
         remover.remove(request.getContext(), family, sink.expired());
         var refusal = sink.regionError(view.region().id());

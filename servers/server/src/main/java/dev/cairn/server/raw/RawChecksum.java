@@ -78,7 +78,12 @@ final class RawChecksum implements RequestHandler<RawChecksumRequest, RawChecksu
       try (var snapshot = view.snapshot()) {
         var sum = new ChecksumSink(rules);
         for (RawRangeScan scan : scans) {
-          scan.run(view, snapshot, ColumnFamily.DEFAULT, sum);
+          scan.run(
+              view,
+              snapshot,
+              ColumnFamily.DEFAULT,
+              rules.hidesTxnValues(request.getContext()),
+              sum);
         }
         return RawChecksumResponse.newBuilder()
             .setChecksum(sum.checksum)

@@ -52,7 +52,7 @@ final class RawCompareAndSwap implements RequestHandler<RawCASRequest, RawCASRes
         request.getContext(),
         new WriteCommand.CompareAndSwap(family, key, expected, value, rules.format(), now),
         bytes,
-        outcome -> callback.send(toResponse(outcome)));
+        result -> callback.send(toResponse(result)));
   }
 
   private @Nullable String validate(RawCASRequest request) {
@@ -67,8 +67,11 @@ final class RawCompareAndSwap implements RequestHandler<RawCASRequest, RawCASRes
     return invalid;
   }
 
-  private static RawCASResponse toResponse(WriteOutcome outcome) {
-    return switch (outcome) {
+  private static RawCASResponse toResponse(RawWriteResult result) {
+    if (result.rejection() != null) {
+      return RawCASResponse.newBuilder().setError(result.rejection()).build();
+    }
+    return switch (result.outcome()) {
       case WriteOutcome.Refused(var error) ->
           RawCASResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build();
       case WriteOutcome.Swapped(var swapped, var previous) -> {

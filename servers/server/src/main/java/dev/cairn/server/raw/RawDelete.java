@@ -1,7 +1,6 @@
 package dev.cairn.server.raw;
 
 import dev.cairn.engine.replicated.Mutation;
-import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.RequestHandler;
@@ -41,15 +40,16 @@ final class RawDelete implements RequestHandler<RawDeleteRequest, RawDeleteRespo
     }
     byte[] key = writer.rules().storedKey(request.getKey());
     var delete = new WriteCommand.Mutate(List.of(new Mutation.Delete(family, key)));
-    writer.write(
-        request.getContext(), delete, key.length, error -> callback.send(toResponse(error)));
+    writer.submit(
+        request.getContext(), delete, key.length, result -> callback.send(toResponse(result)));
   }
 
   private @Nullable String validate(RawDeleteRequest request) {
     return writer.rules().validateWrite(name(), request.getContext(), request.getKey());
   }
 
-  private static RawDeleteResponse toResponse(@Nullable RegionError error) {
+  private static RawDeleteResponse toResponse(RawWriteResult result) {
+    var error = result.regionError();
     return error == null
         ? RawDeleteResponse.getDefaultInstance()
         : RawDeleteResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build();

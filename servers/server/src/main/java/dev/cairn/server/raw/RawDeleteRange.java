@@ -2,7 +2,6 @@ package dev.cairn.server.raw;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.engine.replicated.Mutation;
-import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.RequestHandler;
@@ -14,7 +13,8 @@ import kvproto.kvrpcpb.RawDeleteRangeResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Handles RawDeleteRange: deletes a range of one Region atomically. An empty end key means the
-/// Region's end.
+/// Region's end. With `cairn_raw_only`, a range with many transactional keys takes several
+/// requests.
 final class RawDeleteRange
     implements RequestHandler<RawDeleteRangeRequest, RawDeleteRangeResponse> {
   private final RawWriteExecutor writer;
@@ -46,11 +46,11 @@ final class RawDeleteRange
     byte[] start = writer.rules().storedKey(request.getStartKey());
     byte[] end = writer.rules().storedKey(request.getEndKey());
     var delete = new WriteCommand.Mutate(List.of(new Mutation.DeleteRange(family, start, end)));
-    writer.write(
+    writer.submit(
         request.getContext(),
         delete,
         (long) start.length + end.length,
-        error -> callback.send(toResponse(error)));
+        result -> callback.send(toResponse(result)));
   }
 
   private @Nullable String validate(RawDeleteRangeRequest request) {
@@ -59,7 +59,8 @@ final class RawDeleteRange
     if (invalid == null) {
       invalid = rules.validateRange(name(), request.getStartKey(), request.getEndKey());
     }
-    if (invalid == null) {
+    // A deletion resumes after a stored key, which can be longer than any key of a client.
+    if (invalid == null && !rules.hidesTxnValues(request.getContext())) {
       invalid = rules.validateKeySize(request.getStartKey());
     }
     if (invalid == null) {
@@ -78,12 +79,15 @@ final class RawDeleteRange
             > 0;
   }
 
-  private static RawDeleteRangeResponse toResponse(@Nullable RegionError error) {
-    return error == null
-        ? RawDeleteRangeResponse.getDefaultInstance()
-        : RawDeleteRangeResponse.newBuilder()
-            .setRegionError(ErrorMapper.regionError(error))
-            .build();
+  private static RawDeleteRangeResponse toResponse(RawWriteResult result) {
+    var error = result.regionError();
+    var response = RawDeleteRangeResponse.newBuilder();
+    if (error != null) {
+      response.setRegionError(ErrorMapper.regionError(error));
+    } else if (result.resumeAfter() != null) {
+      response.setCairnResumeAfter(ByteString.copyFrom(result.resumeAfter().bytes()));
+    }
+    return response.build();
   }
 
   private static RawDeleteRangeResponse error(String text) {

@@ -1,10 +1,10 @@
 package dev.cairn.server.raw;
 
 import dev.cairn.engine.ColumnFamily;
-import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.mvcc.read.TxnValues;
 import dev.cairn.net.channel.WireBytes;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.ReadExecutor;
@@ -14,6 +14,7 @@ import dev.cairn.server.handler.ResponseCallback;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawGetResponse;
+import org.jspecify.annotations.Nullable;
 
 /// Handles RawGet. A block cache hit is served on the thread that received the request.
 final class RawGet implements RequestHandler<RawGetRequest, RawGetResponse> {
@@ -51,32 +52,47 @@ final class RawGet implements RequestHandler<RawGetRequest, RawGetResponse> {
       return;
     }
     byte[] key = rules.storedKey(request.getKey());
+    boolean mayBeHidden =
+        rules.hidesTxnValues(request.getContext(), family) && TxnValues.mayContain(key);
     readExecutor
         .kv()
         .read(
             RegionRequests.regionContext(request.getContext()),
-            outcome -> read(outcome, family, key, callback));
+            outcome -> read(outcome, family, key, mayBeHidden, callback));
   }
 
   private void read(
       ReadOutcome outcome,
       ColumnFamily family,
       byte[] key,
+      boolean mayBeHidden,
       ResponseCallback<RawGetResponse> callback) {
     switch (outcome) {
       case ReadOutcome.Refused(var error) -> callback.send(regionErrorResponse(error));
+      case ReadOutcome.Granted(var view) when mayBeHidden ->
+          readExecutor.readSnapshot(
+              view,
+              snapshot ->
+                  respond(
+                      view,
+                      key,
+                      TxnValues.contains(snapshot, key) ? null : snapshot.get(family, key)),
+              RawGet::regionErrorResponse,
+              callback::send);
       case ReadOutcome.Granted(var view) ->
           readExecutor.readKey(
-              view, reads -> read(view, reads, family, key), RawGet::regionErrorResponse, callback);
+              view,
+              reads -> respond(view, key, reads.get(family, key)),
+              RawGet::regionErrorResponse,
+              callback);
     }
   }
 
-  private RawGetResponse read(RegionView view, Reads reads, ColumnFamily family, byte[] key) {
+  private RawGetResponse respond(RegionView view, byte[] key, byte @Nullable [] stored) {
     var outside = RegionRequests.checkKeyInRegion(view.region(), key);
     if (outside != null) {
       return regionErrorResponse(outside);
     }
-    byte[] stored = reads.get(family, key);
     var changed = view.confirm();
     if (changed != null) {
       return regionErrorResponse(changed);

@@ -1,7 +1,6 @@
 package dev.cairn.server.raw;
 
 import dev.cairn.engine.replicated.Mutation;
-import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.RequestHandler;
@@ -43,11 +42,11 @@ final class RawPut implements RequestHandler<RawPutRequest, RawPutResponse> {
     byte[] key = rules.storedKey(request.getKey());
     byte[] value = rules.storedValue(request.getValue(), request.getTtl(), rules.nowSeconds());
     var put = new WriteCommand.Mutate(List.of(new Mutation.Put(family, key, value)));
-    writer.write(
+    writer.submit(
         request.getContext(),
         put,
         (long) key.length + value.length,
-        error -> callback.send(toResponse(error)));
+        result -> callback.send(toResponse(result)));
   }
 
   private @Nullable String validate(RawPutRequest request) {
@@ -56,7 +55,11 @@ final class RawPut implements RequestHandler<RawPutRequest, RawPutResponse> {
     return invalid != null ? invalid : rules.validateTtl(request.getTtl());
   }
 
-  private static RawPutResponse toResponse(@Nullable RegionError error) {
+  private static RawPutResponse toResponse(RawWriteResult result) {
+    if (result.rejection() != null) {
+      return error(result.rejection());
+    }
+    var error = result.regionError();
     return error == null
         ? RawPutResponse.getDefaultInstance()
         : RawPutResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build();

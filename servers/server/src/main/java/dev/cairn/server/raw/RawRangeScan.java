@@ -10,6 +10,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.read.RawPairScan;
+import dev.cairn.mvcc.read.TxnValues;
 import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.server.handler.ScanRange;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ record RawRangeScan(ScanRange range) {
   }
 
   /// Passes each pair of the range to `sink` until it returns false. `reads` must belong to `view`.
-  void run(RegionView view, Reads reads, ColumnFamily family, Sink sink) {
+  void run(RegionView view, Reads reads, ColumnFamily family, boolean hidesTxnValues, Sink sink) {
     var part = range.within(view.region().range());
     if (part == null) {
       return;
@@ -43,9 +44,13 @@ record RawRangeScan(ScanRange range) {
     long before = sink.bytes();
     var from = part.start();
     var to = part.end();
-    try (var cursor = reads.cursor(family, part)) {
+    try (var cursor = reads.cursor(family, part);
+        var txnValues = new TxnValues(reads, view.region().range())) {
       boolean more = range.reverse() ? cursor.seekToLast() : cursor.seekToFirst();
-      while (more && sink.accept(cursor)) {
+      while (more
+          && ((hidesTxnValues && txnValues.contains(cursor.key()))
+              ? sink.skip(cursor)
+              : sink.accept(cursor))) {
         more = range.reverse() ? cursor.previous() : cursor.next();
       }
       if (more && range.reverse()) {
@@ -78,6 +83,11 @@ record RawRangeScan(ScanRange range) {
   interface Sink {
     /// Consumes the pair at the cursor. Returning false ends the scan.
     boolean accept(Cursor cursor);
+
+    /// Notes that the pair at the cursor is hidden. Returning false ends the scan.
+    default boolean skip(Cursor cursor) {
+      return true;
+    }
 
     /// The bytes consumed so far.
     long bytes();

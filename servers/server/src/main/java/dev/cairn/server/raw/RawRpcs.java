@@ -1,6 +1,7 @@
 package dev.cairn.server.raw;
 
 import com.google.protobuf.Message;
+import dev.cairn.mvcc.concurrency.TxnValueLatch;
 import dev.cairn.server.error.Refusals;
 import dev.cairn.server.handler.Cost.Weight;
 import dev.cairn.server.handler.Cost.Work;
@@ -74,10 +75,16 @@ public final class RawRpcs {
   /// Writes share the Regions and the memory quota of `reads`. `passedTimestamp` supplies, without
   /// blocking, a timestamp that PD and the store's own clock have both reached, or 0.
   public RawRpcs(
-      ReadExecutor reads, RawRules rules, LongSupplier passedTimestamp, RawWriteGate gate) {
+      ReadExecutor reads,
+      RawRules rules,
+      LongSupplier passedTimestamp,
+      RawWriteGate gate,
+      TxnValueLatch latch) {
     this.reads = reads;
     this.rules = rules;
-    this.writer = new RawWriteExecutor(reads.kv(), reads.quota(), rules, gate);
+    this.writer =
+        new RawWriteExecutor(
+            reads.kv(), reads.quota(), rules, gate, new RawOnlyWriter(reads, latch));
     this.remover = new ExpiredPairRemover(writer, passedTimestamp);
   }
 

@@ -121,6 +121,16 @@ public record RawRules(RawFormat format, int keyBytesMax, long responseBytesMax,
         : "ttl is not enabled, but get put request with ttl";
   }
 
+  /// Whether the request must leave alone the values of transactions, which only format V1 keeps
+  /// among the raw pairs of `default`.
+  boolean hidesTxnValues(Context context) {
+    return format == RawFormat.V1 && context.getCairnRawOnly();
+  }
+
+  boolean hidesTxnValues(Context context, ColumnFamily family) {
+    return family == ColumnFamily.DEFAULT && hidesTxnValues(context);
+  }
+
   /// The column family that a request names; null if the name is not allowed.
   @Nullable ColumnFamily family(String name) {
     return format == RawFormat.V2 && !name.isEmpty() ? null : ColumnFamily.ofData(name);

@@ -13,7 +13,7 @@ import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.kvrpcpb.RawScanResponse;
 
 /// Handles RawScan, forward or reverse, on one snapshot of one Region. Fewer pairs than the limit
-/// means that the range or the Region has ended.
+/// means that the range or the Region has ended, unless the response has `cairn_resume_after`.
 final class RawScan implements RequestHandler<RawScanRequest, RawScanResponse> {
   private final ReadExecutor readExecutor;
   private final RawRules rules;
@@ -75,16 +75,20 @@ final class RawScan implements RequestHandler<RawScanRequest, RawScanResponse> {
           return RawScanResponse.getDefaultInstance();
         }
         var sink = new RawPairCollector(rules, request.getLimit(), request.getKeyOnly(), permit);
+        var response = RawScanResponse.newBuilder();
         if (request.getCairnForReplication()) {
           scan.runForReplication(view, snapshot, family, rules.format(), sink);
         } else {
-          scan.run(view, snapshot, family, sink);
+          var limited = new SkipLimit(sink);
+          scan.run(
+              view, snapshot, family, rules.hidesTxnValues(request.getContext(), family), limited);
+          limited.resumeAfter().ifPresent(response::setCairnResumeAfter);
         }
         remover.remove(request.getContext(), family, sink.expired());
         var refusal = sink.regionError(view.region().id());
         return refusal != null
             ? regionErrorResponse(ErrorMapper.regionError(refusal))
-            : RawScanResponse.newBuilder().addAllKvs(sink.pairs()).build();
+            : response.addAllKvs(sink.pairs()).build();
       }
     }
 

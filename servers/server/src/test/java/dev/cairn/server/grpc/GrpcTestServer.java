@@ -17,6 +17,8 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.concurrency.MaxTsLimit;
 import dev.cairn.mvcc.concurrency.PessimisticLockTable;
+import dev.cairn.mvcc.concurrency.TxnValueLatch;
+import dev.cairn.mvcc.concurrency.ValueLatchingKv;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.read.LatestWriteCache;
 import dev.cairn.net.channel.ChannelPool;
@@ -143,6 +145,7 @@ public final class GrpcTestServer implements AutoCloseable {
 
   final Path dataDir = createDataDir();
   private final Teardown teardown = new Teardown();
+  private final TxnValueLatch valueLatch = new TxnValueLatch();
   private final Loop timers;
 
   private final Loops.Pool readPool;
@@ -187,7 +190,8 @@ public final class GrpcTestServer implements AutoCloseable {
                 paths.reads(),
                 context.rawRules(),
                 () -> Timestamps.ofMillis(clock.wallMillis() - clockAheadMillis),
-                paths.rawWrites()),
+                paths.rawWrites(),
+                valueLatch),
             new TxnRpcs(paths.reads(), txn, context.txnRules()),
             new RegionRpcs(splitting, paths.destroyer(), format, () -> safeTimestamp, feedback));
     rpcs = new RpcTable(bound.stream().map(Rpc.Bound::rpc).toList());
@@ -292,7 +296,7 @@ public final class GrpcTestServer implements AutoCloseable {
   private TxnScheduler transactions(DeadlockDetectorClient detectorClient) {
     return new TxnScheduler(
         new TxnScheduler.Dependencies(
-            kv,
+            new ValueLatchingKv(kv, valueLatch),
             env.clock(),
             readPool,
             readPool,

@@ -27,6 +27,7 @@ import kvproto.kvrpcpb.RawGetKeyTTLRequest;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawScanRequest;
+import kvproto.kvrpcpb.RawScanResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the raw operations of one key space. All keys are wire keys, and a TTL of 0 means no
@@ -48,7 +49,8 @@ public final class RawCommands {
 
   private <Q, R> RawOperation<R> single(
       String name, RawRpc<Q, R> rpc, ByteString key, Function<Context.Builder, Q> request) {
-    return new RawOperation<>(name, call -> sender.send(call, rpc, key, request));
+    return new RawOperation<>(
+        name, call -> sender.send(call, rpc, key, context -> request.apply(rawOnly(context))));
   }
 
   private <Q, R> RawOperation<List<R>> batch(
@@ -56,8 +58,15 @@ public final class RawCommands {
       RawRpc<Q, R> rpc,
       List<KvPair> pairs,
       BiFunction<Context.Builder, List<KvPair>, Q> request) {
+    BiFunction<Context.Builder, List<KvPair>, Q> marked =
+        (context, part) -> request.apply(rawOnly(context), part);
     return new RawOperation<>(
-        name, call -> new RawBatch<>(sender, rpc, request).run(call, pairs, codec, router));
+        name, call -> new RawBatch<>(sender, rpc, marked).run(call, pairs, codec, router));
+  }
+
+  /// Makes the store leave the values of transactions alone, which API V1 keeps among raw pairs.
+  private static Context.Builder rawOnly(Context.Builder context) {
+    return context.setCairnRawOnly(true);
   }
 
   private static <T> RawOperation<@Nullable Void> withoutResult(RawOperation<T> command) {
@@ -209,7 +218,7 @@ public final class RawCommands {
           @Override
           public RawDeleteRangeRequest build(RegionLocation location, Context.Builder context) {
             return RawDeleteRangeRequest.newBuilder()
-                .setContext(context)
+                .setContext(rawOnly(context))
                 .setStartKey(range.low())
                 .setEndKey(range.highWithin(location))
                 .build();
@@ -218,7 +227,11 @@ public final class RawCommands {
     return sender
         .send(call, RawRpc.DELETE_RANGE, source)
         .thenCompose(served -> {
-          range.skipRegion(served.location());
+          if (served.response().hasCairnResumeAfter()) {
+            range.skipThrough(served.response().getCairnResumeAfter());
+          } else {
+            range.skipRegion(served.location());
+          }
           return deleteRange(call, range);
         });
   }
@@ -229,7 +242,7 @@ public final class RawCommands {
   }
 
   /// Like [#scanPage(ScanCursor, int, boolean)], with the expiry of each pair. It marks the values
-  /// of transactions, which a scan in API V1 also returns.
+  /// of transactions, which this scan also returns in API V1.
   public RawOperation<ScanPage> scanForReplication(ScanCursor cursor, int limit) {
     return scanPage(
         new PageRequest(cursor, limit, /* keysOnly= */ false, /* forReplication= */ true));
@@ -241,17 +254,21 @@ public final class RawCommands {
         call ->
             sender
                 .send(call, RawRpc.SCAN, source)
-                .thenApply(served ->
-                    new ScanPage(served.location(), served.response().getKvsList(), source.limit)));
+                .thenApply(
+                    served -> new ScanPage(served.location(), served.response(), source.limit)));
   }
 
   /// The result of one scan request. It does not move the cursor by itself, because the caller may
   /// have stopped waiting for it.
-  public record ScanPage(RegionLocation location, List<KvPair> pairs, int limit) {
+  public record ScanPage(RegionLocation location, RawScanResponse response, int limit) {
     /// Moves the cursor past this page and returns its pairs.
     public List<KvPair> consume(ScanCursor cursor) {
-      cursor.advance(location, pairs, limit);
-      return pairs;
+      if (response.hasCairnResumeAfter()) {
+        cursor.skipThrough(response.getCairnResumeAfter());
+      } else {
+        cursor.advance(location, response.getKvsList(), limit);
+      }
+      return response.getKvsList();
     }
   }
 
@@ -286,7 +303,7 @@ public final class RawCommands {
     @Override
     public RawScanRequest build(RegionLocation location, Context.Builder context) {
       return RawScanRequest.newBuilder()
-          .setContext(context)
+          .setContext(rawOnly(context))
           .setStartKey(cursor.startKey(location))
           .setEndKey(cursor.endKey())
           .setReverse(cursor.isReverse())

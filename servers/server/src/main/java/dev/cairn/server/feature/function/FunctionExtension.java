@@ -4,6 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.functions.FunctionException;
 import dev.cairn.functions.StoreFunction;
@@ -11,8 +12,10 @@ import dev.cairn.functions.builtin.BuiltIns;
 import dev.cairn.functions.run.Call;
 import dev.cairn.functions.run.CallOutcome;
 import dev.cairn.functions.run.FunctionScheduler;
+import dev.cairn.functions.run.HiddenPairs;
 import dev.cairn.functions.run.KeyFormat;
 import dev.cairn.functions.wasm.DeployedFunctions;
+import dev.cairn.mvcc.read.TxnValues;
 import dev.cairn.net.channel.WireBytes;
 import dev.cairn.net.placement.FunctionCatalogClient;
 import dev.cairn.server.extension.RequestPaths;
@@ -69,7 +72,8 @@ public final class FunctionExtension implements StoreExtension {
         new FunctionScheduler(
             paths.kv(),
             pool,
-            new KeyFormat(context.format(), context.rawRules().keyBytesMax()),
+            new KeyFormat(
+                context.format(), context.rawRules().keyBytesMax(), hiddenPairs(context.format())),
             clock,
             context.onRequestFailure());
     this.deployed = new DeployedFunctions(watchdog, clock, heapBytes);
@@ -204,5 +208,11 @@ public final class FunctionExtension implements StoreExtension {
       case CallOutcome.Failed _ -> "failed";
       case CallOutcome.Refused _ -> "refused";
     };
+  }
+
+  private static HiddenPairs hiddenPairs(RawFormat format) {
+    return format == RawFormat.V1
+        ? new HiddenPairs(TxnValues::mayContain, TxnValues::contains)
+        : HiddenPairs.NONE;
   }
 }
