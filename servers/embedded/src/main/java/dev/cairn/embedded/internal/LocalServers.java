@@ -65,8 +65,8 @@ public final class LocalServers implements AutoCloseable {
   }
 
   /// Starts a store that uses the disk and the network directly, and returns once it serves.
-  public void startStore(StoreServerConfig config, MemoryPlan memory) {
-    var unused = startStore(env, config, memory, null);
+  public StoreServer startStore(StoreServerConfig config, MemoryPlan memory) {
+    return startStore(env, config, memory, null);
   }
 
   /// Starts a store whose syncs wait for `stall` and whose outgoing connections use `proxy`.

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
+import dev.cairn.it.cluster.BackgroundCommand;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.Command;
 import java.io.IOException;

@@ -11,6 +11,7 @@ import dev.cairn.client.Range;
 import dev.cairn.client.WatchOptions;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.embedded.EmbeddedCluster;
+import dev.cairn.it.cluster.BackgroundCommand;
 import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.RealCluster;

@@ -3,6 +3,7 @@ package dev.cairn.it.combined;
 import static dev.cairn.it.cluster.RealCluster.awaiting;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.it.cluster.BackgroundCommand;
 import dev.cairn.it.cluster.Command;
 import java.io.IOException;
 import java.nio.file.Path;

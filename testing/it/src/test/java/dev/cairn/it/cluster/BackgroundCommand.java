@@ -1,16 +1,14 @@
-package dev.cairn.it.combined;
+package dev.cairn.it.cluster;
 
 import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
-import dev.cairn.it.cluster.Command;
-import dev.cairn.it.cluster.RealCluster;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Optional;
 
 /// A `cairn` command that runs on a thread of this JVM until it exits or is stopped.
-final class BackgroundCommand {
+public final class BackgroundCommand {
   private final List<String> line;
   private final StringWriter output = new StringWriter();
   private final Thread thread;
@@ -28,21 +26,21 @@ final class BackgroundCommand {
             .unstarted(() -> code = Main.run(console, line.toArray(String[]::new)));
   }
 
-  static BackgroundCommand start(List<String> line) {
+  public static BackgroundCommand start(List<String> line) {
     var command = new BackgroundCommand(line);
     command.thread.start();
     return command;
   }
 
   /// Empty while it runs. The code is -1 if it has thrown.
-  Optional<Command> result() {
+  public Optional<Command> result() {
     return thread.isAlive()
         ? Optional.empty()
         : Optional.of(new Command(line, code, output.toString()));
   }
 
   /// Interrupts it in whatever it does.
-  void stop() {
+  public void stop() {
     RealCluster.awaiting("cairn " + line.getFirst() + " stops")
         .until(() -> {
           thread.interrupt();
