@@ -23,6 +23,8 @@ import io.grpc.stub.ClientCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import kvproto.cairnpb.RecordsGrpc;
+import kvproto.cairnpb.RepairRecordsRequest;
 import kvproto.cairnpb.RestoreClearRequest;
 import kvproto.cairnpb.RestoreDescribeRequest;
 import kvproto.cairnpb.RestoreGrpc;
@@ -183,6 +185,13 @@ final class WriteFenceTest {
                     .addRecords(RestoreRecord.newBuilder().setKey(stored("k")))
                     .build()),
             restore.clear(RestoreClearRequest.newBuilder().setContext(context).build()),
+            RecordsGrpc.newBlockingStub(store)
+                .repair(
+                    RepairRecordsRequest.newBuilder()
+                        .setContext(context)
+                        .addKeys(stored("k"))
+                        .setStartTs(1)
+                        .build()),
             importer.ingest(IngestRequest.newBuilder().setContext(context).setSst(file).build()),
             importer.multiIngest(
                 MultiIngestRequest.newBuilder().setContext(context).addSsts(file).build()));

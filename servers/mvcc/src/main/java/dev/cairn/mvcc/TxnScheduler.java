@@ -312,7 +312,8 @@ public final class TxnScheduler {
         } else {
           finish(
               new TxnOutcome.Completed<>(
-                  command.errorResponse(KeyErrors.abort(String.valueOf(unreadable.getMessage())))),
+                  command.errorResponse(
+                      KeyErrors.abort(unreadable.getMessage() + RecordException.ADVICE))),
               List.of());
         }
       }

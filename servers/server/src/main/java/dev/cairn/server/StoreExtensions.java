@@ -9,6 +9,7 @@ import dev.cairn.server.feature.fence.FenceExtension;
 import dev.cairn.server.feature.function.FunctionExtension;
 import dev.cairn.server.feature.importer.ImportExtension;
 import dev.cairn.server.feature.quota.QuotaExtension;
+import dev.cairn.server.feature.records.RecordsService;
 import java.util.List;
 
 /// The one list of a store's extensions. It gives each its settings.
@@ -29,7 +30,8 @@ final class StoreExtensions {
         (context, paths) ->
             new FunctionExtension(context, paths, config.readpool().maxThreadCount()),
         (context, _) -> new QuotaExtension(context),
-        (context, _) -> new CoprocessorExtension(context));
+        (context, _) -> new CoprocessorExtension(context),
+        RecordsService::new);
   }
 
   /// Those that add a step to ordinary requests, for a [ScratchStore].

@@ -2,13 +2,16 @@ package dev.cairn.cli.backup;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.cairn.backup.format.DamagedKeys;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.full.BackupTotals;
 import dev.cairn.backup.restore.BrCatalog;
 import dev.cairn.backup.restore.BrMeta;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.cli.terminal.Exit;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 
 /// Describes a full backup as text or JSON.
 final class BackupReport {
@@ -26,6 +29,13 @@ final class BackupReport {
         timeLine(manifest.backupTs()),
         contentsLine(totals) + ", " + manifest.keyspaces().size() + " keyspaces",
         sizeLine(totals));
+  }
+
+  /// Prints what the backup lacks, and returns the exit code.
+  static int checkComplete(FullManifest manifest, Consumer<String> errors) {
+    var lack = manifest.incompleteness();
+    lack.ifPresent(text -> errors.accept("cairn: " + text + DamagedKeys.ADVICE));
+    return lack.isEmpty() ? Exit.OK : Exit.FAILED;
   }
 
   static List<String> lines(BrMeta meta) {
@@ -59,6 +69,7 @@ final class BackupReport {
             manifest.clusterId(),
             manifest.backupTs(),
             BackupTotals.of(manifest.segments()))
+        .put("complete", manifest.incompleteness().isEmpty())
         .put("finished_ts", manifest.finishedTs())
         .put("raw_format", manifest.rawFormat().name())
         .put("keyspaces", manifest.keyspaces().size());

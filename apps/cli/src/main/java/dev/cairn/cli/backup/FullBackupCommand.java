@@ -7,7 +7,6 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
-import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
@@ -27,6 +26,7 @@ import picocli.CommandLine.ParameterException;
       "Backs up all transactional data at one timestamp, all raw data, and the keyspaces, resource groups, quotas, placement rules and Region labels.",
       "",
       "The location must be empty, except for a log backup. If it holds an unfinished backup, the command resumes it.",
+      "If keys are damaged, it names them, saves the rest, and exits with 1.",
       ""
     },
     footer = {
@@ -77,7 +77,9 @@ final class FullBackupCommand extends CliCommand {
             new RecordedJob(
                 connection.pd(), "full backup", options.storage().redactedUrl(), progress)) {
       result = FullBackup.run(connection, SystemEnv.create(), options, job, regionSizes());
-      job.succeeded();
+      if (result.manifest().incompleteness().isEmpty()) {
+        job.succeeded();
+      }
     }
     var manifest = result.manifest();
     var location = options.storage().redactedUrl();
@@ -88,12 +90,11 @@ final class FullBackupCommand extends CliCommand {
               .put("elapsed_ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
       say(PdHttpClient.pretty(report));
     } else {
-      say(
-          (result.resumed() ? "resumed and completed the backup in " : "completed the backup in ")
-              + location);
+      var outcome = manifest.incompleteness().isEmpty() ? "completed the" : "wrote an incomplete";
+      say((result.resumed() ? "resumed and " : "") + outcome + " backup in " + location);
       BackupReport.lines(manifest).forEach(this::say);
     }
-    return Exit.OK;
+    return BackupReport.checkComplete(manifest, this::note);
   }
 
   /// PD's estimates, in MiB by Region id. Without them, the progress bar counts Regions.

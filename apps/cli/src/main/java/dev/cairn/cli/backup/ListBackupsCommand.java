@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
     name = "list",
     description = {
       "Lists the full backups of Cairn and BR in a location and up to two directories below it. Needs no cluster.",
-      "Exits with 1 if one is unreadable or lacks a file. For a backup of BR in a directory below the location, that is only a warning."
+      "Exits with 1 if one is unreadable, is incomplete or lacks a file. For a backup of BR in a directory below the location, that is only a warning."
     })
 final class ListBackupsCommand extends CliCommand {
   @Mixin private final LocationFlags storage = new LocationFlags();

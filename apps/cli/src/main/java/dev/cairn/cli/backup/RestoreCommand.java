@@ -72,6 +72,11 @@ public final class RestoreCommand extends CommandGroup {
         description = "The full backup: " + URL_FORMS)
     private String url = "";
 
+    @Option(
+        names = "--allow-incomplete",
+        description = "Restore although the backup lacks keys that were damaged in its cluster.")
+    private boolean allowIncomplete;
+
     @Mixin private final RestoreFlags flags = new RestoreFlags();
 
     @Mixin private final BrFlags br = new BrFlags();
@@ -88,7 +93,14 @@ public final class RestoreCommand extends CommandGroup {
                 restore(env, BrSource.open(meta, files, scratch, format)));
       }
       try (var storage = flags.open(url, env)) {
-        return restore(env, RestoreSource.full(storage));
+        var source = RestoreSource.full(storage);
+        var lack = source.manifest().incompleteness();
+        if (lack.isPresent() && !allowIncomplete) {
+          throw new CairnException(
+              ErrorCode.REQUEST_FAILED,
+              lack.get() + "; choose another backup, or add --allow-incomplete");
+        }
+        return restore(env, source);
       }
     }
 

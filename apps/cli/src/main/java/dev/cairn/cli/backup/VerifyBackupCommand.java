@@ -88,7 +88,8 @@ final class VerifyBackupCommand extends CliCommand {
     }
     var report =
         BackupReport.json(config.location(), manifest).put("format", BackupReport.CAIRN_FORMAT);
-    return print(report, BackupReport.lines(manifest), problems);
+    int code = print(report, BackupReport.lines(manifest), problems);
+    return Math.max(code, BackupReport.checkComplete(manifest, this::note));
   }
 
   private int print(ObjectNode report, List<String> lines, List<String> problems) {

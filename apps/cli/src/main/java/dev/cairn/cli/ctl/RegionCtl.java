@@ -30,8 +30,9 @@ import picocli.CommandLine.Parameters;
       "",
       "--check queries PD and every store and reports gaps and overlaps in the key space,"
           + " missing, lagging and stale peers, and Regions without a leader. It also compares"
-          + " checksums that all replicas of a Region compute at the same log index. It changes"
-          + " no data, and exits with 1 if it finds a problem.",
+          + " checksums that all replicas of a Region compute at the same log index, and lists"
+          + " the transactional keys whose records are damaged. Without --repair it changes"
+          + " no data. It exits with 1 if it finds a problem.",
       ""
     },
     footer = {
@@ -77,6 +78,12 @@ final class RegionCtl extends CtlSubcommand {
       description = "With --check: check only metadata, without reading the replicas' data.")
   private boolean noData;
 
+  @Option(
+      names = "--repair",
+      description =
+          "With --check: remove the records that cannot be decoded, and delete the transactional keys whose value is lost.")
+  private boolean repair;
+
   @Override
   public Integer call() {
     if (key != null && id != null) {
@@ -87,6 +94,9 @@ final class RegionCtl extends CtlSubcommand {
     }
     if (noData && !check) {
       throw usageError("--no-data requires --check");
+    }
+    if (repair && (!check || noData)) {
+      throw usageError("--repair requires --check, without --no-data");
     }
     return check ? check() : show();
   }
@@ -174,8 +184,8 @@ final class RegionCtl extends CtlSubcommand {
   private int check() {
     var regionId = key == null ? id : (Long) http().get(path()).path("id").asLong();
     try (var cluster = flags().cluster().connect(1)) {
-      var result =
-          new RegionCheck(cluster, this::note, flags().cluster().timeout(), regionId).run(!noData);
+      var checker = new RegionCheck(cluster, this::note, flags().cluster().timeout(), regionId);
+      var result = repair ? checker.runAndRepair() : checker.run(!noData);
       if (flags().json()) {
         say(PdHttpClient.pretty(result.json()));
       } else {

@@ -166,7 +166,7 @@ final class FullBackupFixture implements AutoCloseable {
   }
 
   /// Repeats a request to the key's leader until it has no Region error, and expects no other.
-  private void send(
+  void send(
       String key, boolean encoded, BiFunction<TikvGrpc.TikvBlockingStub, Context, Message> call) {
     var stored =
         ByteString.copyFrom(
@@ -283,7 +283,7 @@ final class FullBackupFixture implements AutoCloseable {
 
   private String describe(BackupRecord record) {
     return switch (record) {
-      case BackupRecord.Version(var key, var commitTs, var value, _) ->
+      case BackupRecord.Version(var key, var commitTs, var value, _, _) ->
           text(MemComparable.decode(key.bytes())) + "=" + text(value) + "@" + commitTs;
       case BackupRecord.Raw(_, var key, var value) ->
           "raw "

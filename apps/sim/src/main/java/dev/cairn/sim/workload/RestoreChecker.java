@@ -38,7 +38,7 @@ final class RestoreChecker {
   }
 
   private void add(BackupRecord record) {
-    if (record instanceof BackupRecord.Version(var key, _, var value, _) && value != null) {
+    if (record instanceof BackupRecord.Version(var key, _, var value, _, _) && value != null) {
       byte[] name = StoredKeys.clientKey(key);
       add(new String(name, UTF_8).startsWith(breakPrefix) ? breakKeys : versions, name, value);
     } else if (record instanceof BackupRecord.Raw(_, var key, var value) && value != null) {

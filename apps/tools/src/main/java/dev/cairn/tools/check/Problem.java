@@ -56,7 +56,14 @@ record Problem(Kind kind, long region, long store, String description, List<Stri
             + " store, start it with an empty data directory, and delete the old store ID from"
             + " PD. Then check again."),
     DATA_NOT_COMPARED(
-        "It is unknown whether the replicas match. Check again when these peers have caught up.");
+        "It is unknown whether the replicas match. Check again when these peers have caught up."),
+    RECORDS_DAMAGED(
+        "Write these keys again, or run this command with --repair, which removes the records that"
+            + " cannot be decoded and deletes the keys whose value is lost. It does not delete a key"
+            + " while that is locked. An earlier backup may have the values; see \"A key cannot be"
+            + " read\" in docs/operate/recovery.md."),
+    RECORDS_NOT_CHECKED(
+        "It is unknown whether its keys can be read. Remove the cause, and check again.");
 
     private final String advice;
 

@@ -20,6 +20,7 @@ public final class RegionCheck {
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
   private static final Duration DATA_TIMEOUT_MIN = Duration.ofSeconds(60);
 
+  private final ClusterConnection cluster;
   private final ClusterStateCollector collector;
   private final Consumer<String> progress;
   private final Duration timeout;
@@ -46,13 +47,23 @@ public final class RegionCheck {
       Duration timeout,
       @Nullable Long regionId) {
     this.collector = new ClusterStateCollector(cluster, timeout);
+    this.cluster = cluster;
     this.progress = progress;
     this.timeout = timeout;
     this.regionId = regionId;
   }
 
-  /// Runs the check; `withData` also compares the replicas' data.
+  /// Runs the check; `withData` also compares the replicas' data and looks for damaged keys.
   public Result run(boolean withData) {
+    return run(withData, false);
+  }
+
+  /// Runs the whole check, and repairs the damaged keys of the Regions whose replicas match.
+  public Result runAndRepair() {
+    return run(true, true);
+  }
+
+  private Result run(boolean withData, boolean repairs) {
     var filter = new TransientProblemFilter();
     var view = scanUntilStable(filter);
     var problems = new ArrayList<>(filter.certain());
@@ -60,7 +71,9 @@ public final class RegionCheck {
         new ConsistencyReport.Coverage(view.regions().size(), view.stores().size(), 0, 0, 0);
     if (withData) {
       var data = newDataCheck(view);
-      problems.addAll(data.run(done -> reportProgress(done, view.regions().size())));
+      var unmatched = data.run(done -> reportProgress(done, view.regions().size(), "compared"));
+      problems.addAll(unmatched);
+      problems.addAll(checkRecords(view, unmatched, repairs));
       compared =
           new ConsistencyReport.Coverage(
               view.regions().size(),
@@ -112,13 +125,30 @@ public final class RegionCheck {
           }
           return known;
         };
-    var longest = timeout.compareTo(DATA_TIMEOUT_MIN) > 0 ? timeout : DATA_TIMEOUT_MIN;
-    return new ReplicaDataCheck(view, debug, collector::region, longest);
+
+    return new ReplicaDataCheck(view, debug, collector::region, dataTimeout());
   }
 
-  private void reportProgress(long done, int all) {
+  private Duration dataTimeout() {
+    return timeout.compareTo(DATA_TIMEOUT_MIN) > 0 ? timeout : DATA_TIMEOUT_MIN;
+  }
+
+  /// Leaves out the Regions of `unmatched`, where a follower may have what the leader lacks, and
+  /// those in a flashback, which refuse reads.
+  private List<Problem> checkRecords(ClusterView view, List<Problem> unmatched, boolean repairs) {
+    var skipped = unmatched.stream().map(Problem::region).collect(Collectors.toSet());
+    var regions =
+        view.regions().stream()
+            .map(ClusterView.PdRegion::region)
+            .filter(region -> !skipped.contains(region.id()) && region.flashback() == 0)
+            .toList();
+    return new RecordCheck(cluster, dataTimeout(), repairs, progress)
+        .run(regions, done -> reportProgress(done, regions.size(), "checked for damaged keys"));
+  }
+
+  private void reportProgress(long done, int all, String step) {
     if (done < all && isProgressDue()) {
-      progress.accept(String.format("  %,d of %,d Regions compared", done, all));
+      progress.accept(String.format("  %,d of %,d Regions %s", done, all, step));
     }
   }
 

@@ -107,7 +107,8 @@ final class BackupState {
         range,
         Position.ofSnapshot(snapshot.getEpochVersion(), snapshot.getAppliedIndex()),
         snapshot.getRawPairs(),
-        files);
+        files,
+        snapshot.getDamagedKeysList().stream().map(key -> Key.of(key.toByteArray())).toList());
   }
 
   private static RawFormat rawFormat(APIVersion version) {

@@ -55,7 +55,7 @@ public final class FullBackup {
   public record Options(
       StorageConfig storage, long bytesPerSecond, int concurrency, Duration retryTimeout) {}
 
-  /// A finished backup.
+  /// A finished backup. It may lack keys; see [FullManifest#incompleteness].
   ///
   /// @param resumed whether an earlier command had written a part of it
   public record Result(FullManifest manifest, boolean resumed) {}
@@ -106,7 +106,7 @@ public final class FullBackup {
     this.nextSave = Deadline.in(SAVE_INTERVAL, env.clock());
   }
 
-  /// Blocks until the backup is complete. Throws [CairnException] if it fails; it can then be
+  /// Blocks until the backup is finished. Throws [CairnException] if it fails; it can then be
   /// resumed, unless nothing was backed up.
   public static Result run(
       ClusterConnection cluster, Env env, Options options, ProgressListener progress) {
@@ -286,6 +286,7 @@ public final class FullBackup {
                     .setStorageUrl(options.storage().url())
                     .setKeyFile(options.storage().keyFile())
                     .setRun(current.run())
+                    .setAcceptsDamage(true)
                     .putAllCommittedLocks(locks.committed()));
     request.getContextBuilder().addAllResolvedLocks(locks.invisible());
     for (var gap : gaps.subList(0, Math.min(gaps.size(), GAPS_PER_ROUND))) {

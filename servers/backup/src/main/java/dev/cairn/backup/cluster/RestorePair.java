@@ -20,7 +20,7 @@ record RestorePair(Key key, byte[] value, @Nullable ColumnFamily rawFamily) {
   static List<RestorePair> of(List<BackupRecord> records, RestoreKeys keys, long nowSeconds) {
     var pairs = new ArrayList<RestorePair>(records.size());
     for (var record : records) {
-      if (record instanceof BackupRecord.Version(var key, _, var value, _) && value != null) {
+      if (record instanceof BackupRecord.Version(var key, _, var value, _, _) && value != null) {
         pairs.add(new RestorePair(keys.map(key, false), value, null));
       } else if (record instanceof BackupRecord.Raw(var family, var key, var value)
           && value != null

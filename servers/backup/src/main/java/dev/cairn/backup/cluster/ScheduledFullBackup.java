@@ -1,5 +1,6 @@
 package dev.cairn.backup.cluster;
 
+import dev.cairn.backup.format.DamagedKeys;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.full.BackupTotals;
 import dev.cairn.backup.full.BackupVerifier;
@@ -109,15 +110,19 @@ final class ScheduledFullBackup {
     }
     try (var backup = run.open(name)) {
       var manifest = new BackupVerifier(backup).manifest();
+      var lack = manifest.incompleteness();
       var entry =
           new FullEntry(
               name,
-              Retention.State.GOOD,
+              lack.isEmpty() ? Retention.State.GOOD : Retention.State.INCOMPLETE,
               manifest.backupTs(),
               manifest.earliestPoint(),
               BackupTotals.of(manifest.segments()).storedBytes());
       run.catalog().put(entry);
       run.lease().progress().clearUnfinishedPath();
+      if (lack.isPresent()) {
+        throw new StorageException(name + ": " + lack.get() + DamagedKeys.ADVICE);
+      }
       return entry;
     }
   }

@@ -13,8 +13,14 @@ public sealed interface BackupRecord {
   ///
   /// @param value null for a deletion
   /// @param imported whether an import wrote it, in which case `commitTs` may be long past
-  record Version(Key key, long commitTs, byte @Nullable [] value, boolean imported)
-      implements BackupRecord {}
+  /// @param lost whether the store could not read it; `value` is then null. Only logs have such
+  ///   versions.
+  record Version(Key key, long commitTs, byte @Nullable [] value, boolean imported, boolean lost)
+      implements BackupRecord {
+    public Version(Key key, long commitTs, byte @Nullable [] value, boolean imported) {
+      this(key, commitTs, value, imported, false);
+    }
+  }
 
   /// The removal of all versions in a range.
   record VersionsDeleted(KeyRange range) implements BackupRecord {}
@@ -30,7 +36,8 @@ public sealed interface BackupRecord {
   /// The bytes of its keys and value.
   default int size() {
     return switch (this) {
-      case Version(var key, _, var value, _) -> key.length() + (value == null ? 0 : value.length);
+      case Version(var key, _, var value, _, _) ->
+          key.length() + (value == null ? 0 : value.length);
       case Raw(_, var key, var value) -> key.length() + (value == null ? 0 : value.length);
       case VersionsDeleted(var range) -> range.start().length() + range.end().length();
       case RawDeleted(_, var range) -> range.start().length() + range.end().length();

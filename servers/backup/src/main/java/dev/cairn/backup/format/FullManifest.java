@@ -1,9 +1,14 @@
 package dev.cairn.backup.format;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.RawFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import kvproto.keyspacepb.KeyspaceMeta;
 
@@ -26,7 +31,20 @@ public record FullManifest(
   ///
   /// @param position that of the snapshot
   /// @param rawPairs how many of the records are raw
-  public record Segment(KeyRange range, Position position, long rawPairs, List<FileRef> files) {}
+  /// @param damagedKeys the first [DamagedKeys#NAMED_MAX] keys that are left out. The field is
+  ///   stored only if there are any, so release 0.4 refuses exactly the incomplete backups.
+  public record Segment(
+      KeyRange range,
+      Position position,
+      long rawPairs,
+      List<FileRef> files,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+          List<Key> damagedKeys) {
+    /// A segment that lacks nothing.
+    public Segment(KeyRange range, Position position, long rawPairs, List<FileRef> files) {
+      this(range, position, rawPairs, files, List.of());
+    }
+  }
 
   /// A keyspace definition of API V2.
   public record Keyspace(int id, String name, String state, Map<String, String> config) {
@@ -45,5 +63,13 @@ public record FullManifest(
   /// versions, and were read at any time until its end.
   public long earliestPoint() {
     return segments.stream().anyMatch(segment -> segment.rawPairs() > 0) ? finishedTs : backupTs;
+  }
+
+  /// Says what the backup lacks; empty if it is complete.
+  public Optional<String> incompleteness() {
+    var keys = segments.stream().flatMap(segment -> segment.damagedKeys().stream()).toList();
+    return keys.isEmpty()
+        ? Optional.empty()
+        : Optional.of("the full backup is incomplete; it lacks " + DamagedKeys.describe(keys));
   }
 }

@@ -27,7 +27,7 @@ public final class JsonFile {
   private static final ObjectMapper MAPPER =
       new ObjectMapper()
           .enable(
-              DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+              // These also refuse a missing field, unless it is declared to be empty then.
               DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES,
               DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
               DeserializationFeature.FAIL_ON_TRAILING_TOKENS)

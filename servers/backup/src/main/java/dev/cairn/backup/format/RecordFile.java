@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///         | 0x02 start end                             all versions in a range are deleted
 ///         | 0x03 family(1) key value                   a raw pair
 ///         | 0x04 family(1) start end                   all raw pairs in a range are deleted
+///         | 0x05 key commitTs(8) imported(1) value     a lost version, with a deletion as its value
 /// key, start, end, value = length(4) byte{length}      a value of length -1 is a deletion
 /// family  = 0 default, 1 lock, 2 write
 /// ```
@@ -39,6 +40,7 @@ public final class RecordFile {
   private static final byte VERSIONS_DELETED = 2;
   private static final byte RAW = 3;
   private static final byte RAW_DELETED = 4;
+  private static final byte LOST_VERSION = 5;
   private static final int BATCH_HEADER_BYTES = 32;
   private static final int RECORD_OVERHEAD_MAX = 18;
   private static final List<ColumnFamily> FAMILIES =
@@ -81,8 +83,8 @@ public final class RecordFile {
 
   private static void put(ByteBuffer out, BackupRecord record) {
     switch (record) {
-      case BackupRecord.Version(var key, var commitTs, var value, var imported) -> {
-        putBytes(out.put(VERSION), key.bytes());
+      case BackupRecord.Version(var key, var commitTs, var value, var imported, var lost) -> {
+        putBytes(out.put(lost ? LOST_VERSION : VERSION), key.bytes());
         putBytes(out.putLong(commitTs).put((byte) (imported ? 1 : 0)), value);
       }
       case BackupRecord.VersionsDeleted(var range) -> putRange(out.put(VERSIONS_DELETED), range);
@@ -143,12 +145,13 @@ public final class RecordFile {
   }
 
   private static BackupRecord record(ByteBuffer in) {
-    return switch (in.get()) {
-      case VERSION -> {
+    byte kind = in.get();
+    return switch (kind) {
+      case VERSION, LOST_VERSION -> {
         var key = key(in);
         long commitTs = in.getLong();
         boolean imported = in.get() != 0;
-        yield new BackupRecord.Version(key, commitTs, value(in), imported);
+        yield new BackupRecord.Version(key, commitTs, value(in), imported, kind == LOST_VERSION);
       }
       case VERSIONS_DELETED -> new BackupRecord.VersionsDeleted(new KeyRange(key(in), key(in)));
       case RAW -> new BackupRecord.Raw(family(in), key(in), value(in));

@@ -18,6 +18,8 @@ public final class BackupCatalog {
   /// The state of a backup.
   public enum State {
     COMPLETE,
+    /// It is finished, but lacks keys that the cluster could not read.
+    INCOMPLETE,
     UNFINISHED,
     /// The manifest lists a file that is missing.
     DAMAGED,
@@ -28,8 +30,8 @@ public final class BackupCatalog {
   /// One backup. The numbers are 0 if it is unreadable.
   ///
   /// @param path its directory, relative to the location; empty for the location itself
-  /// @param earliestPoint see [FullManifest#earliestPoint]; 0 unless the backup is complete
-  /// @param error why it is damaged or unreadable, otherwise empty
+  /// @param earliestPoint see [FullManifest#earliestPoint]; 0 unless the backup can be restored
+  /// @param error why it is incomplete, damaged or unreadable, otherwise empty
   public record Entry(
       String path,
       State state,
@@ -65,14 +67,19 @@ public final class BackupCatalog {
       var manifest = JsonFile.read(storage, FullManifest.NAME, FullManifest.class);
       if (manifest != null) {
         var missing = firstMissingFile(storage, manifest);
+        var lack = manifest.incompleteness().map(text -> storage.location() + ": " + text);
+        var ifIntact = lack.isEmpty() ? State.COMPLETE : State.INCOMPLETE;
         return new Entry(
             path,
-            missing.isEmpty() ? State.COMPLETE : State.DAMAGED,
+            missing.isEmpty() ? ifIntact : State.DAMAGED,
             manifest.clusterId(),
             manifest.backupTs(),
             missing.isEmpty() ? manifest.earliestPoint() : 0,
             BackupTotals.of(manifest.segments()),
-            missing.map(name -> name + " in " + storage.location() + " is missing").orElse(""));
+            missing
+                .map(name -> name + " in " + storage.location() + " is missing")
+                .or(() -> lack)
+                .orElse(""));
       }
       var progress = ProgressFile.read(storage);
       return progress == null

@@ -1,6 +1,7 @@
 package dev.cairn.backup.full;
 
 import dev.cairn.backup.format.BackupRecord;
+import dev.cairn.backup.format.DamagedKeys;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.scan.RawScanner;
 import dev.cairn.backup.scan.SnapshotWriter;
@@ -11,7 +12,10 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.record.Lock;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +29,7 @@ final class SegmentWriter {
   private final Throttle.Meter meter;
   private final boolean transactional;
   private final SnapshotReader reader;
+  private final Set<Key> damagedKeys = new TreeSet<>();
   private long rawPairs;
 
   SegmentWriter(RegionSnapshot snapshot, BackupSpec spec, RawFormat format, Throttle throttle) {
@@ -64,7 +69,8 @@ final class SegmentWriter {
     invalid = validate();
     return invalid != null
         ? invalid
-        : new RangeOutcome.Done(new Segment(range, snapshot.position(), rawPairs, written));
+        : new RangeOutcome.Done(
+            new Segment(range, snapshot.position(), rawPairs, written, List.copyOf(damagedKeys)));
   }
 
   private @Nullable RangeOutcome validate() {
@@ -80,6 +86,7 @@ final class SegmentWriter {
   private void scanVersions(Consumer<BackupRecord> sink) {
     reader
         .scanner()
+        .skippingDamage(this::onDamagedKey)
         .scanForward((key, result) -> {
           if (!(result instanceof GetResult.Value(var value, var commitTs))) {
             throw new IllegalStateException("key " + key + " is blocked after the check for locks");
@@ -89,6 +96,13 @@ final class SegmentWriter {
                   key, commitTs == 0 ? commitTsOfLock(key) : commitTs, value, false));
           return true;
         });
+  }
+
+  private void onDamagedKey(Key key) {
+    meter.add(key.length());
+    if (damagedKeys.size() < DamagedKeys.NAMED_MAX) {
+      damagedKeys.add(key);
+    }
   }
 
   /// The commit ts of a value that was read from the lock of a committed transaction.

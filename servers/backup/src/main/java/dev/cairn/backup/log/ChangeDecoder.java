@@ -25,7 +25,7 @@ final class ChangeDecoder {
   }
 
   /// Passes the records of one write to `out`, each before the next long value is read, so that
-  /// `out` can end the decoding by throwing. Throws `RecordException` if it cannot be decoded.
+  /// `out` can end the decoding by throwing. A damaged record becomes a lost version.
   ///
   /// @param reads has the long values that earlier prewrites stored
   void decode(List<Mutation> write, Reads reads, Consumer<BackupRecord> out) {
@@ -58,7 +58,11 @@ final class ChangeDecoder {
       }
     }
     for (var put : versions) {
-      var record = WriteRecord.decode(put.key(), put.value());
+      var record = WriteRecord.tryDecode(put.key(), put.value());
+      if (record == null) {
+        out.accept(Versions.ofCorrupt(put.key()));
+        continue;
+      }
       // A GC fence marks an old commit that a rollback has rewritten; its value may be gone.
       if (record.kind().isChange() && record.gcFence() == null) {
         out.accept(

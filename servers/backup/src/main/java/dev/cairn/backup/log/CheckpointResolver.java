@@ -99,7 +99,7 @@ final class CheckpointResolver {
     return outcome;
   }
 
-  /// Returns 0 if a data file is corrupt. A corrupt lock record fails the flush.
+  /// Returns 0 if a data file is corrupt.
   private long resolvedTs(ResolvedTsRound round, RegionView view) {
     var range = view.region().range();
     try {

@@ -20,6 +20,7 @@ import dev.cairn.mvcc.read.ChangeScan;
 import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.mvcc.record.WriteRecord;
 import java.util.List;
 import java.util.Optional;
 
@@ -115,15 +116,25 @@ final class InitialScan {
   private void scanVersions(
       Reads reads, KeyRange range, long importsAfter, SnapshotWriter writer, Runnable checkActive) {
     ChangeScan.Visitor copy =
-        (key, record, isNew) -> {
-          long commitTs = StoredKeys.timestamp(key);
-          // An import can arrive after the checkpoint has passed its commit ts.
-          boolean isImport =
-              record.startTs() == commitTs && Timestamps.isAfter(commitTs, importsAfter);
-          if (isNew || (isImport && record.isValidAt(task.checkpoint()))) {
-            writer.accept(
-                Versions.of(key, record, valueKey -> reads.get(ColumnFamily.DEFAULT, valueKey)));
-            maxTs = Timestamps.max(maxTs, commitTs);
+        new ChangeScan.Visitor() {
+          @Override
+          public void visit(byte[] key, WriteRecord record, boolean isNew) {
+            long commitTs = StoredKeys.timestamp(key);
+            // An import can arrive after the checkpoint has passed its commit ts.
+            boolean isImport =
+                record.startTs() == commitTs && Timestamps.isAfter(commitTs, importsAfter);
+            if (isNew || (isImport && record.isValidAt(task.checkpoint()))) {
+              writer.accept(
+                  Versions.of(key, record, valueKey -> reads.get(ColumnFamily.DEFAULT, valueKey)));
+              maxTs = Timestamps.max(maxTs, commitTs);
+            }
+          }
+
+          @Override
+          public void visitCorrupt(byte[] key, RecordException problem) {
+            if (Timestamps.isAfter(StoredKeys.timestamp(key), task.checkpoint())) {
+              writer.accept(Versions.ofCorrupt(key));
+            }
           }
         };
     try (var scan = new ChangeScan(reads, range, new PairClassifier(format), task.checkpoint())) {

@@ -79,7 +79,7 @@ final class FoldRules {
   boolean counts(BackupRecord record, Position position, long stamp) {
     boolean inTime =
         switch (record) {
-          case BackupRecord.Version(var key, var commitTs, _, _) ->
+          case BackupRecord.Version(var key, var commitTs, _, _, _) ->
               !Timestamps.isAfter(commitTs, ts)
                   && (Timestamps.isAfter(commitTs, full.manifest().backupTs())
                       || addsToBackup(key, position));

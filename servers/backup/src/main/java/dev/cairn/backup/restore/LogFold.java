@@ -1,6 +1,7 @@
 package dev.cairn.backup.restore;
 
 import dev.cairn.backup.format.BackupRecord;
+import dev.cairn.backup.format.DamagedKeys;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.Position;
@@ -36,6 +37,7 @@ final class LogFold {
   private final List<String> warnings = new ArrayList<>();
   private final List<String> possibleLosses = new ArrayList<>();
   private final RawGaps rawGaps;
+  private boolean hasLostVersions;
 
   private LogFold(FullBackupReader full, LogBackupIndex index, long ts, Engine scratch) {
     this.full = full;
@@ -91,6 +93,7 @@ final class LogFold {
     selection.possibleLoss().ifPresent(fold::notePossibleLoss);
     fold.winners.flush();
     manifest.segments().forEach(segment -> fold.plan(segment, partBytes));
+    fold.noteLostVersions();
     if (!point.isLatest()) {
       fold.rawGaps
           .describe()
@@ -105,6 +108,28 @@ final class LogFold {
     index.undetectableLoss(manifest.backupTs(), ts).ifPresent(fold.warnings::add);
     window.describeBreak().ifPresent(fold.warnings::add);
     return fold;
+  }
+
+  private static boolean isLost(BackupRecord record) {
+    return record instanceof BackupRecord.Version version && version.lost();
+  }
+
+  /// A lost version matters only if nothing has replaced it. Its key is then not restored.
+  private void noteLostVersions() {
+    if (!hasLostVersions) {
+      return;
+    }
+    var keys = new ArrayList<Key>();
+    winners.scan(
+        KeyRange.ALL,
+        record -> {
+          if (isLost(record) && keys.size() < DamagedKeys.NAMED_MAX) {
+            keys.add(WinnerTable.keyOf(record));
+          }
+        });
+    if (!keys.isEmpty()) {
+      notePossibleLoss("the log lacks " + DamagedKeys.describe(keys));
+    }
   }
 
   private void noteDestroyedCommits(long since) {
@@ -133,11 +158,14 @@ final class LogFold {
   private void add(BackupRecord record, Position position, long stamp) {
     rawGaps.observe(record);
     if (rules.counts(record, position, stamp)) {
-      winners.offer(record, position);
+      boolean isLost = isLost(record);
+      hasLostVersions |= isLost;
+      // An intact copy of the same version, from before the damage, outranks a lost one.
+      winners.offer(record, isLost ? Position.ZERO : position);
       var segment = full.segmentOf(WinnerTable.keyOf(record)).range().start();
       changed.add(segment);
       if (record instanceof BackupRecord.Version version
-          && version.imported()
+          && (version.imported() || isLost)
           && !replacesBackup(version)) {
         absorbed.add(segment);
       }

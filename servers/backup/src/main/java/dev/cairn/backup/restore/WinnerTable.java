@@ -34,6 +34,7 @@ final class WinnerTable {
   private static final int HEADER_BYTES = RANK_BYTES + 1;
   private static final int DELETED = 1;
   private static final int IMPORTED = 2;
+  private static final int LOST = 4;
 
   /// Limits the stored rows that are read at once. They can be much larger than the pending ones.
   private static final int READ_BYTES_MAX = 16 << 20;
@@ -142,6 +143,7 @@ final class WinnerTable {
     if (record instanceof BackupRecord.Version version) {
       commitTs = version.commitTs();
       flags |= version.imported() ? IMPORTED : 0;
+      flags |= version.lost() ? LOST : 0;
     }
     var row = ByteBuffer.allocate(HEADER_BYTES + (value == null ? 0 : value.length));
     row.putLong(commitTs).putLong(position.version()).putLong(position.index());
@@ -157,7 +159,11 @@ final class WinnerTable {
         (flags & DELETED) != 0 ? null : Arrays.copyOfRange(row, HEADER_BYTES, row.length);
     return kind == VERSION_KIND
         ? new BackupRecord.Version(
-            key, ByteBuffer.wrap(row).getLong(), value, (flags & IMPORTED) != 0)
+            key,
+            ByteBuffer.wrap(row).getLong(),
+            value,
+            (flags & IMPORTED) != 0,
+            (flags & LOST) != 0)
         : new BackupRecord.Raw(RAW_FAMILIES.get(kind), key, value);
   }
 }

@@ -1,7 +1,6 @@
 package dev.cairn.backup.scan;
 
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
 import java.util.function.Function;
@@ -11,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 public final class Versions {
   private Versions() {}
 
-  /// Converts the put or deletion that is stored under `versionKey`.
+  /// Converts the put or deletion that is stored under `versionKey`. A put whose value is missing
+  /// becomes a lost version.
   ///
   /// @param longValues looks a key up in `default`
-  /// @throws RecordException if the value of a put is missing
   public static BackupRecord.Version of(
       byte[] versionKey, WriteRecord write, Function<byte[], byte @Nullable []> longValues) {
     var key = StoredKeys.key(versionKey);
@@ -25,11 +24,14 @@ public final class Versions {
           write.shortValue() != null
               ? write.shortValue()
               : longValues.apply(StoredKeys.version(key, write.startTs()));
-      if (value == null) {
-        throw new RecordException(
-            "the value of key " + key + " at commit ts " + commitTs + " is missing");
-      }
     }
-    return new BackupRecord.Version(key, commitTs, value, write.startTs() == commitTs);
+    boolean lost = write.kind() == WriteRecord.Kind.PUT && value == null;
+    return new BackupRecord.Version(key, commitTs, value, write.startTs() == commitTs, lost);
+  }
+
+  /// The lost version that stands for a write record that cannot be decoded.
+  public static BackupRecord.Version ofCorrupt(byte[] versionKey) {
+    return new BackupRecord.Version(
+        StoredKeys.key(versionKey), StoredKeys.timestamp(versionKey), null, false, true);
   }
 }

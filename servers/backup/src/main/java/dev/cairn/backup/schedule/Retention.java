@@ -2,6 +2,7 @@ package dev.cairn.backup.schedule;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what a schedule may delete. A pure function.
@@ -16,6 +17,8 @@ public final class Retention {
     GOOD,
     /// It was verified, and has lost or changed a file since.
     DAMAGED,
+    /// It was verified, but lacks keys that the cluster could not read. It replaces no good one.
+    INCOMPLETE,
     /// It was never verified, and no run will finish it.
     UNFINISHED
   }
@@ -49,18 +52,29 @@ public final class Retention {
             .orElse(null);
     long baseTs = base == null ? 0 : base.backupTs();
     long newestTs = good.stream().mapToLong(Backup::backupTs).max().orElse(0);
+    var incomplete =
+        backups.stream()
+            .filter(backup -> backup.state() == State.INCOMPLETE && backup.backupTs() >= baseTs)
+            .mapToLong(Backup::backupTs)
+            .summaryStatistics();
     return new Plan(
         base,
-        backups.stream().filter(backup -> isObsolete(backup, baseTs, newestTs)).toList(),
+        backups.stream()
+            .filter(backup -> isObsolete(backup, baseTs, newestTs, incomplete))
+            .toList(),
         logs.stream().filter(log -> endTs(log, logs) <= baseTs).toList(),
         logs.stream().filter(log -> log.startTs() < baseTs && baseTs < endTs(log, logs)).toList());
   }
 
   /// What is left of a damaged backup may be the only copy of the data, until a newer one is good.
-  private static boolean isObsolete(Backup backup, long baseTs, long newestTs) {
+  /// Each retry of a run adds an incomplete backup, so only the first and the last of them stay.
+  private static boolean isObsolete(
+      Backup backup, long baseTs, long newestTs, LongSummaryStatistics incomplete) {
     return switch (backup.state()) {
       case GOOD -> backup.backupTs() < baseTs;
       case DAMAGED -> backup.backupTs() < newestTs;
+      case INCOMPLETE ->
+          backup.backupTs() != incomplete.getMin() && backup.backupTs() != incomplete.getMax();
       case UNFINISHED -> true;
     };
   }

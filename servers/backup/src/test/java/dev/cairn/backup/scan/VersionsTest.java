@@ -1,11 +1,9 @@
 package dev.cairn.backup.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
 import java.util.Arrays;
@@ -37,11 +35,9 @@ final class VersionsTest {
   }
 
   @Test
-  void aMissingLongValueIsAnErrorAndNotADeletion() {
-    assertThatThrownBy(
-            () -> Versions.of(AT_20, WriteRecord.of(WriteRecord.Kind.PUT, 10, null), _ -> null))
-        .isInstanceOf(RecordException.class)
-        .hasMessageContaining("commit ts 20 is missing");
+  void aMissingLongValueIsALostVersionAndNotADeletion() {
+    assertThat(Versions.of(AT_20, WriteRecord.of(WriteRecord.Kind.PUT, 10, null), _ -> null))
+        .isEqualTo(new BackupRecord.Version(KEY, 20, null, false, true));
   }
 
   @Test

@@ -147,4 +147,19 @@ final class RetentionTest {
       return plan.backups().size() + plan.logs().size();
     }
   }
+
+  @Test
+  void incompleteBackupsNeitherReplaceAGoodOneNorAccumulate() {
+    var backups =
+        Stream.of(5L, 10L, 20L, 30L, 40L)
+            .map(ts ->
+                new Retention.Backup(
+                    "b" + ts, ts, ts, ts == 10 ? Retention.State.GOOD : Retention.State.INCOMPLETE))
+            .toList();
+
+    var plan = Retention.plan(backups, List.of(), 100);
+
+    assertThat(plan.base().name()).isEqualTo("b10");
+    assertThat(plan.backups()).extracting(Retention.Backup::name).containsExactly("b5", "b30");
+  }
 }

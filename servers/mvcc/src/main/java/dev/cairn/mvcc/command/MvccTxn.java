@@ -192,6 +192,12 @@ public final class MvccTxn {
     }
   }
 
+  /// Removes a lock that [#lock(Key)] cannot decode.
+  void removeCorruptLock(Key key) {
+    keysLockedInEngine.add(key);
+    removeLock(key, 0);
+  }
+
   void putValue(Key key, long startTs, byte[] value) {
     mutations.add(new Mutation.Put(ColumnFamily.DEFAULT, StoredKeys.version(key, startTs), value));
   }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// | at or before it | lock or rollback | delete |
 /// | | newest change is a put | keep: a read at the safe point sees it |
 /// | | newest change is a delete | delete, after all older records |
+/// | | corrupt, and no newer change hides it | keep: it awaits a repair |
 /// | | anything older | delete, with its value |
 ///
 /// A delete record goes last, or the older version would reappear. So does a put that readers skip
@@ -98,7 +99,13 @@ final class GcFilter {
       dueTs = GarbageIndex.earlier(dueTs, timestamp);
       return true;
     }
-    var record = WriteRecord.decode(version, value.get());
+    var record = WriteRecord.tryDecode(version, value.get());
+    if (record == null) {
+      if (removeOlder) {
+        deletions.add(new Mutation.Delete(ColumnFamily.WRITE, version));
+      }
+      return !removeOlder;
+    }
     if (removeOlder || !record.kind().isChange()) {
       deletions.addAll(deletion(current, version, record));
       return false;

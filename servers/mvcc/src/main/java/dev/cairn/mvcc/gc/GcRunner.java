@@ -12,7 +12,6 @@ import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
-import dev.cairn.mvcc.record.RecordException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -159,11 +158,11 @@ public final class GcRunner implements AutoCloseable {
     GcBatch batch;
     try {
       batch = GcBatch.scan(cursor, range, safePoints, index.spanRecords());
-    } catch (RecordException | CorruptDataException unreadable) {
+    } catch (CorruptDataException unreadable) {
       log.atWarn()
           .addKeyValue("region", cursor.view().region().id())
           .setCause(unreadable)
-          .log("corrupt write record; GC skips the rest of this region until it is repaired");
+          .log("corrupt data file; GC skips the rest of this region until it is repaired");
       pause();
       return;
     }

@@ -7,6 +7,7 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Reads;
 import dev.cairn.mvcc.record.PairClassifier;
+import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,11 @@ public final class ChangeScan implements AutoCloseable {
   public interface Visitor {
     /// @param isNew whether it was committed after the checkpoint
     void visit(byte[] versionKey, WriteRecord record, boolean isNew);
+
+    /// Receives a record that cannot be decoded. The scan goes on unless this throws.
+    default void visitCorrupt(byte[] versionKey, RecordException problem) {
+      throw problem;
+    }
   }
 
   public ChangeScan(Reads reads, KeyRange range, PairClassifier classifier, long checkpoint) {
@@ -53,7 +59,13 @@ public final class ChangeScan implements AutoCloseable {
     byte[] key = cursor.key();
     if (classifier.hasTxnShape(ColumnFamily.WRITE, key)
         && (finished == null || !StoredKeys.isVersionOf(key, finished))) {
-      var record = WriteRecord.decode(key, cursor.value());
+      WriteRecord record;
+      try {
+        record = WriteRecord.decode(key, cursor.value());
+      } catch (RecordException problem) {
+        visitor.visitCorrupt(key, problem);
+        return true;
+      }
       if (record.kind().isChange()) {
         boolean isNew = Timestamps.isAfter(StoredKeys.timestamp(key), checkpoint);
         finished = isNew ? null : StoredKeys.key(key);

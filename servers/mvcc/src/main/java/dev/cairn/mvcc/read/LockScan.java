@@ -4,12 +4,10 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.Reads;
 import dev.cairn.mvcc.record.Lock;
-import dev.cairn.mvcc.record.RecordException;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// Scans the locks in a range.
 public final class LockScan {
@@ -27,19 +25,10 @@ public final class LockScan {
       boolean more = cursor.seekToFirst();
       while (more) {
         var key = Key.of(cursor.key());
-        var lock = decode(key, cursor.value());
+        // A corrupt lock can never be resolved, so it must not block GC.
+        var lock = Lock.tryDecode(key, cursor.value());
         more = (lock == null || sink.accept(key, lock)) && cursor.next();
       }
-    }
-  }
-
-  /// Null for a raw pair whose key happens to look encoded. It can never be resolved, so it must
-  /// not block GC; requests for that key still report it.
-  private static @Nullable Lock decode(Key key, byte[] value) {
-    try {
-      return Lock.decode(key, value);
-    } catch (RecordException _) {
-      return null;
     }
   }
 

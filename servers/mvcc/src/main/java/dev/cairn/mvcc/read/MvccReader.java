@@ -140,6 +140,14 @@ public final class MvccReader implements AutoCloseable {
     return change == null ? LastChange.NONE : new LastChange(change.commitTs(), 2);
   }
 
+  /// What is wrong with the records of a key, or null.
+  public @Nullable KeyDamage damage(Key key) {
+    try (var scan =
+        new DamageScan(reads, new KeyRange(key, Key.of(StoredKeys.version(key, 0)).next()))) {
+      return scan.nextKey() == null ? null : scan.inspectNext();
+    }
+  }
+
   /// The value of a committed put.
   public byte[] value(Key key, WriteRecord put) {
     byte[] value = put.shortValue();

@@ -6,6 +6,7 @@ import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.record.StoredKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Scans a range of one snapshot, forward or backward. Not thread-safe.
@@ -34,6 +37,10 @@ public final class MvccScanner {
   private final LatestWriteCache latestWrites;
   private final MvccReadOptions options;
   private final boolean keysOnly;
+  private BiConsumer<Key, RecordException> onDamage =
+      (_, problem) -> {
+        throw problem;
+      };
 
   /// Receives results in order, except [GetResult.NotFound].
   public interface Sink {
@@ -66,6 +73,13 @@ public final class MvccScanner {
 
   /// A key's visible put, or with `isNewer` the version that fails a checked read.
   private record Row(Key key, Version version, boolean isNewer) {}
+
+  /// Makes [#scanForward] leave out the keys that it cannot read. It passes each at least once to
+  /// `skipped`.
+  public MvccScanner skippingDamage(Consumer<Key> skipped) {
+    onDamage = (key, _) -> skipped.accept(key);
+    return this;
+  }
 
   public void scanForward(Sink sink) {
     scanForward(CHUNK_ROWS_MAX, sink);
@@ -121,9 +135,13 @@ public final class MvccScanner {
     Key key;
     do {
       key = StoredKeys.key(writes.key());
-      var row = readKey(writes, key);
-      if (row != null) {
-        rows.add(row);
+      try {
+        var row = readKey(writes, key);
+        if (row != null) {
+          rows.add(row);
+        }
+      } catch (RecordException problem) {
+        onDamage.accept(key, problem);
       }
     } while (rows.size() < size && moveToNextKey(writes, key));
     return rows;
@@ -153,7 +171,7 @@ public final class MvccScanner {
         Key key = locks.key();
         GetResult result = null;
         if (key != null && (row == null || key.compareTo(row.key()) <= 0)) {
-          result = getter.checkLock(key, locks.next());
+          result = checkNextLock(key, locks, getter);
         } else if (row != null) {
           key = row.key();
         } else {
@@ -172,11 +190,28 @@ public final class MvccScanner {
     }
   }
 
+  private @Nullable GetResult checkNextLock(Key key, LockCursor locks, PointGetter getter) {
+    try {
+      return getter.checkLock(key, locks.next());
+    } catch (RecordException problem) {
+      return skip(key, problem);
+    }
+  }
+
+  private GetResult skip(Key key, RecordException problem) {
+    onDamage.accept(key, problem);
+    return GetResult.NotFound.INSTANCE;
+  }
+
   private GetResult result(Row row, LongValueReader values) {
     if (row.isNewer()) {
       return new GetResult.NewerVersion(row.version());
     }
-    return new GetResult.Value(value(row.key(), row.version(), values), row.version().commitTs());
+    try {
+      return new GetResult.Value(value(row.key(), row.version(), values), row.version().commitTs());
+    } catch (RecordException problem) {
+      return skip(row.key(), problem);
+    }
   }
 
   private byte[] value(Key key, Version put, LongValueReader values) {
@@ -268,9 +303,12 @@ public final class MvccScanner {
               : pendingMemoryLocks.pollFirstEntry();
       Lock lock = first == null ? null : first.getValue();
       if (storedKey != null && Objects.equals(storedKey, key)) {
-        lock = lock == null ? Lock.decode(storedKey, stored.value()) : lock;
-        more = stored.next();
-        storedKey = more ? Key.of(stored.key()) : null;
+        try {
+          lock = lock == null ? Lock.decode(storedKey, stored.value()) : lock;
+        } finally {
+          more = stored.next();
+          storedKey = more ? Key.of(stored.key()) : null;
+        }
       }
       if (lock == null) {
         throw new IllegalStateException("lock cursor is exhausted");

@@ -150,6 +150,22 @@ public record Lock(
     }
   }
 
+  /// The same lock, but its commit deletes the key. It must have no short value.
+  public Lock asDeletion() {
+    var builder = toBuilder();
+    builder.kind = Kind.DELETE;
+    return builder.build();
+  }
+
+  /// Like [#decode], but returns null for a corrupt lock.
+  public static @Nullable Lock tryDecode(Key key, byte[] bytes) {
+    try {
+      return decode(key, bytes);
+    } catch (RecordException _) {
+      return null;
+    }
+  }
+
   /// Decodes the lock of a stored key. Throws [RecordException].
   public static Lock decode(Key key, byte[] bytes) {
     var in = new RecordInput("lock", key.bytes(), bytes);
@@ -206,7 +222,7 @@ public record Lock(
 
   /// Builds a [Lock]. Not thread-safe.
   public static final class Builder {
-    private final Kind kind;
+    private Kind kind;
     private final Key primary;
     private final long startTs;
     private long ttlMillis;

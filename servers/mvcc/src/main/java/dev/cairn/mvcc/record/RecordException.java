@@ -5,6 +5,10 @@ package dev.cairn.mvcc.record;
 public final class RecordException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  /// Ends the messages about a store's own records.
+  public static final String ADVICE =
+      "; `cairn ctl region --check` lists the damaged keys and says how to repair them";
+
   /// `message` must name the record's key.
   public RecordException(String message) {
     super(message);

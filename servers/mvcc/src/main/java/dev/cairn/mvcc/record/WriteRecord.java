@@ -143,6 +143,15 @@ public record WriteRecord(
         kind, startTs, shortValue, hasOverlappedRollback, gcFence, lastChange, source);
   }
 
+  /// Like [#decode], but returns null for a corrupt record.
+  public static @Nullable WriteRecord tryDecode(byte[] version, byte[] bytes) {
+    try {
+      return decode(version, bytes);
+    } catch (RecordException _) {
+      return null;
+    }
+  }
+
   /// If the bytes from `start` to `end` are a put with a short value and no other field, which is
   /// the usual record, the offset of the value; otherwise -1. The value reaches to `end`.
   public static int plainValueStart(byte[] bytes, int start, int end) {

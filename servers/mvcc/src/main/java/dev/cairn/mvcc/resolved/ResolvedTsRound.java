@@ -60,13 +60,15 @@ public final class ResolvedTsRound {
       return resolved;
     }
 
-    /// Reads the stored locks from the engine.
+    /// Reads the stored locks from the engine. A corrupt one can never commit, so it does not
+    /// count.
     public long resolve(KeyRange range, Reads reads, PairClassifier classifier) {
       long oldest = Timestamps.MAX;
       try (var cursor = reads.cursor(ColumnFamily.LOCK, range)) {
         for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
           if (classifier.hasTxnShape(ColumnFamily.LOCK, cursor.key())) {
-            oldest = limit(oldest, Lock.decode(Key.of(cursor.key()), cursor.value()));
+            var lock = Lock.tryDecode(Key.of(cursor.key()), cursor.value());
+            oldest = lock == null ? oldest : limit(oldest, lock);
           }
         }
       }

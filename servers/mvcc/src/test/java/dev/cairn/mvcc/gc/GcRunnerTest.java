@@ -8,6 +8,7 @@ import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
 import java.time.Duration;
 import java.util.List;
@@ -218,5 +219,22 @@ final class GcRunnerTest {
     assertThat(region.reads().get(ColumnFamily.WRITE, raw)).isNotNull();
     assertThat(region.reads().get(ColumnFamily.WRITE, Key.of("r").bytes())).isNotNull();
     assertThat(region.batches()).containsExactly(1);
+  }
+
+  @Test
+  void aCorruptRecordStaysUnlessItIsHiddenAndOtherKeysAreCollected() {
+    for (var key : List.of("a", "b")) {
+      region.write(
+          ColumnFamily.WRITE,
+          StoredKeys.version(StoredKeys.of(Key.of(key).bytes()), 20),
+          new byte[] {'?'});
+    }
+    region.delete("b", 30);
+    region.put("c", 10, "old");
+    region.put("c", 20, "new");
+
+    round();
+
+    assertThat(region.versions()).containsExactly("a@20", "c@20");
   }
 }

@@ -1,7 +1,6 @@
 package dev.cairn.mvcc.resolved;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
@@ -15,7 +14,6 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.PairClassifier;
-import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.record.SharedLock;
 import dev.cairn.mvcc.record.StoredKeys;
 import org.junit.jupiter.api.AfterEach;
@@ -133,11 +131,11 @@ final class ResolvedTsRoundTest {
   }
 
   @Test
-  void aRawPairIsIgnoredButACorruptLockIsNot() {
+  void aRawPairAndACorruptLockAreIgnored() {
     store(Key.of("raw"), Key.of("?").bytes());
     assertThat(resolve(LockFilter.PREWRITES)).isEqualTo(NOW);
 
     store(key("a"), Key.of("?").bytes());
-    assertThatThrownBy(() -> resolve(LockFilter.PREWRITES)).isInstanceOf(RecordException.class);
+    assertThat(resolve(LockFilter.PREWRITES)).isEqualTo(NOW);
   }
 }

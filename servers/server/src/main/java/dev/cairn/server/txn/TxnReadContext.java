@@ -111,7 +111,7 @@ public record TxnReadContext(
 
   /// The key error for a record that cannot be decoded.
   static KeyError corruptRecordError(RecordException unreadable) {
-    return KeyErrors.abort(String.valueOf(unreadable.getMessage()));
+    return KeyErrors.abort(unreadable.getMessage() + RecordException.ADVICE);
   }
 
   /// The read options of a request. A stale read ignores locks, because data below the safe ts can

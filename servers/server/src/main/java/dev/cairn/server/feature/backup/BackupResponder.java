@@ -1,6 +1,7 @@
 package dev.cairn.server.feature.backup;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.backup.format.DamagedKeys;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.full.BackupListener;
 import dev.cairn.backup.full.RangeOutcome;
@@ -9,6 +10,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.server.error.ErrorMapper;
 import io.grpc.stub.StreamObserver;
 import java.util.Map;
@@ -26,11 +28,16 @@ final class BackupResponder implements BackupListener {
   private final StreamObserver<BackupResponse> out;
   private final long backupTs;
   private final RawFormat format;
+  private final boolean acceptsDamage;
 
-  BackupResponder(StreamObserver<BackupResponse> out, long backupTs, RawFormat format) {
+  /// @param acceptsDamage false for a caller that would take an incomplete segment for a complete
+  ///   one
+  BackupResponder(
+      StreamObserver<BackupResponse> out, long backupTs, RawFormat format, boolean acceptsDamage) {
     this.out = out;
     this.backupTs = backupTs;
     this.format = format;
+    this.acceptsDamage = acceptsDamage;
   }
 
   static APIVersion apiVersion(RawFormat format) {
@@ -66,13 +73,20 @@ final class BackupResponder implements BackupListener {
                       Error.newBuilder()
                           .setMsg(error.message())
                           .setRegionError(ErrorMapper.regionError(error)));
-          case RangeOutcome.Failed(var message, _) ->
-              BackupResponse.newBuilder().setError(Error.newBuilder().setMsg(message));
+          case RangeOutcome.Failed(var message, _) -> failure(message);
         };
     out.onNext(response.setApiVersion(apiVersion(format)).build());
   }
 
+  private static BackupResponse.Builder failure(String message) {
+    return BackupResponse.newBuilder().setError(Error.newBuilder().setMsg(message));
+  }
+
   private BackupResponse.Builder done(Segment segment) {
+    if (!acceptsDamage && !segment.damagedKeys().isEmpty()) {
+      return failure(
+          "cannot back up " + DamagedKeys.describe(segment.damagedKeys()) + RecordException.ADVICE);
+    }
     var response =
         response(segment.range())
             .setCairnSegment(
@@ -80,6 +94,9 @@ final class BackupResponder implements BackupListener {
                     .setEpochVersion(segment.position().version())
                     .setAppliedIndex(segment.position().index())
                     .setRawPairs(segment.rawPairs()));
+    for (var key : segment.damagedKeys()) {
+      response.getCairnSegmentBuilder().addDamagedKeys(ByteString.copyFrom(key.bytes()));
+    }
     for (var file : segment.files()) {
       response.addFiles(
           File.newBuilder()

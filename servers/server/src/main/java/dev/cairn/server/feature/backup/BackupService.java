@@ -85,7 +85,12 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
         wait ->
             ProgressFile.openShared(
                 () -> Storages.open(parsed.storage(), env, wait), request.getCairn().getRun());
-    var responder = new BackupResponder(out, parsed.spec().backupTs(), brParser.format());
+    var responder =
+        new BackupResponder(
+            out,
+            parsed.spec().backupTs(),
+            brParser.format(),
+            request.getCairn().getAcceptsDamage());
     if (!startJob(out, store -> worker.start(store, parsed.spec(), storage, responder))) {
       out.onError(Status.UNAVAILABLE.withDescription(BUSY).asRuntimeException());
     }

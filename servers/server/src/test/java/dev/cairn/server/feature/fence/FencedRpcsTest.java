@@ -37,13 +37,20 @@ import org.junit.jupiter.api.io.TempDir;
 final class FencedRpcsTest {
   /// The methods outside the RPC table that ask [WriteGuard#admit]. `WriteFenceTest` sends them.
   private static final Map<String, String> GUARDED =
-      Map.of("cairnpb.Restore", "Write Clear", "import_sstpb.ImportSST", "Ingest MultiIngest");
+      Map.of(
+          "cairnpb.Restore",
+          "Write Clear",
+          "cairnpb.Records",
+          "Repair",
+          "import_sstpb.ImportSST",
+          "Ingest MultiIngest");
 
   /// The methods outside the RPC table that start no change of user data.
   private static final Map<String, String> HARMLESS =
       Map.ofEntries(
           Map.entry("tikvpb.Tikv", "BatchCommands Raft BatchRaft Snapshot"),
           Map.entry("cairnpb.Restore", "Describe Checksum SyncSafePoints"),
+          Map.entry("cairnpb.Records", "Check"),
           Map.entry("cairnpb.StoreFences", "SyncFences"),
           // Upload, Write, RawWrite and Download only stage files.
           Map.entry(
