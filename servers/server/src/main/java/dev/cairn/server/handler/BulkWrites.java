@@ -33,14 +33,15 @@ public final class BulkWrites {
         : 0;
   }
 
-  /// Writes mutations, as files if that is wanted and all are puts.
+  /// Writes mutations, as files if all are puts, and that is wanted or a log entry cannot hold
+  /// them.
   public static void write(
       ReplicatedKv kv,
       RegionContext context,
       List<Mutation> mutations,
       boolean asFiles,
       WriteListener listener) {
-    if (asFiles && areAllPuts(mutations)) {
+    if (areAllPuts(mutations) && (asFiles || sizeOf(mutations) > kv.entryBytesMax())) {
       kv.ingest(context, mutations.stream().map(Mutation.Put.class::cast).toList(), listener);
     } else {
       kv.write(context, new WriteCommand.Mutate(mutations), listener);
@@ -49,5 +50,27 @@ public final class BulkWrites {
 
   public static boolean areAllPuts(List<Mutation> mutations) {
     return mutations.stream().allMatch(Mutation.Put.class::isInstance);
+  }
+
+  public static byte[] keyOf(Mutation mutation) {
+    return switch (mutation) {
+      case Mutation.Put put -> put.key();
+      case Mutation.Delete delete -> delete.key();
+      case Mutation.DeleteRange range -> range.start();
+    };
+  }
+
+  /// The memory of the mutations, which exceeds their size in a log entry.
+  public static long sizeOf(List<Mutation> change) {
+    long bytes = 0;
+    for (var mutation : change) {
+      bytes += PAIR_OVERHEAD_BYTES + pairBytes(mutation);
+    }
+    return bytes;
+  }
+
+  public static long pairBytes(Mutation mutation) {
+    long valueBytes = mutation instanceof Mutation.Put put ? put.value().length : 0;
+    return keyOf(mutation).length + valueBytes;
   }
 }

@@ -316,6 +316,34 @@ final class DownloadTest {
   }
 
   @Test
+  void everyWriteOfAFileFitsIntoALogEntry() {
+    start(RawFormat.V1);
+    store.kv.entryBytesMax = 1000;
+
+    assertThat(
+            restore(
+                APIVersion.V1, file("default", raw("c"), new byte[900], raw("d"), new byte[900])))
+        .isEmpty();
+    assertThat(stored("d")).hasSize(900);
+  }
+
+  @Test
+  void aVersionThatFitsOnlyIntoFilesIsIngestedAsFiles() {
+    start(RawFormat.V1);
+    store.kv.entryBytesMax = 1000;
+    store.kv.ingestsFiles = true;
+    var value = new byte[1000 - version("d", 1).length];
+
+    assertThat(
+            restore(
+                APIVersion.V1,
+                file("default", version("d", 1), value),
+                file("write", version("c", 2), put(1, "short"), version("d", 2), put(1, null))))
+        .isEmpty();
+    assertThat(store.kv.stored(Key.of(version("d", 2)))).isEqualTo(value);
+  }
+
+  @Test
   void aFileWhoseLastPairIsBadIsNotIngestedAtAll() {
     start(RawFormat.V1);
     var large = raw("v".repeat(900_000));

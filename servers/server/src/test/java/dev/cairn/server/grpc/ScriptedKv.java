@@ -57,6 +57,8 @@ final class ScriptedKv implements ReplicatedKv {
   private volatile @Nullable RuntimeException bug;
   private volatile boolean holding;
   volatile @Nullable RegionError redirect;
+  volatile long entryBytesMax = ENTRY_BYTES_MAX;
+  volatile boolean ingestsFiles;
 
   /// Keys that miss the cache. Reading the disk waits for [#disk].
   volatile Predicate<Key> isCold = _ -> false;
@@ -189,7 +191,7 @@ final class ScriptedKv implements ReplicatedKv {
     }
   }
 
-  private static @Nullable RegionError checkCommand(WriteCommand command) {
+  private @Nullable RegionError checkCommand(WriteCommand command) {
     long bytes = 0;
     for (byte[] key : keys(command)) {
       if (!REGION.range().contains(Key.of(key))) {
@@ -198,17 +200,31 @@ final class ScriptedKv implements ReplicatedKv {
     }
     if (command instanceof WriteCommand.Mutate(var mutations, _)) {
       for (Mutation mutation : mutations) {
-        bytes += mutation instanceof Mutation.Put put ? put.value().length : 0;
+        bytes += mutation instanceof Mutation.Put put ? put.key().length + put.value().length : 0;
       }
     }
-    return bytes > ENTRY_BYTES_MAX
-        ? new RegionError.EntryTooLarge(REGION.id(), bytes, ENTRY_BYTES_MAX)
+    return bytes > entryBytesMax
+        ? new RegionError.EntryTooLarge(REGION.id(), bytes, entryBytesMax)
         : null;
   }
 
   @Override
   public long entryBytesMax() {
-    return ENTRY_BYTES_MAX;
+    return entryBytesMax;
+  }
+
+  @Override
+  public boolean ingestsFiles() {
+    return ingestsFiles;
+  }
+
+  @Override
+  public void ingest(RegionContext context, List<Mutation.Put> pairs, WriteListener done) {
+    if (ingestsFiles) {
+      done.accept(apply(new WriteCommand.Mutate(List.copyOf(pairs))));
+    } else {
+      ReplicatedKv.super.ingest(context, pairs, done);
+    }
   }
 
   private static List<byte[]> keys(WriteCommand command) {

@@ -91,12 +91,12 @@ final class DownloadIngest {
     try (var pairs = new MergedPairs(layouts, store.files(), call)) {
       var changes = changes(pairs, view);
       for (var change = changes.next(); change != null; change = changes.next()) {
-        var key = Key.of(keyOf(change.getFirst()));
+        var key = Key.of(BulkWrites.keyOf(change.getFirst()));
         if (!view.region().range().contains(key)) {
           return new RegionError.KeyNotInRegion(key, view.region());
         }
         checkSize(change);
-        totalBytes += sizeOf(change);
+        totalBytes += BulkWrites.sizeOf(change);
       }
       return checkTimestamp(changes.commitTsMax());
     }
@@ -105,14 +105,14 @@ final class DownloadIngest {
   /// An ordinary write must fit into a log entry, and so must each pair of an ingest.
   private void checkSize(List<Mutation> change) {
     long limit = store.kv().entryBytesMax();
-    long size = sizeOf(change);
+    long size = BulkWrites.sizeOf(change);
     if (size > limit && store.kv().ingestsFiles() && BulkWrites.areAllPuts(change)) {
-      size = change.stream().mapToLong(DownloadIngest::pairBytes).max().orElseThrow();
+      size = change.stream().mapToLong(BulkWrites::pairBytes).max().orElseThrow();
     }
     if (size > limit) {
       throw new RefusedException(
           "the key %s and its value take %d bytes, but raftstore.raft-entry-max-size allows %d"
-              .formatted(Printable.marked(keyOf(change.getFirst())), size, limit));
+              .formatted(Printable.marked(BulkWrites.keyOf(change.getFirst())), size, limit));
     }
   }
 
@@ -177,14 +177,14 @@ final class DownloadIngest {
 
   /// Reads enough for one write. Returns false if nothing is left.
   private boolean fill(RestoredChanges changes) {
-    long bytes = pending.stream().mapToLong(DownloadIngest::sizeOf).sum();
+    long bytes = pending.stream().mapToLong(BulkWrites::sizeOf).sum();
     while (bytes < Math.max(ingestBytes, BulkWrites.WRITE_BYTES_MAX)) {
       var change = changes.next();
       if (change == null) {
         break;
       }
       pending.add(change);
-      bytes += sizeOf(change);
+      bytes += BulkWrites.sizeOf(change);
     }
     return !pending.isEmpty();
   }
@@ -192,15 +192,16 @@ final class DownloadIngest {
   /// Writes the first pending changes, and removes them if that succeeds.
   private @Nullable RegionError writeNext() {
     var batch = new ArrayList<Mutation>();
-    long bytesMax = Math.max(ingestBytes, BulkWrites.WRITE_BYTES_MAX);
+    long writeBytesMax = Math.min(BulkWrites.WRITE_BYTES_MAX, store.kv().entryBytesMax());
+    long bytesMax = Math.max(ingestBytes, writeBytesMax);
     long bytes = 0;
     int keys = 0;
     for (var change : pending) {
       if (!BulkWrites.areAllPuts(change)) {
         // Only an ordinary write can delete.
-        bytesMax = BulkWrites.WRITE_BYTES_MAX;
+        bytesMax = writeBytesMax;
       }
-      bytes += sizeOf(change);
+      bytes += BulkWrites.sizeOf(change);
       if (keys > 0 && bytes > bytesMax) {
         break;
       }
@@ -221,7 +222,8 @@ final class DownloadIngest {
   /// Each write is admitted on its own, so that a long ingest does not delay a write fence.
   private @Nullable RegionError write(List<Mutation> batch) {
     call.checkActive();
-    var keys = WrittenKeys.of(batch, change -> UnsafeByteOperations.unsafeWrap(keyOf(change)));
+    var keys =
+        WrittenKeys.of(batch, change -> UnsafeByteOperations.unsafeWrap(BulkWrites.keyOf(change)));
     WriteOutcome outcome =
         call.await(done -> {
           switch (store.guard().admit(context, keys)) {
@@ -240,26 +242,5 @@ final class DownloadIngest {
           }
         });
     return outcome instanceof WriteOutcome.Refused(var error) ? error : null;
-  }
-
-  private static byte[] keyOf(Mutation mutation) {
-    return switch (mutation) {
-      case Mutation.Put put -> put.key();
-      case Mutation.Delete delete -> delete.key();
-      case Mutation.DeleteRange range -> range.start();
-    };
-  }
-
-  private static long sizeOf(List<Mutation> change) {
-    long bytes = 0;
-    for (var mutation : change) {
-      bytes += BulkWrites.PAIR_OVERHEAD_BYTES + pairBytes(mutation);
-    }
-    return bytes;
-  }
-
-  private static long pairBytes(Mutation mutation) {
-    long valueBytes = mutation instanceof Mutation.Put put ? put.value().length : 0;
-    return keyOf(mutation).length + valueBytes;
   }
 }
