@@ -85,7 +85,7 @@ final class RaftKv {
     if (error != null) {
       callback.accept(new WriteOutcome.Refused(error));
     } else {
-      ingests.submit(validated(delegate), pairs, callback);
+      ingests.submit(validated(delegate), context.readTerm(), pairs, callback);
     }
   }
 

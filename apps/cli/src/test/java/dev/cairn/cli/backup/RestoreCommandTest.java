@@ -346,6 +346,25 @@ final class RestoreCommandTest {
   }
 
   @Test
+  void neitherALoadNorItsUndoReplacesARawValueOfAClient() throws IOException {
+    var backup = Path.of(backup(raw("a", "1"), raw("b", "v".repeat(2 << 20)), raw("z", "2")));
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      assertThatThrownBy(() ->
+              cluster.restoreInOnePass(backup, "restore", () -> cluster.rawPut("b", "mine", 0)))
+          .hasMessageContainingAll("a client has written", "--overwrite");
+      assertThat(cluster.rawGet("b")).isEqualTo("mine");
+
+      cluster.run(Exit.OK, "restore", "abort");
+      cluster.run(Exit.OK, "raw", "delete", "b");
+      Files.write(backup.resolve("data/1"), new byte[3]);
+      assertThatThrownBy(
+              () -> cluster.restoreInOnePass(backup, "undo", () -> cluster.rawPut("a", "mine", 0)))
+          .hasMessageContainingAll("data/1", "a client has written");
+      assertThat(cluster.rawGet("a")).isEqualTo("mine");
+    }
+  }
+
+  @Test
   void anAbortStopsARunningRestoreAndAllowsAnother() {
     var backup = backup(raw("a", "1"), raw("z", "2"));
     try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {

@@ -176,7 +176,13 @@ public final class RestoreJob {
       keyspaces = new RestoreKeyspaces(admin, source.definitions().keyspaces());
       survey = newSurvey();
       var input =
-          new RestoreLoader.Input(source, keys, task.commitTs(), options.concurrency(), nowSeconds);
+          new RestoreLoader.Input(
+              source,
+              keys,
+              task.commitTs(),
+              options.concurrency(),
+              nowSeconds,
+              isResumed && options.overwrite());
       loader = new RestoreLoader(input, target, survey, progress);
     }
 

@@ -34,12 +34,14 @@ final class RestoreLoader {
   /// What to restore.
   ///
   /// @param concurrency how many parts are read at a time
+  /// @param overwrites whether to replace the raw values that clients have written
   record Input(
       BackupSource source,
       RestoreKeys keys,
       long commitTs,
       int concurrency,
-      LongSupplier nowSeconds) {}
+      LongSupplier nowSeconds,
+      boolean overwrites) {}
 
   /// @param survey gets the pairs of each part when it is first read
   RestoreLoader(
@@ -105,8 +107,7 @@ final class RestoreLoader {
                     // Even a small rest becomes a file: in a memtable with others it would span the
                     // ranges
                     // between them, and keep later files out of the lowest level.
-                    target.write(
-                        batch, input.keys().format(), input.commitTs(), batchBytes > WRITE_BYTES);
+                    writeBatch(batch, batchBytes > WRITE_BYTES);
                     meter.advance(batch.stream().mapToLong(RestorePair::size).sum());
                   }));
       boolean isComplete =
@@ -126,6 +127,16 @@ final class RestoreLoader {
     }
   }
 
+  private void writeBatch(List<RestorePair> batch, boolean asFiles) {
+    var format = input.keys().format();
+    if (input.overwrites()) {
+      target.write(batch, format, input.commitTs(), asFiles);
+    } else {
+      target.writeUnlessChanged(
+          batch, format, input.commitTs(), asFiles, input.nowSeconds().getAsLong());
+    }
+  }
+
   /// The parts of which [#write] may have written anything.
   List<BackupSource.Part> started() {
     return List.copyOf(started);
@@ -140,13 +151,19 @@ final class RestoreLoader {
           var batcher =
               new PairBatcher(
                   WRITE_BYTES,
-                  batch -> target.undo(batch, input.keys().format(), input.commitTs()));
+                  batch ->
+                      target.undo(
+                          batch,
+                          input.keys().format(),
+                          input.commitTs(),
+                          input.nowSeconds().getAsLong()));
           // It ends where the first read did.
           tryRead(
               part,
               pairs -> {
                 pairs.forEach(survey::checkLength);
-                pairs.forEach(pair -> batcher.add(pair.withoutValue()));
+                pairs.forEach(
+                    pair -> batcher.add(pair.rawFamily() == null ? pair.withoutValue() : pair));
               });
           batcher.flush();
         });

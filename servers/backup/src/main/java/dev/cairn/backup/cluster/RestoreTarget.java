@@ -126,9 +126,16 @@ final class RestoreTarget {
     send(pairs, writeRequest(format, commitTs).setIngest(asFiles).build());
   }
 
-  /// Removes what [#write] has stored for these pairs.
-  void undo(List<RestorePair> pairs, RawFormat format, long commitTs) {
-    send(pairs, writeRequest(format, commitTs).setUndo(true).build());
+  /// The same, but throws instead of replacing another raw value that is live at `nowSeconds`.
+  void writeUnlessChanged(
+      List<RestorePair> pairs, RawFormat format, long commitTs, boolean asFiles, long nowSeconds) {
+    send(
+        pairs, writeRequest(format, commitTs).setIngest(asFiles).setKeepLiveAt(nowSeconds).build());
+  }
+
+  /// Removes what [#write] has stored for these pairs. Throws like [#writeUnlessChanged].
+  void undo(List<RestorePair> pairs, RawFormat format, long commitTs, long nowSeconds) {
+    send(pairs, writeRequest(format, commitTs).setUndo(true).setKeepLiveAt(nowSeconds).build());
   }
 
   private static RestoreWriteRequest.Builder writeRequest(RawFormat format, long commitTs) {

@@ -1,5 +1,6 @@
 package dev.cairn.store.ingest;
 
+import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.transport.GroupMessage;
@@ -40,17 +41,21 @@ public final class IngestHandler {
 
   public void handle(IngestMessage message) {
     switch (message) {
-      case IngestMessage.Propose(var command, var callback) -> propose(command, callback);
+      case IngestMessage.Propose(var command, long readTerm, var callback) ->
+          propose(command, readTerm, callback);
       case IngestMessage.FilesLost(long index) -> compactor.truncateThrough(index);
       case IngestMessage.FilesArrived _ -> redeliver();
       case IngestMessage.Applied applied -> onApplied(applied);
     }
   }
 
-  private void propose(IngestCommand command, WriteListener callback) {
+  private void propose(IngestCommand command, long readTerm, WriteListener callback) {
     var group = peer.group();
     queue.propose();
     var error = peer.checkProposal(command.version());
+    if (error == null && readTerm != 0 && readTerm != group.term()) {
+      error = new RegionError.StaleCommand();
+    }
     var position = new ApplyState(group.lastIndex() + 1, group.term());
     if (error == null && !files.pin(group.id(), command, position)) {
       error = IngestAdmission.busy("the files of an ingest expired before it was proposed");

@@ -56,10 +56,13 @@ public final class IngestSubmitter {
   }
 
   /// Submits an ingest whose context matches `delegate`.
-  public void submit(ReadDelegate delegate, List<Mutation.Put> pairs, WriteListener callback) {
+  ///
+  /// @param readTerm the only term in which it may be proposed; 0 for any
+  public void submit(
+      ReadDelegate delegate, long readTerm, List<Mutation.Put> pairs, WriteListener callback) {
     var region = delegate.region();
     int others = running.getAndIncrement();
-    var request = new Request(callback);
+    var request = new Request(readTerm, callback);
     unproposed.add(request);
     var error =
         delegate.role().isLeader()
@@ -147,7 +150,10 @@ public final class IngestSubmitter {
     /// Cleared when taken, because timers outlive the request and must not keep its pairs.
     private final AtomicReference<@Nullable WriteListener> callback;
 
-    Request(WriteListener listener) {
+    private final long readTerm;
+
+    Request(long readTerm, WriteListener listener) {
+      this.readTerm = readTerm;
       this.callback =
           new AtomicReference<>(outcome -> {
             running.decrementAndGet();
@@ -165,7 +171,7 @@ public final class IngestSubmitter {
     void propose(long region, IngestCommand command) {
       var done = take();
       if (done != null) {
-        var busy = services.submit(region, new IngestMessage.Propose(command, done));
+        var busy = services.submit(region, new IngestMessage.Propose(command, readTerm, done));
         if (busy != null) {
           done.accept(new WriteOutcome.Refused(busy));
         }

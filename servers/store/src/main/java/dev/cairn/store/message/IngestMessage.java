@@ -6,8 +6,9 @@ import java.util.List;
 
 /// The messages of file ingestion.
 public sealed interface IngestMessage extends PeerMessage {
-  /// Proposes an ingest whose files a quorum has.
-  record Propose(IngestCommand command, WriteListener callback) implements IngestMessage {}
+  /// Proposes an ingest whose files a quorum has, only in `readTerm` unless that is 0.
+  record Propose(IngestCommand command, long readTerm, WriteListener callback)
+      implements IngestMessage {}
 
   /// Another store has delivered files for this Region.
   record FilesArrived() implements IngestMessage {}

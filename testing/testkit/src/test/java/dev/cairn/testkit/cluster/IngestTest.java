@@ -11,6 +11,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
+import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.transport.GroupMessage;
@@ -256,5 +257,30 @@ final class IngestTest {
 
     assertThat(read(1, "a")).contains("1");
     assertThat(cluster.store(1).ingestedBytes()).isZero();
+  }
+
+  @Test
+  void anIngestThatDependsOnAReadOfAnotherTermIsRefused() {
+    ingest("a=1");
+    var current = cluster.context(leader(), false);
+    var stale =
+        new RegionContext(
+            current.region(),
+            current.store(),
+            current.peer(),
+            current.epoch(),
+            current.term(),
+            current.from(),
+            current.diskAtMost(),
+            /* readTerm= */ Long.MAX_VALUE,
+            0,
+            null);
+    var put = new Mutation.Put(ColumnFamily.DEFAULT, "a".getBytes(UTF_8), new byte[1]);
+    var outcome = new CompletableFuture<WriteOutcome>();
+
+    cluster.store(leader()).ingest(stale, List.of(put), outcome::complete);
+
+    assertThat(outcome.join()).isEqualTo(new WriteOutcome.Refused(new RegionError.StaleCommand()));
+    assertThat(read(leader(), "a")).contains("1");
   }
 }

@@ -43,6 +43,7 @@ public final class BackupExtension implements StoreExtension {
   private final StoreContext context;
   private final Supplier<LogBackupLimits> limits;
   private final RangeDeletionGuard guard;
+  private final RestoreLatches latches;
   private final BackupService fullBackup;
   private final LogBackupService logBackup = new LogBackupService();
   private final RestoreService restore;
@@ -60,10 +61,11 @@ public final class BackupExtension implements StoreExtension {
     this.context = context;
     this.limits = limits;
     this.guard = new RangeDeletionGuard(recording);
+    this.latches = new RestoreLatches(guard);
     this.fullBackup = openFullBackup();
     this.restore =
         new RestoreService(
-            guard,
+            latches,
             paths.guard(),
             paths.reads().quota(),
             paths.reads().diskPool(),
@@ -115,7 +117,7 @@ public final class BackupExtension implements StoreExtension {
   @Override
   public RequestPaths intercept(RequestPaths paths) {
     return paths.withKv(
-        guard, (range, done) -> guard.destroyRange(range, context.gate()::destroyRange, done));
+        latches, (range, done) -> guard.destroyRange(range, context.gate()::destroyRange, done));
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.cairn.server.feature.backup;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
 import dev.cairn.engine.replicated.GcSafePoints;
-import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.grpc.NetworkMemory;
 import dev.cairn.server.handler.BulkWrites;
@@ -42,7 +41,7 @@ final class RestoreService extends RestoreGrpc.RestoreImplBase {
   /// @param safePoints makes the store fetch the GC safe points
   /// @param onUnexpected receives exceptions that a call threw; the call fails with INTERNAL
   RestoreService(
-      ReplicatedKv kv,
+      RestoreLatches kv,
       WriteGuard guard,
       MemoryQuota quota,
       Loops.Pool pool,

@@ -10,8 +10,9 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionError;
-import dev.cairn.engine.replicated.ReplicatedKv;
+import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.mvcc.record.StoredKeys;
@@ -29,13 +30,15 @@ import java.util.stream.Stream;
 import kvproto.cairnpb.RestoreClearRequest;
 import kvproto.cairnpb.RestoreWriteRequest;
 import kvproto.cairnpb.RestoreWriteResponse;
+import org.jspecify.annotations.Nullable;
 
-/// Writes a batch of restored records to one Region. Locks and existing versions are not checked.
+/// Writes a batch of restored records to one Region. Locks and existing versions are not checked,
+/// and existing raw values only if the request asks for that.
 ///
 /// @param pool checks the records, of which there may be very many
 /// @param keyBytesMax the longest key that can be written, before encoding
 record RestoreWrite(
-    ReplicatedKv kv, MemoryQuota quota, Loops.Pool pool, RawFormat format, int keyBytesMax) {
+    RestoreLatches kv, MemoryQuota quota, Loops.Pool pool, RawFormat format, int keyBytesMax) {
   /// `callback` may be called on a store thread.
   void handle(RestoreWriteRequest request, ResponseCallback<RestoreWriteResponse> callback) {
     long bytes =
@@ -58,22 +61,103 @@ record RestoreWrite(
 
   private void write(RestoreWriteRequest request, Consumer<RestoreWriteResponse> respond) {
     List<Mutation> mutations;
+    List<Mutation.Put> checked;
     try {
       mutations = mutations(request);
+      checked = request.hasKeepLiveAt() ? rawPairs(request) : List.of();
     } catch (CairnException invalid) {
-      var reason = String.valueOf(invalid.getMessage());
-      respond.accept(RestoreWriteResponse.newBuilder().setError(reason).build());
+      respond.accept(error(String.valueOf(invalid.getMessage())));
       return;
     } catch (RuntimeException bug) {
-      respond.accept(RestoreWriteResponse.newBuilder().setError("internal error: " + bug).build());
+      respond.accept(error("internal error: " + bug));
       throw bug;
     }
-    BulkWrites.write(
-        kv,
-        RegionRequests.leaderContext(request.getContext()),
-        mutations,
-        request.getIngest(),
-        outcome -> respond.accept(toResponse(outcome)));
+    var context = RegionRequests.leaderContext(request.getContext());
+    if (checked.isEmpty()) {
+      BulkWrites.write(
+          kv.unlatched(),
+          context,
+          mutations,
+          request.getIngest(),
+          outcome -> respond.accept(toResponse(outcome)));
+    } else {
+      writeUnlessChanged(request, mutations, new RestoredRawPairs(checked), respond);
+    }
+  }
+
+  private void writeUnlessChanged(
+      RestoreWriteRequest request,
+      List<Mutation> mutations,
+      RestoredRawPairs pairs,
+      Consumer<RestoreWriteResponse> respond) {
+    if (!kv.tryAcquire(pairs)) {
+      respond.accept(refusal(RestoreLatches.BUSY));
+      return;
+    }
+    Consumer<RestoreWriteResponse> finish =
+        response -> {
+          kv.release(pairs);
+          respond.accept(response);
+        };
+    var context = RegionRequests.leaderContext(request.getContext());
+    kv.read(
+        context,
+        read -> {
+          switch (read) {
+            case ReadOutcome.Refused(var error) -> finish.accept(refusal(error));
+            case ReadOutcome.Granted(var view) -> {
+              var failure = checkUnchanged(pairs, view, request.getKeepLiveAt());
+              if (failure != null) {
+                finish.accept(failure);
+              } else {
+                BulkWrites.write(
+                    kv.unlatched(),
+                    context.fencedBy(view),
+                    mutations,
+                    request.getIngest(),
+                    outcome -> finish.accept(toResponse(outcome)));
+              }
+            }
+          }
+        });
+  }
+
+  /// Returns null if no key has another value.
+  private @Nullable RestoreWriteResponse checkUnchanged(
+      RestoredRawPairs pairs, RegionView view, long liveAt) {
+    byte[] changed;
+    try {
+      changed = pairs.findChanged(view.reads(), format, liveAt);
+    } catch (CairnException unreadable) {
+      return error("cannot read the target's keys: " + unreadable.getMessage());
+    }
+    var moved = view.confirm();
+    if (moved != null) {
+      return refusal(moved);
+    }
+    return changed == null
+        ? null
+        : error(
+            "a client has written the raw key %s since the restore began, and its value was kept; stop the clients of the target, and add --overwrite to discard what they have written"
+                .formatted(Printable.marked(changed)));
+  }
+
+  private List<Mutation.Put> rawPairs(RestoreWriteRequest request) {
+    var pairs = new ArrayList<Mutation.Put>();
+    for (var record : request.getRecordsList()) {
+      if (!record.getRawCf().isEmpty()) {
+        pairs.add(
+            new Mutation.Put(
+                rawFamily(record.getRawCf()),
+                WireBytes.of(record.getKey()),
+                WireBytes.of(record.getValue())));
+      }
+    }
+    return pairs;
+  }
+
+  private static RestoreWriteResponse error(String reason) {
+    return RestoreWriteResponse.newBuilder().setError(reason).build();
   }
 
   /// Deletes a range in all column families.
@@ -81,8 +165,7 @@ record RestoreWrite(
     byte[] start = request.getStartKey().toByteArray();
     byte[] end = request.getEndKey().toByteArray();
     if (end.length > 0 && Arrays.compareUnsigned(start, end) >= 0) {
-      callback.send(
-          RestoreWriteResponse.newBuilder().setError("start_key must be before end_key").build());
+      callback.send(error("start_key must be before end_key"));
       return;
     }
     var deletions =
