@@ -40,7 +40,7 @@ final class IncrementalScan implements FeedScan {
     this.range = subscription.range();
     this.classifier = classifier;
     this.readsCommits = readsCommits;
-    this.reader = new RowReader(snapshot);
+    this.reader = new RowReader(snapshot, /* isLive= */ false);
   }
 
   @Override

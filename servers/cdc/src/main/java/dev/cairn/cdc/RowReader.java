@@ -15,7 +15,9 @@ import kvproto.cdcpb.Event.Row;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the rows of events, and reads their values. Throws `RecordException` if one is missing.
-record RowReader(Reads reads) {
+///
+/// @param isLive false for the snapshot of a scan, all of whose commits see each other
+record RowReader(Reads reads, boolean isLive) {
 
   static Row initialized(long skippedTs) {
     return Row.newBuilder().setType(LogType.INITIALIZED).setCairnSkippedTs(skippedTs).build();
@@ -41,11 +43,21 @@ record RowReader(Reads reads) {
   Row committed(Key key, long commitTs, WriteRecord record, byte @Nullable [] longValue) {
     var row = outcome(LogType.COMMITTED, key, commitTs, record);
     try (var reader = reader(key)) {
+      row.setCairnOverlapsTxn(record.startTs() == commitTs && overlapsTxn(reader, key, commitTs));
       if (record.kind() == WriteRecord.Kind.PUT) {
         row.setValue(wrap(longValue != null ? longValue : reader.value(key, record)));
       }
       return row.setOldValue(valueAt(reader, key, commitTs - 1)).build();
     }
+  }
+
+  /// An import ignores locks and newer versions, whose old values may have been sent already.
+  private boolean overlapsTxn(MvccReader reader, Key key, long importTs) {
+    if (reader.loadLock(key) != null) {
+      return true;
+    }
+    var newest = isLive ? reader.seekWrite(key, Timestamps.MAX) : null;
+    return newest != null && Timestamps.isAfter(newest.commitTs(), importTs);
   }
 
   static Row commit(Key key, long commitTs, WriteRecord record, long generation) {

@@ -63,7 +63,8 @@ final class TxnRegionFeed extends RegionFeed<TxnSubscription> {
       close(FeedErrors.notFound(id()));
     } else {
       WriteDecoder.Listener rows = (key, row) -> onRow(key, row, subscriptions);
-      new WriteDecoder(locks, classifier, new RowReader(view().reads()), rows).decode(write);
+      new WriteDecoder(locks, classifier, new RowReader(view().reads(), /* isLive= */ true), rows)
+          .decode(write);
     }
   }
 

@@ -41,6 +41,7 @@ import kvproto.import_sstpb.IngestRequest;
 import kvproto.import_sstpb.MultiIngestRequest;
 import kvproto.import_sstpb.SSTMeta;
 import kvproto.import_sstpb.WriteRequest;
+import kvproto.kvrpcpb.CommitRequest;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
@@ -233,6 +234,48 @@ final class HistoryBreakTest {
     long restored = client.txn().timestamp();
     assertThat(restore.write(request.setUndo(true).build())).hasToString("");
     assertFails("c/", restored, "a range of keys was deleted");
+  }
+
+  @Test
+  void anImportBelowACommitOrALockBecomesItsOldValue() {
+    var kv = TikvGrpc.newBlockingStub(store);
+    var locked = bytes("g/locked");
+    try (var watch = client.watch(Range.prefix("g/"))) {
+      // The lock also keeps the watch from passing the import's timestamp.
+      var lock =
+          PrewriteRequest.newBuilder()
+              .setContext(context)
+              .setPrimaryLock(locked)
+              .setStartVersion(client.txn().timestamp())
+              .setLockTtl(600_000);
+      lock.addMutationsBuilder().setKey(locked).setValue(bytes("1"));
+      assertThat(kv.kvPrewrite(lock.build())).hasToString("");
+      var request =
+          RestoreWriteRequest.newBuilder()
+              .setContext(context)
+              .setRawFormat("V1")
+              .setCommitTs(client.txn().timestamp());
+      assertGoesOn(client.watch(Range.prefix("g/committed")), () -> put("g/committed"));
+      for (var key : List.of("g/committed", "g/locked")) {
+        request
+            .addRecordsBuilder()
+            .setKey(ByteString.copyFrom(MemComparable.encode(key.getBytes(UTF_8))))
+            .setValue(bytes("imported"));
+      }
+      assertThat(RestoreGrpc.newBlockingStub(store).write(request.build())).hasToString("");
+      var commit =
+          CommitRequest.newBuilder()
+              .setContext(context)
+              .addKeys(locked)
+              .setStartVersion(lock.getStartVersion())
+              .setCommitVersion(client.txn().timestamp());
+      assertThat(kv.kvCommit(commit.build()).hasError()).isFalse();
+
+      assertThat(watch.next().changes()).hasSize(2);
+      assertThat(List.of(watch.next(), watch.next()))
+          .map(set -> set.changes().getFirst().oldValueString().orElse(""))
+          .containsExactly("imported", "imported");
+    }
   }
 
   @Test

@@ -31,6 +31,7 @@ final class CommitSorter {
 
   private final long bytesMax;
   private final SpilledCommits spilled;
+  private final OldValueRepair oldValues = new OldValueRepair();
 
   /// By start ts.
   private final NavigableMap<Long, NavigableMap<ByteString, Row>> prewrites = new TreeMap<>();
@@ -101,6 +102,7 @@ final class CommitSorter {
   }
 
   void addCommit(Row row) {
+    oldValues.onReceived(row);
     commitBytes += add(commits, row.getCommitTs(), row);
     makeRoom();
   }
@@ -125,7 +127,7 @@ final class CommitSorter {
       if (bytes > limitBytes && !rows.isEmpty()) {
         break;
       }
-      rows.add(take(head));
+      rows.add(oldValues.correct(take(head)));
     }
     return rows;
   }
