@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -232,6 +233,32 @@ final class CutOverTest {
     }
   }
 
+  @Test
+  void aCutOverThatCannotCatchUpFailsAndLeavesThePrimaryWritable() {
+    try (var pair = new StandbyPair(from, to, "stuck");
+        var connection = StandbyPair.flags(from).connect(1)) {
+      pair.storeVersion1(pair.primary.txn().timestamp());
+      pair.put("held", "1");
+      var key = wire(pair.primary, "held");
+      var stored = ByteString.copyFrom(pair.primary.txn().context().codec().toStored(key).bytes());
+      var route = connection.regions().locate(stored).join();
+      var prewrite =
+          PrewriteRequest.newBuilder()
+              .setContext(route.context().toBuilder().setApiVersion(APIVersion.V2))
+              .setStartVersion(pair.primary.txn().timestamp())
+              .setPrimaryLock(key)
+              .setLockTtl(600_000)
+              .addMutations(Mutation.newBuilder().setOp(Op.Put).setKey(key).setValue(key));
+      var store = TikvGrpc.newBlockingStub(connection.channels().channel(route.address()));
+      assertThat(store.kvPrewrite(prewrite.build())).hasToString("");
+
+      assertThat(pair.run("--cut-over --timeout 5s"))
+          .startsWith("1 ")
+          .contains("not cut over", "no progress for 5 s");
+      assertThat(isWritable(pair.primary)).isTrue();
+    }
+  }
+
   private static ByteString wire(CairnClient client, String key) {
     return client.txn().context().codec().toWire(ByteString.copyFromUtf8(key));
   }
@@ -265,6 +292,8 @@ final class CutOverTest {
         await(() -> cairn("raw get r --keyspace late" + b).startsWith("0 2"));
         all.awaitHealthy();
         assertThat(all.run("--status")).contains("; keyspace late", "not copied: old versions");
+        assertThat(cairn("replicate --status --to " + target.pdAddresses()))
+            .contains("other ids", "shop has 2 instead of 1");
         assertThat(cairn("raw put r 3 --keyspace late" + b)).startsWith("1 ").contains("standby");
         assertThat(cairn("ctl quota" + b)).containsPattern("shop +- +500000");
         assertThat(one.run("--cut-over")).startsWith("1 ");
@@ -295,8 +324,7 @@ final class CutOverTest {
         var all = new StandbyPair(source, target, null)) {
       source.createKeyspace("shop");
       target.createKeyspace("shop");
-      var set = "ctl keyspace set shop %s --pd " + target.pdAddresses();
-      succeed(set.formatted("disabled"), set.formatted("archived"));
+      archive(target, "shop");
       all.replicate("");
 
       assertThat(all.run("--cut-over --timeout 10s"))
@@ -304,6 +332,35 @@ final class CutOverTest {
           .contains("keyspace shop is not copied");
       succeed("raw put k 1 --keyspace shop --pd " + source.pdAddresses());
     }
+  }
+
+  @Test
+  void aStandbyKeepsIdsWithGapsAndItsStatusIgnoresArchivedKeyspaces() {
+    try (var source = StandbyPair.startCluster(1);
+        var target = StandbyPair.startCluster(1);
+        var all = new StandbyPair(source, target, null)) {
+      List.of("trial", "orders", "billing", "last").forEach(source::createKeyspace);
+      archive(source, "trial");
+      archive(source, "last");
+      all.replicate("");
+      all.awaitHealthy();
+      assertThat(StandbyPair.keyspaceId(target, "orders")).isEqualTo(2);
+      assertThat(StandbyPair.keyspaceId(target, "billing")).isEqualTo(3);
+
+      archive(source, "billing");
+      var status = "replicate --status --to " + target.pdAddresses();
+      await(() -> !cairn(status).contains("billing"));
+      assertThat(cairn(status)).startsWith("0 ").contains("orders").doesNotContain("other ids");
+
+      succeed(all.command + "--cut-over --force");
+      target.createKeyspace("new");
+      assertThat(StandbyPair.keyspaceId(target, "new")).isEqualTo(5);
+    }
+  }
+
+  private static void archive(EmbeddedCluster cluster, String keyspace) {
+    var set = "ctl keyspace set " + keyspace + " %s --pd " + cluster.pdAddresses();
+    succeed(set.formatted("disabled"), set.formatted("archived"));
   }
 
   private static void succeed(String... lines) {

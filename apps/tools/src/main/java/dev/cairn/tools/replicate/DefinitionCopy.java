@@ -8,6 +8,7 @@ import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.net.placement.FunctionCatalogClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.tools.io.ErrorLine;
+import dev.cairn.tools.io.KeyspaceCreator;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +23,7 @@ import kvproto.keyspacepb.KeyspaceMeta;
 import kvproto.keyspacepb.KeyspaceState;
 
 /// Gives a standby that is a whole cluster the primary's keyspaces, functions and quotas. Keyspaces
-/// are matched by name, so their ids may differ. Not thread-safe.
+/// are matched by name; see [KeyspaceIds] for their ids. Not thread-safe.
 final class DefinitionCopy {
   private static final String KEYSPACES = "/pd/api/v2/keyspaces";
   private static final String FUNCTION = "function";
@@ -31,6 +32,9 @@ final class DefinitionCopy {
 
   /// Begins the keys of a keyspace's configuration that are fixed at its creation.
   private static final String GC_CONFIG = "gc_management_type";
+
+  /// In the configuration of a disabled keyspace of the standby: the primary has archived it.
+  private static final String ARCHIVED_CONFIG = "cairn_archived_on_primary";
 
   private final Replication replication;
   private final Site standby;
@@ -70,6 +74,8 @@ final class DefinitionCopy {
     } else {
       keyspaces = List.of(standby.keyspace());
     }
+    attempt(
+        "keyspace ids", () -> KeyspaceIds.describeDifferences(replication).ifPresent(caveats::add));
     if (standby.isWholeCluster() && claim.isFenced()) {
       attempt("functions and quotas", this::copyFunctionsAndQuotas);
     }
@@ -88,7 +94,9 @@ final class DefinitionCopy {
   }
 
   private void copyKeyspaces() {
-    var originals = replication.primary().definitions().getKeyspacesList();
+    var primary = replication.primary().definitions();
+    var originals = primary.getKeyspacesList();
+    reserveIds(KeyspaceIds.next(primary));
     var copies = new HashMap<String, KeyspaceMeta>();
     standby.definitions().getKeyspacesList().forEach(meta -> copies.put(meta.getName(), meta));
     var followed = new ArrayList<String>();
@@ -102,7 +110,8 @@ final class DefinitionCopy {
           create(original);
         } else if (Site.isArchived(copy)) {
           caveats.add(
-              "keyspace %s is not copied: the standby has archived it".formatted(copy.getName()));
+              "keyspace %s is not copied: the standby has archived it. Archive it on the primary too, or replace the standby"
+                  .formatted(copy.getName()));
           isComplete = false;
           continue;
         }
@@ -112,9 +121,35 @@ final class DefinitionCopy {
     keyspaces = List.copyOf(followed);
   }
 
+  /// This includes the ids of archived keyspaces, which roles may still name.
+  private void reserveIds(int floor) {
+    if (floor > KeyspaceIds.next(standby.definitions())) {
+      claim.requireCurrent();
+      boolean isReserved = PdClient.await(standby.definitionsClient().reserveKeyspaceIds(floor));
+      if (!isReserved) {
+        caveats.add("the standby may reuse keyspace ids of the primary until its PD is upgraded");
+      }
+    }
+  }
+
+  /// If it cannot have its id, a copy under another one is better than none.
   private void create(KeyspaceMeta original) {
-    var body = withConfig(original.getConfigMap()).put("name", original.getName());
-    change("created keyspace " + original.getName(), () -> send("POST", "", body));
+    var name = original.getName();
+    var config = original.getConfigMap();
+    var creator = new KeyspaceCreator(standby.pdHttp());
+    boolean keepsId =
+        creator.canChooseIds()
+            && standby.definitions().getKeyspacesList().stream()
+                .noneMatch(other -> other.getId() == original.getId());
+    change(
+        "created keyspace " + name,
+        () -> {
+          if (keepsId) {
+            var _ = creator.create(original.getId(), name, config);
+          } else {
+            send("POST", "", withConfig(config).put("name", name));
+          }
+        });
     update(original, original.toBuilder().setState(KeyspaceState.ENABLED).build());
   }
 
@@ -122,7 +157,10 @@ final class DefinitionCopy {
   private void update(KeyspaceMeta original, KeyspaceMeta copy) {
     var name = original.getName();
     var config = new HashMap<>(original.getConfigMap());
-    config.keySet().removeIf(key -> key.startsWith(GC_CONFIG));
+    config.keySet().removeIf(key -> key.startsWith(GC_CONFIG) || key.equals(ARCHIVED_CONFIG));
+    if (Site.isArchived(original) || copy.containsConfig(ARCHIVED_CONFIG)) {
+      config.put(ARCHIVED_CONFIG, Boolean.toString(Site.isArchived(original)));
+    }
     if (!copy.getConfigMap().entrySet().containsAll(config.entrySet())) {
       change(
           "configured keyspace " + name,
@@ -134,6 +172,12 @@ final class DefinitionCopy {
       var body = JsonNodeFactory.instance.objectNode().put("state", state);
       change(state + " keyspace " + name, () -> send("PUT", "/" + name + "/state", body));
     }
+  }
+
+  /// Whether a keyspace of the standby is no longer followed, so that its progress is stale.
+  static boolean isArchivedOnPrimary(KeyspaceMeta copy) {
+    return copy.getState() == KeyspaceState.DISABLED
+        && Boolean.parseBoolean(copy.getConfigOrDefault(ARCHIVED_CONFIG, ""));
   }
 
   private static ObjectNode withConfig(Map<String, String> config) {

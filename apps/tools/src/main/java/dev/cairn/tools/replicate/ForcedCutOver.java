@@ -54,6 +54,10 @@ public final class ForcedCutOver {
     last.forEach((keyspace, state) ->
         describeLosses(keyspace, state, promotion.sharesTimestamps())
             .forEach(warning -> promotion.warn(warning + standby.label(keyspace))));
+    last.values().stream()
+        .flatMap(state -> state.coverage().caveats().stream())
+        .distinct()
+        .forEach(caveat -> promotion.warn("the last replicator reported: " + caveat));
     return promotion.result();
   }
 

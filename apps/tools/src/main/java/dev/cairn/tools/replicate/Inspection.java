@@ -19,6 +19,11 @@ public record Inspection(boolean isHealthy, List<String> lines, List<String> war
   /// The status, as far as the standby knows it. Throws [RejectedException] if it is no standby.
   public static Inspection of(Site standby) {
     var statuses = statuses(standby);
+    if (standby.hasAllKeyspaces()) {
+      standby.definitions().getKeyspacesList().stream()
+          .filter(DefinitionCopy::isArchivedOnPrimary)
+          .forEach(meta -> statuses.remove(meta.getName()));
+    }
     var warnings = new ArrayList<String>();
     if (statuses.values().stream().anyMatch(StandbyStatus::needsPrimaryCheck)) {
       warnings.add(
@@ -41,7 +46,8 @@ public record Inspection(boolean isHealthy, List<String> lines, List<String> war
           .forEach(keyspace -> missing.add("copying has not begun" + standby.label(keyspace)));
     }
     statuses.replaceAll((keyspace, status) -> checkTwice(replication, keyspace, status));
-    return describe(standby, statuses, missing, new ArrayList<>());
+    return describe(
+        standby, statuses, missing, KeyspaceIds.describeDifferences(replication).stream().toList());
   }
 
   /// Compares all keys. Throws [RejectedException] if one differs.
@@ -142,6 +148,7 @@ public record Inspection(boolean isHealthy, List<String> lines, List<String> war
             + (standby.isWholeCluster() ? "" : "other keyspaces, functions, quotas, ")
             + NEVER_COPIED);
     var advice = statuses.values().stream().flatMap(status -> status.advice().stream()).distinct();
-    return new Inspection(isHealthy, lines, Stream.concat(advice, warnings.stream()).toList());
+    var others = warnings.stream().filter(warning -> !lines.contains(warning));
+    return new Inspection(isHealthy, lines, Stream.concat(advice, others).toList());
   }
 }

@@ -3,6 +3,7 @@ package dev.cairn.tools.replicate;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.cairn.client.error.UnavailableException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -111,10 +112,12 @@ final class Session implements AutoCloseable {
   }
 
   /// Waits until the standby has everything that the primary had at `timestamp`. Throws
-  /// `CairnException` if a keyspace fails, or after `timeout` unless that is null.
+  /// `CairnException` if a keyspace fails, if one makes no progress for the request timeout, or
+  /// after `timeout` unless that is null.
   void catchUp(long timestamp, @Nullable Duration timeout) {
     awaitedTs = timestamp;
     long start = System.nanoTime();
+    var timers = new HashMap<String, CatchUpTimer>();
     while (definitionsTs != timestamp
         || !copies().values().stream().allMatch(copy -> copy.hasReached(timestamp))) {
       copies().values().forEach(this::requireRunning);
@@ -126,6 +129,17 @@ final class Session implements AutoCloseable {
                 .formatted(limit.toSeconds(), describeDelay(timestamp)),
             null);
       }
+      long now = System.nanoTime();
+      copies()
+          .forEach((keyspace, copy) -> {
+            var timer = timers.computeIfAbsent(keyspace, _ -> new CatchUpTimer(timestamp, now));
+            if (timer.observe(copy.latest(), now).compareTo(limit) > 0) {
+              throw new UnavailableException(
+                  "the standby has made no progress for %d s: %s. Remove the obstacle or raise --timeout, or use --force if the primary is lost"
+                      .formatted(limit.toSeconds(), describeDelay(timestamp)),
+                  null);
+            }
+          });
       Worker.pause(STEP);
     }
   }

@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /// Returns the commits in a range in order, once the stores have resolved them. Not thread-safe.
 public final class FeedReader {
+  /// Begins the obstacle of any watch while every Region is subscribed, and some are being scanned.
+  public static final String SCANNING = "the stores have not finished sending earlier changes";
+
   private static final Logger log = LoggerFactory.getLogger(FeedReader.class);
   private static final int RESOLVED_PARTS_MAX = 16;
   private static final Duration OPENING_STEP = Duration.ofMillis(10);

@@ -82,8 +82,7 @@ final class RangeFeed {
     }
     return spans().allMatch(Span::isInitialized)
         ? kind.delays
-        : "the stores have not finished sending earlier changes"
-            + (lastError.isEmpty() ? "" : "; last error: " + lastError);
+        : FeedReader.SCANNING + (lastError.isEmpty() ? "" : "; last error: " + lastError);
   }
 
   /// The number of parts that start from now and have not begun.
