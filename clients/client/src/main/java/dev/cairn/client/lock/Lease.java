@@ -139,7 +139,7 @@ public final class Lease implements AutoCloseable {
 
   private void renew() {
     long startNanos = nowNanos();
-    if (isHeld() && lock.renew(token, length)) {
+    if (isHeld() && lock.renew(token, length, /* mayShorten= */ false).isPresent()) {
       extendFrom(startNanos);
     } else {
       expiresNanos.set(ENDED);

@@ -25,29 +25,36 @@ public final class Locks {
   private final String holder;
   private final String prefix;
   private final Duration lease;
+  private final boolean isLeaseChosen;
 
-  private Locks(Transactions transactions, String holder, String prefix, Duration lease) {
+  private Locks(
+      Transactions transactions,
+      String holder,
+      String prefix,
+      Duration lease,
+      boolean isLeaseChosen) {
     this.transactions = Objects.requireNonNull(transactions, "transactions is null");
     this.holder = Names.check("the holder", holder);
     this.prefix = Names.check("the prefix", prefix);
     this.lease = Durations.check("lease", lease);
+    this.isLeaseChosen = isLeaseChosen;
   }
 
   /// Locks with the default settings.
   ///
   /// @param holder shown to others, such as this process's address; it need not be unique
   public static Locks of(Transactions transactions, String holder) {
-    return new Locks(transactions, holder, "cairn/lock/", Duration.ofSeconds(15));
+    return new Locks(transactions, holder, "cairn/lock/", Duration.ofSeconds(15), false);
   }
 
   /// The prefix of the stored keys. Default: `cairn/lock/`.
   public Locks withPrefix(String newPrefix) {
-    return new Locks(transactions, holder, newPrefix, lease);
+    return new Locks(transactions, holder, newPrefix, lease, isLeaseChosen);
   }
 
   /// How long after its last renewal a lock is free. Default: 15 seconds.
   public Locks withLease(Duration newLease) {
-    return new Locks(transactions, holder, prefix, newLease);
+    return new Locks(transactions, holder, prefix, newLease, true);
   }
 
   /// Acquires a lock, or returns empty if it is held. After `UndeterminedException`, it may be
@@ -62,6 +69,7 @@ public final class Locks {
             txn -> {
               long startNanos = clock.monotonicNanos();
               return lock.claim(txn, claim, holder, lease)
+                  .map(grant -> grant.holder().fencingToken())
                   .map(token -> new Lease(transactions, lock, token, lease, startNanos));
             });
     if (acquired.isPresent() && !acquired.get().isHeld()) {
@@ -87,7 +95,7 @@ public final class Locks {
 
   /// Who has a lock, or leads an election; empty if nobody does.
   public Optional<Holder> holder(String name) {
-    return lock(name).holder();
+    return lock(name).current().map(Grant::holder);
   }
 
   /// Competes for a lock in the background, and again whenever it is lost.
@@ -108,7 +116,7 @@ public final class Locks {
 
   /// The lock of this name, for a holder that renews it by itself.
   public ManualLock manual(String name) {
-    return new ManualLock(transactions, lock(name), holder, lease);
+    return new ManualLock(transactions, lock(name), holder, lease, isLeaseChosen);
   }
 
   private StoredLock lock(String name) {

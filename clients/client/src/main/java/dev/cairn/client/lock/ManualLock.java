@@ -4,6 +4,7 @@ import dev.cairn.client.KvTransaction;
 import dev.cairn.client.Transactions;
 import dev.cairn.client.saga.internal.IdempotentCommits;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /// A lock that is not renewed in the background. It keeps no state, so any process that has the
@@ -13,24 +14,47 @@ public final class ManualLock {
   private final StoredLock lock;
   private final String holder;
   private final Duration lease;
+  private final boolean isLeaseChosen;
 
-  ManualLock(Transactions transactions, StoredLock lock, String holder, Duration lease) {
+  ManualLock(
+      Transactions transactions,
+      StoredLock lock,
+      String holder,
+      Duration lease,
+      boolean isLeaseChosen) {
     this.transactions = transactions;
     this.lock = lock;
     this.holder = holder;
     this.lease = lease;
+    this.isLeaseChosen = isLeaseChosen;
   }
 
   /// Returns the fencing token, or empty if the lock is held. The lease counts from the start of
   /// this call.
   public Optional<Long> tryAcquire() {
+    return tryAcquireWithExpiry().map(grant -> grant.holder().fencingToken());
+  }
+
+  /// Like [#tryAcquire], but also returns when the lease ends.
+  public Optional<Grant> tryAcquireWithExpiry() {
     long claim = transactions.timestamp();
     return IdempotentCommits.transact(transactions, txn -> lock.claim(txn, claim, holder, lease));
   }
 
-  /// Starts a new lease. Returns false if the lock was released or taken over.
+  /// Starts a new lease. Only a length that was set with [Locks#withLease] can make it end earlier
+  /// than the current one. Returns false if the lock was released or taken over.
   public boolean renew(long token) {
-    return lock.renew(token, lease);
+    return renewWithExpiry(token).isPresent();
+  }
+
+  /// Like [#renew], but returns when the lease ends, by PD's timestamps; empty instead of false.
+  public Optional<Instant> renewWithExpiry(long token) {
+    return lock.renew(token, lease, /* mayShorten= */ isLeaseChosen);
+  }
+
+  /// Who has the lock, and until when; empty if nobody does.
+  public Optional<Grant> current() {
+    return lock.current();
   }
 
   /// Returns false if the lock was released or taken over. Otherwise `txn` can commit only before

@@ -11,6 +11,7 @@ import dev.cairn.client.typed.Pair;
 import dev.cairn.client.typed.Triple;
 import dev.cairn.client.typed.TypedMap;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /// The two keys of a held lock. Their values are tuples.
@@ -51,34 +52,36 @@ final class StoredLock {
     this.expiries = TypedMap.of(prefix + "lease/", Codecs.STRING, EXPIRY);
   }
 
-  Optional<Holder> holder() {
+  Optional<Grant> current() {
     var snapshot = transactions.snapshot();
-    return liveOwner(snapshot, snapshot.timestamp())
-        .map(owner -> new Holder(owner.holder, owner.token));
+    return liveExpiry(snapshot, snapshot.timestamp())
+        .flatMap(expiry ->
+            owners
+                .get(snapshot, name)
+                .map(owner ->
+                    new Grant(
+                        new Holder(owner.holder, owner.token),
+                        Instant.ofEpochMilli(expiry.millis))));
   }
 
-  /// Returns the token, which is the transaction's start ts: it follows the commits of all earlier
-  /// owners. Empty if the lock is held.
-  Optional<Long> claim(KvTransaction txn, long claim, String holder, Duration lease) {
+  /// The token is the transaction's start ts: it follows the commits of all earlier owners. Empty
+  /// if the lock is held.
+  Optional<Grant> claim(KvTransaction txn, long claim, String holder, Duration lease) {
     long token = txn.startTimestamp();
-    if (liveOwner(txn, token).filter(owner -> owner.claim != claim).isPresent()) {
+    var liveOwner = liveExpiry(txn, token).flatMap(unused -> owners.get(txn, name));
+    if (liveOwner.filter(owner -> owner.claim != claim).isPresent()) {
       return Optional.empty();
     }
     owners.put(txn, name, new Owner(token, claim, holder));
-    extend(txn, token, lease);
-    return Optional.of(token);
+    return Optional.of(new Grant(new Holder(holder, token), setExpiry(txn, token, lease, 0)));
   }
 
-  /// Returns false if the lock has another owner, or none.
-  boolean renew(long token, Duration lease) {
+  /// Returns the new expiry; empty if the lock has another owner, or none.
+  Optional<Instant> renew(long token, Duration lease, boolean mayShorten) {
     return new Transactions(transactions.context().forRenewals())
-        .transact(txn -> {
-          boolean isOwner = isOwner(txn, token);
-          if (isOwner) {
-            extend(txn, token, lease);
-          }
-          return isOwner;
-        });
+        .transact(txn ->
+            ownExpiry(txn, token)
+                .map(old -> setExpiry(txn, token, lease, mayShorten ? 0 : old.millis)));
   }
 
   /// If this returns true, `txn` can commit only before the next change of the owner.
@@ -90,29 +93,29 @@ final class StoredLock {
 
   void release(long token) {
     transactions.execute(txn -> {
-      if (isOwner(txn, token)) {
+      if (ownExpiry(txn, token).isPresent()) {
         owners.delete(txn, name);
         expiries.delete(txn, name);
       }
     });
   }
 
-  private boolean isOwner(KvTransaction txn, long token) {
-    return expiries.get(txn, name).filter(expiry -> expiry.token == token).isPresent();
+  private Optional<Expiry> ownExpiry(KvTransaction txn, long token) {
+    return expiries.get(txn, name).filter(expiry -> expiry.token == token);
   }
 
-  private void extend(KvTransaction txn, long token, Duration lease) {
-    expiries.put(
-        txn,
-        name,
-        new Expiry(token, Timestamps.physicalMillis(txn.startTimestamp()) + lease.toMillis()));
+  private Instant setExpiry(KvTransaction txn, long token, Duration lease, long earliestMillis) {
+    long millis =
+        Math.max(
+            earliestMillis, Timestamps.physicalMillis(txn.startTimestamp()) + lease.toMillis());
+    expiries.put(txn, name, new Expiry(token, millis));
+    return Instant.ofEpochMilli(millis);
   }
 
-  private Optional<Owner> liveOwner(KvReader reader, long timestamp) {
+  private Optional<Expiry> liveExpiry(KvReader reader, long timestamp) {
     return expiries
         .get(reader, name)
-        .filter(expiry -> expiry.millis > Timestamps.physicalMillis(timestamp))
-        .flatMap(unused -> owners.get(reader, name));
+        .filter(expiry -> expiry.millis > Timestamps.physicalMillis(timestamp));
   }
 
   @Override

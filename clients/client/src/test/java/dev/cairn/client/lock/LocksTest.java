@@ -52,6 +52,30 @@ final class LocksTest {
   }
 
   @Test
+  void aRenewalWithoutALengthNeverShortensTheLease() {
+    long token = ann.manual("job").tryAcquire().orElseThrow();
+    var withoutLength = Locks.of(txn, "ann").manual("job");
+    assertThat(withoutLength.renew(token)).isTrue();
+    cluster.freeze(LEASE.minusSeconds(1));
+    assertThat(bob.tryAcquire("job")).isEmpty();
+
+    assertThat(withoutLength.renew(token)).isTrue();
+    cluster.freeze(Duration.ofSeconds(14));
+    assertThat(bob.tryAcquire("job")).isEmpty();
+    cluster.freeze(Duration.ofSeconds(1));
+    assertThat(bob.tryAcquire("job")).isPresent();
+  }
+
+  @Test
+  void aBackgroundRenewalKeepsALongerLease() {
+    long token = ann.tryAcquire("job").orElseThrow().fencingToken();
+    assertThat(ann.withLease(LEASE.multipliedBy(10)).manual("job").renew(token)).isTrue();
+    cluster.pause(LEASE);
+    cluster.freeze(LEASE.multipliedBy(2));
+    assertThat(bob.tryAcquire("job")).isEmpty();
+  }
+
+  @Test
   void onlyRenewalsClaimTheReserveOfAQuota() {
     var lease = ann.tryAcquire("job").orElseThrow();
     lease.execute(t -> t.put("result", "ann"));
