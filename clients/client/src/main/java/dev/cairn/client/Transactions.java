@@ -1,6 +1,7 @@
 package dev.cairn.client;
 
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.base.tso.UnixTimes;
 import dev.cairn.client.error.ConflictException;
 import dev.cairn.client.error.DeadlockException;
 import dev.cairn.client.internal.TxnContext;
@@ -170,8 +171,13 @@ public final class Transactions {
     if (Timestamps.physicalMillis(timestamp) == 0 || timestamp < 0) {
       throw new IllegalArgumentException(timestamp + " is not a timestamp from PD");
     }
+    long now = timestamp();
+    // A cluster whose clock was never set has such timestamps itself.
+    if (!UnixTimes.resembles(now)) {
+      UnixTimes.refuse(timestamp);
+    }
     // Later commits could still appear in such a snapshot.
-    if (timestamp > timestamp()) {
+    if (timestamp > now) {
       throw new IllegalArgumentException("the timestamp " + timestamp + " is in the future");
     }
     return new KvSnapshot(context, context.client().at(timestamp));

@@ -3,6 +3,7 @@ package dev.cairn.cli.backup;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.base.tso.UnixTimes;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -33,7 +34,11 @@ record TimeArgument(long tso, ZoneId zone) {
     var normalized = text.strip().toUpperCase(Locale.ROOT);
     try {
       if (TSO.matcher(normalized).matches()) {
-        return new TimeArgument(Long.parseLong(normalized), zone);
+        long tso = Long.parseLong(normalized);
+        if (UnixTimes.resembles(tso)) {
+          throw invalid(text, "it looks like a Unix time; use " + FORMS, null);
+        }
+        return new TimeArgument(tso, zone);
       }
       var parts = DATE_TIME.matcher(normalized);
       if (!parts.matches()) {

@@ -6,6 +6,7 @@ import com.google.common.primitives.Longs;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.base.tso.UnixTimes;
 import dev.cairn.cli.raw.DataFlags;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.CliCommand;
@@ -115,7 +116,7 @@ public final class WatchCommand extends CliCommand {
   @Override
   public Integer call() {
     var range = Range.prefix(new KeyText(hex).bytes(prefix, "PREFIX"));
-    long end = until == null ? Long.MAX_VALUE : until;
+    long end = until == null ? Long.MAX_VALUE : UnixTimes.refuse(until);
     if (raw) {
       watchRaw(range, end);
     } else {

@@ -4,6 +4,7 @@ import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.tso.UnixTimes;
 import dev.cairn.cli.server.ConfigSourceBuilder;
 import dev.cairn.net.recovery.RecoveryApi;
 import dev.cairn.net.recovery.RecoveryRequest;
@@ -114,7 +115,7 @@ final class RecoveryFlags {
               fromOldMember,
               cluster,
               allocId,
-              timestamp,
+              UnixTimes.refuse(timestamp),
               Set.copyOf(goneStores),
               names,
               allowMissingRanges,
