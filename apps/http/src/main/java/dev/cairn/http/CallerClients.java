@@ -140,7 +140,7 @@ final class CallerClients implements AutoCloseable {
   /// Throws unless a store applies the rights of the name that this server gives it. One of release
   /// 0.3 would apply the server's own.
   void checkThatStoresApplyCallersRights() {
-    var unlisted = "start-up check of cairn http";
+    var unlisted = AccessControl.PROXY_CHECK_NAME;
     var answer = "a name without a role could read";
     try (var client = connect(unlisted, "")) {
       var _ = client.raw().get(unlisted);

@@ -30,6 +30,10 @@ public final class AccessControl implements AutoCloseable {
   /// How every denial begins. Responses have no field for its kind.
   public static final String DENIED = "permission denied for ";
 
+  /// The name for which a starting HTTP server reads, to see that it is denied. That denial is
+  /// audited, but is no failure.
+  public static final String PROXY_CHECK_NAME = "start-up check of cairn http";
+
   /// The key under which a TLS session caches its caller's name.
   private static final String SESSION_NAME = AccessControl.class.getName();
 
@@ -188,7 +192,9 @@ public final class AccessControl implements AutoCloseable {
   /// Audits a denial and returns the message for the caller.
   public String deny(Caller caller, String route, Permission required) {
     audit.denial(caller, route);
-    denialListener.accept(route);
+    if (caller.proxy() == null || !caller.name().equals(PROXY_CHECK_NAME)) {
+      denialListener.accept(route);
+    }
     return denial(caller, route, required);
   }
 

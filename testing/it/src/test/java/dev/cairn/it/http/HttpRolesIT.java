@@ -48,6 +48,7 @@ final class HttpRolesIT {
   private static HttpApiServer server;
   private static String url;
   private static JsonNode paths;
+  private static List<String> denialsAtStart;
 
   private record User(HttpClient http, String token) implements AutoCloseable {
     static User withCertificate(String name) {
@@ -93,7 +94,9 @@ final class HttpRolesIT {
     url = server.start();
     try (var anonymous = User.withToken("")) {
       paths = new ObjectMapper().readTree(anonymous.text("/openapi.json", "")).get("paths");
+      assertThat(anonymous.text("/ready", "")).isEqualTo("{}");
     }
+    denialsAtStart = cluster.denials();
   }
 
   @AfterAll
@@ -209,6 +212,15 @@ final class HttpRolesIT {
 
       assertThat(reader.text("/v1/raw/get", large)).isEqualTo("{\"value\":null}");
     }
+  }
+
+  @Test
+  void onlyTheDenialsOfCallersCountAsErrors() {
+    assertThat(denialsAtStart).isEmpty();
+    try (var user = User.withCertificate("unlisted")) {
+      assertThat(user.send("/v1/raw/scan", "{}").statusCode()).isEqualTo(403);
+    }
+    assertThat(cluster.denials()).isNotEmpty();
   }
 
   @Test

@@ -113,9 +113,23 @@ final class ProxiedCluster implements AutoCloseable {
 
   /// A route of PD's HTTP API.
   Http.Response get(String route) {
+    return get(pd, "/pd/api/v1/" + route);
+  }
+
+  /// The lines of the metrics of PD and the stores that count at least one denial.
+  List<String> denials() {
+    var addresses = new ArrayList<>(get("stores").json().findValuesAsText("status_address"));
+    addresses.add(pd);
+    return addresses.stream()
+        .flatMap(address -> get(address, "/metrics").body().lines())
+        .filter(line -> line.contains("permission_denied") && !line.endsWith(" 0.0"))
+        .toList();
+  }
+
+  private Http.Response get(String address, String path) {
     try (var http =
         new Http(authority.sslContext("admin"), RealCluster.DEADLINE, RealCluster.DEADLINE)) {
-      return http.send("GET", "https://" + pd + "/pd/api/v1/" + route, "");
+      return http.send("GET", "https://" + address + path, "");
     }
   }
 
