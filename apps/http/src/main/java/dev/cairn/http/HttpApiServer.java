@@ -17,6 +17,7 @@ import dev.cairn.net.limit.LimitedPort;
 import dev.cairn.net.placement.AccessTokens;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdClientConfig;
+import dev.cairn.net.ready.StoreReachability;
 import dev.cairn.net.revocation.RevocationExchange;
 import dev.cairn.net.revocation.Revocations;
 import dev.cairn.net.status.RuntimeMetrics;
@@ -172,7 +173,8 @@ public final class HttpApiServer implements AutoCloseable {
                 config.keyspace(),
                 () -> readyCheck.run(),
                 new HttpMetrics(registry)));
-    readyCheck = () -> checkReady(pd);
+    var stores = new StoreReachability(pd, channels, config.clusterTimeout());
+    readyCheck = () -> checkReady(pd, stores);
     return (config.authenticates() ? "https://" : "http://")
         + new HostPort(config.listen().host(), port);
   }
@@ -210,11 +212,17 @@ public final class HttpApiServer implements AutoCloseable {
         });
   }
 
-  private static void checkReady(PdClient pd) {
+  private static void checkReady(PdClient pd, StoreReachability stores) {
     try {
       var _ = PdClient.await(pd.timestamp());
+      if (!stores.reachesAny()) {
+        throw ApiError.UNAVAILABLE.because("the HTTP server cannot connect to any store");
+      }
     } catch (CairnException e) {
-      throw new ApiException(ApiError.UNAVAILABLE, "the HTTP server gets no timestamp from PD", e);
+      throw new ApiException(
+          ApiError.UNAVAILABLE,
+          "the HTTP server gets no timestamp or no list of stores from PD",
+          e);
     }
   }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.io.Resources;
 import dev.cairn.http.route.Call;
 import dev.cairn.http.route.Route;
+import dev.cairn.http.route.WatchRequest;
 import dev.cairn.http.route.WatchStream;
 import dev.cairn.http.wire.ApiError;
 import dev.cairn.http.wire.ApiException;
@@ -116,9 +117,27 @@ final class RequestDispatcher {
                   Resources.getResource(RequestDispatcher.class, "openapi.json")));
       return;
     }
-    var caller = authenticator.caller(request.headers(), connection.session());
-    try (var reserved = new RequestMemory(memory, caller)) {
-      serveCaller(connection, request, target, caller, reserved, onUse);
+    try {
+      var caller = authenticator.caller(request.headers(), connection.session());
+      try (var reserved = new RequestMemory(memory, caller)) {
+        serveCaller(connection, request, target, caller, reserved, onUse);
+      }
+    } catch (RuntimeException e) {
+      if (!path.equals(WatchStream.PATH)) {
+        throw e;
+      }
+      refuseWatch(connection, WatchRequest.of(request.headers()), ApiException.of(e));
+    }
+  }
+
+  private void refuseWatch(HttpConnection connection, WatchRequest request, ApiException failure)
+      throws IOException, InterruptedException {
+    if (request.needsEventToRetry(failure.error())) {
+      metrics.count(failure.error());
+      // By the HTML standard, a stream whose first event has no id clears the caller's last one.
+      connection.endEvents(failure, request.lastEventId());
+    } else {
+      respondWithError(connection, failure);
     }
   }
 
@@ -189,9 +208,10 @@ final class RequestDispatcher {
 
   private void watch(String caller, WatchStream stream, Fields query, HttpRequest request)
       throws IOException, InterruptedException {
+    running.checkNotStopping();
     watches.acquire(caller, 1);
     try {
-      stream.serve(query, request.headers().get("last-event-id", ""));
+      stream.serve(query, WatchRequest.of(request.headers()));
     } finally {
       watches.release(caller, 1);
     }

@@ -2,6 +2,7 @@ package dev.cairn.http;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.cairn.http.wire.ApiError;
+import dev.cairn.http.wire.ApiException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 
@@ -13,8 +14,19 @@ final class RunningRequests {
   /// Throws once the server is stopping. Otherwise [#end] must follow.
   void begin() {
     if (isStopping || !permits.tryAcquire()) {
-      throw ApiError.UNAVAILABLE.because("this HTTP server is stopping");
+      throw stopping();
     }
+  }
+
+  /// For a request that a stopping server would not wait for.
+  void checkNotStopping() {
+    if (isStopping) {
+      throw stopping();
+    }
+  }
+
+  private static ApiException stopping() {
+    return ApiError.UNAVAILABLE.because("this HTTP server is stopping");
   }
 
   void end() {

@@ -13,6 +13,7 @@ import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.embedded.CairnCluster;
 import dev.cairn.embedded.EmbeddedCluster;
 import dev.cairn.http.wire.ApiException;
+import dev.cairn.http.wire.Json;
 import dev.cairn.http.wire.RequestMemory;
 import java.io.IOException;
 import java.time.Duration;
@@ -59,6 +60,10 @@ final class BadRequestsTest {
           raw/scan | {'start': 'b', 'end': 'a'} | start
           txn/get | {'key': 'k', 'timestamp': 471540621907853312} | JavaScript rounds
           txn/get | {'key': 'k', 'timestamp': '9000000000000000000'} | in the future
+          txn/get | {'key': 'k', 'timestamp': 1798880000} | Unix time
+          txn/get | {'key': 'k', 'timestamp': 1798880000000} | Unix time
+          txn/scan | {'timestamp': '1798880000000000'} | Unix time
+          function/call | {'name': 'pop', 'keys': ['k'], 'ttl_seconds': 5} | only for built-in
           txn/commit | {'conditions': [{'key': 'k'}], 'writes': []} | equals is missing
           txn/commit | {'writes': [{'key': 'k', 'value': 'v'}, {'key': 'k', 'delete': true}]} | occurs twice
           """)
@@ -69,6 +74,26 @@ final class BadRequestsTest {
     assertThat(error.path("error").asText()).isIn("bad_request", "rejected");
     assertThat(client.raw().get("k")).isEmpty();
     assertThat(client.txn().snapshot().get("k")).isEmpty();
+  }
+
+  @Test
+  void theDocumentAndTheServerAgreeOnNamesAndBase64() {
+    for (int length : List.of(0, 1, 256, 257)) {
+      var name = "n".repeat(length);
+      assertAgreement("lock/holder", "{'name': '" + name + "'}");
+      assertAgreement("lock/release", "{'name': '" + name + "', 'token': '1'}");
+      assertAgreement("lock/acquire", "{'name': 'of " + length + "', 'holder': '" + name + "'}");
+    }
+    for (var text : List.of("", "A", "AA", "AA=", "AA==", "AAA", "AAA=", "+/+/", "-_-_", "AAAA=")) {
+      assertAgreement("raw/get", "{'key': {'base64': '" + text + "'}}");
+    }
+  }
+
+  private static void assertAgreement(String route, String body) {
+    var schema = api.openApi.request("/v1/" + route).get("schema");
+    boolean isValid =
+        api.openApi.matches(schema, Json.parse(body.replace('\'', '"').getBytes(UTF_8)));
+    assertThat(api.error(route, body)).as(body).isEqualTo(isValid ? "" : "bad_request");
   }
 
   @Test

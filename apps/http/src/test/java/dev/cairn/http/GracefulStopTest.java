@@ -8,6 +8,7 @@ import dev.cairn.client.ApiVersion;
 import dev.cairn.embedded.CairnCluster;
 import dev.cairn.embedded.EmbeddedCluster;
 import java.io.IOException;
+import java.net.Socket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,7 +23,9 @@ final class GracefulStopTest {
         "POST /v1/raw/get HTTP/1.1\r\nContent-Length: 11\r\n\r\n{\"key\":\"k\"}".getBytes(UTF_8);
     try (var api = new TestServer(cluster, TestServer.DEADLINE);
         var running = api.open("");
-        var late = api.open("")) {
+        var late = api.open("");
+        var watch = api.open("");
+        var eventSource = api.open("")) {
       // In Base64, this is more than the sockets can hold.
       api.ok("raw/put", "{'key': 'k', 'value': {'base64': '" + "A".repeat(7 << 20) + "'}}");
       running.setReceiveBufferSize(1 << 17);
@@ -36,8 +39,18 @@ final class GracefulStopTest {
       assertThat(late.getInputStream().readAllBytes())
           .asString(UTF_8)
           .contains("503", "is stopping", "not_applied");
+      assertThat(resume(watch, "*/*")).startsWith("HTTP/1.1 503");
+      assertThat(resume(eventSource, "text/event-stream"))
+          .startsWith("HTTP/1.1 200")
+          .contains("event: error", "is stopping", "\nid: 5@1\n");
       assertThat(running.getInputStream().readAllBytes().length).isGreaterThan(7 << 20);
       await().atMost(TestServer.DEADLINE).until(() -> !stop.isAlive());
     }
+  }
+
+  private static String resume(Socket socket, String accept) throws IOException {
+    var request = "GET /v1/watch HTTP/1.1\r\nLast-Event-ID: 5@1\r\nAccept: " + accept + "\r\n\r\n";
+    socket.getOutputStream().write(request.getBytes(UTF_8));
+    return new String(socket.getInputStream().readAllBytes(), UTF_8);
   }
 }

@@ -39,7 +39,10 @@ record OpenApi(JsonNode document) {
       case "boolean" -> value.isBoolean();
       case "integer" -> value.isIntegralNumber();
       case "string" ->
-          value.isTextual() && value.asText().matches(schema.path("pattern").asText("(?s).*"));
+          value.isTextual()
+              && value.asText().length() >= schema.path("minLength").asInt()
+              && value.asText().length() <= schema.path("maxLength").asInt(Integer.MAX_VALUE)
+              && value.asText().matches(schema.path("pattern").asText("(?s).*"));
       case "array" ->
           value.isArray()
               && value.valueStream().allMatch(item -> matches(schema.get("items"), item));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.lock.Locks;
@@ -15,6 +16,7 @@ import dev.cairn.http.route.Route;
 import dev.cairn.http.wire.ApiError;
 import dev.cairn.http.wire.Json;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -190,6 +192,46 @@ final class RoutesTest {
       assertThat(api.error("txn/commit", write.replace("'1'", "'2'"))).isEqualTo("lock_lost");
     }
     assertThat(client.txn().snapshot().get("guarded")).contains("1");
+  }
+
+  @Test
+  void onlyARenewalWithALengthShortensALease() {
+    var acquired = api.ok("lock/acquire", "{'name': 'long', 'lease_seconds': 9000}");
+    var expiry = expiry(acquired);
+    assertThat(expiry)
+        .isEqualTo(Timestamps.toInstant(acquired.get("token").asLong()).plusSeconds(9000));
+    var renewal = "{'name': 'long', 'token': " + acquired.get("token");
+    assertThat(expiry(api.ok("lock/renew", renewal + "}"))).isEqualTo(expiry);
+    assertThat(api.error("lock/acquire", "{'name': 'long'}")).isEqualTo("lock_held");
+    assertThat(expiry(api.ok("lock/holder", "{'name': 'long'}"))).isEqualTo(expiry);
+    assertThat(expiry(api.ok("lock/renew", renewal + ", 'lease_seconds': 900}")))
+        .isBefore(expiry)
+        .isEqualTo(expiry(api.ok("lock/holder", "{'name': 'long'}")));
+    // A generated client would send a default as if its caller had chosen it.
+    assertThat(api.openApi.request("/v1/lock/renew").findValues("default")).isEmpty();
+  }
+
+  private static Instant expiry(JsonNode response) {
+    return Instant.parse(response.required("expires_at").asText());
+  }
+
+  @Test
+  void aCounterKeepsTheTtlOfItsFirstCall() {
+    for (var ttl : List.of("5000", "1", "null")) {
+      api.ok(
+          "function/call",
+          "{'name': 'add', 'keys': ['calls'], 'argument': '1', 'ttl_seconds': " + ttl + "}");
+      assertThat(api.ok("raw/ttl", "{'key': 'calls'}").get("ttl_seconds").asInt())
+          .isBetween(4_000, 5_001);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"True,true", "False,false"})
+  void aWatchTakesTheBooleansOfPython(String given, boolean meant) {
+    try (var lines = api.watch("prefix=none&snapshot=" + given, "")) {
+      assertThat(lines.limit(2)).contains("data: {\"snapshot\":" + meant + "}");
+    }
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +36,11 @@ final class TestServer implements AutoCloseable {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   TestServer(EmbeddedCluster cluster, Duration requestTimeout) throws IOException {
-    server = new HttpApiServer(config(cluster, "127.0.0.1", requestTimeout));
+    this(config(cluster, "127.0.0.1", requestTimeout));
+  }
+
+  TestServer(HttpApiConfig config) throws IOException {
+    server = new HttpApiServer(config);
     url = URI.create(server.start());
     openApi =
         new OpenApi(
@@ -88,13 +93,22 @@ final class TestServer implements AutoCloseable {
   }
 
   Stream<String> watch(String query, String lastEventId) {
-    return http.sendAsync(
-            HttpRequest.newBuilder(url.resolve("/v1/watch?" + query))
-                .header("Last-Event-ID", lastEventId)
-                .build(),
-            BodyHandlers.ofLines())
+    return http.sendAsync(watchRequest(query, lastEventId).build(), BodyHandlers.ofLines())
         .join()
         .body();
+  }
+
+  /// The request of a standard EventSource.
+  HttpResponse<Stream<String>> eventSource(String query, String lastEventId) {
+    return http.sendAsync(
+            watchRequest(query, lastEventId).header("Accept", "text/event-stream").build(),
+            BodyHandlers.ofLines())
+        .join();
+  }
+
+  private HttpRequest.Builder watchRequest(String query, String lastEventId) {
+    return HttpRequest.newBuilder(url.resolve("/v1/watch?" + query))
+        .header("Last-Event-ID", lastEventId);
   }
 
   /// Sends bytes, in which a line break stands for CR LF.

@@ -21,7 +21,8 @@ final class FunctionRoutes {
               "prefixes",
               "argument",
               "read_only",
-              "idempotency_key"));
+              "idempotency_key",
+              RawRoutes.TTL));
 
   private static final Set<String> BUILT_IN =
       Set.of("add", "min", "max", "append", "put_if", "scan");
@@ -48,8 +49,14 @@ final class FunctionRoutes {
         throw body.invalid(
             "keys", "must be one key for a built-in function, without prefixes or read_only");
       }
+      var withTtl = RawRoutes.ttl(call).map(functions::withTtl).orElse(functions);
       return Json.object()
-          .put("result", Long.toString(invokeBuiltIn(functions, ranges.getFirst().start(), body)));
+          .put("result", Long.toString(invokeBuiltIn(withTtl, ranges.getFirst().start(), body)));
+    }
+    if (body.has(RawRoutes.TTL)) {
+      throw body.invalid(
+          RawRoutes.TTL,
+          "is only for built-in functions; a deployed function sets the TTL of its keys itself");
     }
     byte[] argument = body.has("argument") ? body.bytes("argument") : new byte[0];
     var result =

@@ -2,6 +2,7 @@ package dev.cairn.http.route;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Utf8;
+import dev.cairn.client.lock.Grant;
 import dev.cairn.client.lock.Locks;
 import dev.cairn.client.lock.ManualLock;
 import dev.cairn.http.wire.ApiError;
@@ -14,6 +15,7 @@ import java.util.List;
 final class LockRoutes {
   static final String LOST = "the lock was released, or has another holder";
   private static final String LEASE = "lease_seconds";
+  private static final String EXPIRES_AT = "expires_at";
 
   static final List<Route> ALL =
       List.of(
@@ -43,16 +45,18 @@ final class LockRoutes {
   }
 
   private static ObjectNode acquire(Call call) {
-    long token =
-        lock(call).tryAcquire().orElseThrow(() -> ApiError.LOCK_HELD.because("the lock is held"));
-    return Json.object().put("token", Long.toString(token));
+    return toJson(
+        lock(call)
+            .tryAcquireWithExpiry()
+            .orElseThrow(() -> ApiError.LOCK_HELD.because("the lock is held")));
   }
 
   private static ObjectNode renew(Call call) {
-    if (!lock(call).renew(token(call.body()))) {
-      throw ApiError.LOCK_LOST.because(LOST);
-    }
-    return Json.object();
+    var expiry =
+        lock(call)
+            .renewWithExpiry(token(call.body()))
+            .orElseThrow(() -> ApiError.LOCK_LOST.because(LOST));
+    return Json.object().put(EXPIRES_AT, expiry.toString());
   }
 
   private static ObjectNode release(Call call) {
@@ -61,13 +65,18 @@ final class LockRoutes {
   }
 
   private static ObjectNode holder(Call call) {
-    var found = locks(call).holder(call.body().text("name"));
-    found.ifPresent(holder -> call.memory().reserve(Utf8.encodedLength(holder.name())));
-    return found
-        .map(holder ->
-            Json.object()
-                .put("holder", holder.name())
-                .put("token", Long.toString(holder.fencingToken())))
-        .orElseGet(() -> Json.object().putNull("holder").putNull("token"));
+    var grant = lock(call).current().orElse(null);
+    if (grant == null) {
+      return Json.object().putNull("holder").putNull("token").putNull(EXPIRES_AT);
+    }
+    var name = grant.holder().name();
+    call.memory().reserve(Utf8.encodedLength(name));
+    return Json.object().put("holder", name).setAll(toJson(grant));
+  }
+
+  private static ObjectNode toJson(Grant grant) {
+    return Json.object()
+        .put("token", Long.toString(grant.holder().fencingToken()))
+        .put(EXPIRES_AT, grant.expiresAt().toString());
   }
 }

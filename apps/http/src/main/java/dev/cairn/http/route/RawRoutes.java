@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// The routes of raw keys.
 final class RawRoutes {
-  private static final String TTL = "ttl_seconds";
+  static final String TTL = "ttl_seconds";
 
   static final List<Route> ALL =
       List.of(
@@ -38,7 +38,7 @@ final class RawRoutes {
     return call.client().raw();
   }
 
-  private static Optional<Duration> ttl(Call call) {
+  static Optional<Duration> ttl(Call call) {
     return call.body().has(TTL)
         ? Optional.of(Duration.ofSeconds(call.body().integer(TTL, 1, Integer.MAX_VALUE)))
         : Optional.empty();

@@ -1,11 +1,10 @@
 package dev.cairn.http.route;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.primitives.Longs;
+import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.ChangeSet;
 import dev.cairn.client.Watch;
-import dev.cairn.client.WatchOptions;
 import dev.cairn.http.wire.ApiError;
 import dev.cairn.http.wire.ApiException;
 import dev.cairn.http.wire.Fields;
@@ -15,7 +14,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.regex.Pattern;
 
 /// A watch as server-sent events. It reads the next changes only when the caller has taken the
 /// last, so a slow caller takes no more memory than a fast one.
@@ -28,27 +26,17 @@ public record WatchStream(CairnClient client, HttpConnection connection, Runnabl
 
   private static final long BUFFER_BYTES = 1 << 20;
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
-  private static final Pattern POSITION = Pattern.compile("([1-9][0-9]{0,18})(?:@(.+))?");
 
-  /// Returns when the watch has failed. `lastEventId` is empty unless the caller resumes.
-  public void serve(Fields query, String lastEventId) throws IOException, InterruptedException {
-    var snapshot = query.has("snapshot") ? query.text("snapshot") : "false";
-    if (!List.of("true", "false").contains(snapshot)) {
-      throw query.invalid("snapshot", "must be true or false");
-    }
-    var options =
-        !lastEventId.isEmpty()
-            ? from(lastEventId)
-            : query.has("from") ? from(query.text("from")) : WatchOptions.fromNow();
-    boolean hasSnapshot = lastEventId.isEmpty() && snapshot.equals("true");
-    options = options.withBufferBytes(BUFFER_BYTES).withLargeCommitsInParts();
+  /// Returns when the watch has failed.
+  public void serve(Fields query, WatchRequest request) throws IOException, InterruptedException {
+    boolean hasSnapshot = request.wantsSnapshot(query);
+    var options = request.start(query).withBufferBytes(BUFFER_BYTES).withLargeCommitsInParts();
     try (var watch = client.watch(query.range(), hasSnapshot ? options.withSnapshot() : options)) {
-      var start = id(watch, watch.checkpoint());
-      // A refusal that is known by now gets its HTTP status.
-      var first = watch.poll(Duration.ZERO);
-      connection.beginEvents();
-      connection.sendEvent("start", start, Json.object().put("snapshot", hasSnapshot));
       try {
+        var start = id(watch, watch.checkpoint());
+        // A refusal that is known by now gets its HTTP status.
+        var first = watch.poll(Duration.ZERO);
+        connection.sendEvent("start", start, Json.object().put("snapshot", hasSnapshot));
         for (var set = first; ; set = watch.poll(PROGRESS_INTERVAL)) {
           checkCaller.run();
           if (set.isPresent()) {
@@ -61,22 +49,32 @@ public record WatchStream(CairnClient client, HttpConnection connection, Runnabl
           }
         }
       } catch (RuntimeException e) {
-        connection.sendEvent("error", "", ApiException.of(e).toJson());
-        connection.endEvents();
+        end(classify(e), request);
       }
     }
   }
 
-  private static WatchOptions from(String position) {
-    var parts = POSITION.matcher(position);
-    var timestamp = parts.matches() ? Longs.tryParse(parts.group(1)) : null;
-    if (timestamp == null) {
-      throw ApiError.BAD_REQUEST.because(
-          "from and Last-Event-ID must be the id of an event, or a timestamp");
+  private void end(ApiException failure, WatchRequest request)
+      throws IOException, InterruptedException {
+    if (!connection.hasBegunEvents() && !request.needsGapEvent(failure.error())) {
+      throw failure;
     }
-    return parts.group(2) == null
-        ? WatchOptions.from(timestamp)
-        : WatchOptions.from(timestamp, parts.group(2));
+    connection.endEvents(failure, request.idOf(failure.error()));
+  }
+
+  /// A timestamp that GC has passed is a gap for a watch, unlike for a read.
+  private static ApiException classify(RuntimeException cause) {
+    var failure = ApiException.of(cause);
+    var message = String.valueOf(failure.getMessage());
+    return failure.error() == ApiError.REJECTED
+            && message.contains(ReleasedMessages.BELOW_SAFE_POINT)
+        ? new ApiException(
+            ApiError.WATCH_GAP,
+            "the position of the watch"
+                + ReleasedMessages.BELOW_SAFE_POINT
+                + ReleasedMessages.FEED_GAP,
+            cause)
+        : failure;
   }
 
   private static String id(Watch watch, OptionalLong checkpoint) {

@@ -45,6 +45,7 @@ public final class HttpConnection implements AutoCloseable {
   private volatile boolean hasReceived;
   private boolean isBodyRead;
   private boolean isHttp10;
+  private boolean hasBegunEvents;
   private boolean keepsAlive = true;
 
   /// Adds the handlers of HTTP to the channel.
@@ -147,8 +148,13 @@ public final class HttpConnection implements AutoCloseable {
     }
   }
 
-  /// Begins a response of server-sent events, which is the last of this connection.
-  public void beginEvents() throws IOException, InterruptedException {
+  /// Whether the status of an event stream has been sent.
+  public boolean hasBegunEvents() {
+    return hasBegunEvents;
+  }
+
+  private void beginEvents() throws IOException, InterruptedException {
+    hasBegunEvents = true;
     keepsAlive = false;
     var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
     HttpUtil.setTransferEncodingChunked(response, !isHttp10);
@@ -157,14 +163,20 @@ public final class HttpConnection implements AutoCloseable {
     write(withHeaders(response, "text/event-stream; charset=utf-8"));
   }
 
-  /// Returns when the socket has taken the event. `id` is empty for none.
+  /// Returns when the socket has taken the event. `id` is empty for none. The first event begins a
+  /// response, which is the last of this connection.
   public void sendEvent(String type, String id, JsonNode data)
       throws IOException, InterruptedException {
+    if (!hasBegunEvents) {
+      beginEvents();
+    }
     var text = "event: " + type + "\ndata: " + data + (id.isEmpty() ? "" : "\nid: " + id) + "\n\n";
     write(new DefaultHttpContent(Unpooled.wrappedBuffer(text.getBytes(UTF_8))));
   }
 
-  public void endEvents() throws IOException, InterruptedException {
+  /// Sends the failure as the last event.
+  public void endEvents(ApiException failure, String id) throws IOException, InterruptedException {
+    sendEvent("error", id, failure.toJson());
     write(LastHttpContent.EMPTY_LAST_CONTENT);
   }
 

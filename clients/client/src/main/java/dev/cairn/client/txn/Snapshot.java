@@ -2,6 +2,7 @@ package dev.cairn.client.txn;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.policy.ReadMode;
 import dev.cairn.client.routing.Attempt;
@@ -251,7 +252,8 @@ public final class Snapshot {
       throw new RejectedException(
           "timestamp "
               + Long.toUnsignedString(timestamp)
-              + " is below the GC safe point; start a new transaction, or raise gc-life-time in PD",
+              + ReleasedMessages.BELOW_SAFE_POINT
+              + "; start a new transaction, or raise gc-life-time in PD",
           null);
     }
   }

@@ -7,6 +7,9 @@ public final class ReleasedMessages {
   /// Ends the error of a change feed that may lack changes. The typed cause is `cairn_gap`.
   public static final String FEED_GAP = "; start again with a snapshot";
 
+  /// In the refusal of a read or a change feed at a timestamp that GC has passed.
+  public static final String BELOW_SAFE_POINT = " is below the GC safe point";
+
   /// The whole refusal of a subscription to raw keys by a store that cannot serve one.
   public static final String NO_RAW_FEED =
       "raw keys have no history, so they have no change feed; use transactional keys";

@@ -45,6 +45,10 @@ import org.junit.jupiter.params.provider.FieldSource;
 @EnabledIf("dev.cairn.engine.rocks.RocksEncryption#isSupported")
 @Tag("full")
 final class ReleasedOperationsTest {
+  /// Generated clients sent this default, and so shortened a lease whose length they had omitted.
+  private static final String CORRECTED_FACT =
+      "$.paths./v1/lock/renew.post.requestBody.content.application/json.schema.properties.lease_seconds.default number";
+
   @Parameter private String release;
   @TempDir private Path temp;
   private Path root;
@@ -116,7 +120,10 @@ final class ReleasedOperationsTest {
   private static void checkResponse(HttpResponses http, List<String> exchange)
       throws IOException, InterruptedException {
     var facts = http.send(exchange.getFirst());
-    assertThat(exchange.stream().skip(1).filter(fact -> !facts.contains(fact)))
+    assertThat(
+            exchange.stream()
+                .skip(1)
+                .filter(fact -> !facts.contains(fact) && !fact.equals(CORRECTED_FACT)))
         .as("what the response to %s has lost", exchange.getFirst())
         .isEmpty();
   }
