@@ -56,6 +56,7 @@ import dev.cairn.pd.service.gc.GcHorizon;
 import dev.cairn.pd.service.gc.GcWorker;
 import dev.cairn.pd.service.history.BreakStore;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
+import dev.cairn.pd.service.logbackup.BackupHistory;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.resourcegroup.GroupUsage;
 import dev.cairn.pd.service.resourcegroup.ResourceControl;
@@ -128,7 +129,8 @@ final class PdLeaderServices implements LeadershipListener {
       ShedQueries shed,
       Consumer<Throwable> onFatal) {}
 
-  private record Backups(LogBackupTasks logTasks, BackupSchedules schedules) {}
+  private record Backups(
+      LogBackupTasks logTasks, BackupHistory history, BackupSchedules schedules) {}
 
   private record BackupServices(LogBackupTaskService logTask, BackupScheduleService schedule) {}
 
@@ -378,7 +380,8 @@ final class PdLeaderServices implements LeadershipListener {
     var schedules = new BackupSchedules(meta, oracle.clock(), () -> oracle.next(1), tasks);
     logBackupTasks = tasks;
     backupSchedules = schedules;
-    return new Backups(tasks, schedules);
+    var history = new BackupHistory(meta, tasks, () -> oracle.next(1), dependencies.env().random());
+    return new Backups(tasks, history, schedules);
   }
 
   private BackupServices openBackupServices(
@@ -387,7 +390,8 @@ final class PdLeaderServices implements LeadershipListener {
     long clusterId = dependencies.membership().clusterId();
     var onFatal = dependencies.onFatal();
     return new BackupServices(
-        new LogBackupTaskService(backups.logTasks(), verifier, clusterId, threads, onFatal),
+        new LogBackupTaskService(
+            backups.logTasks(), backups.history(), verifier, clusterId, threads, onFatal),
         new BackupScheduleService(
             backups.schedules(), verifier, meta::hasLease, clusterId, threads, onFatal));
   }

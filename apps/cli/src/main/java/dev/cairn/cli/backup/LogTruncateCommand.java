@@ -37,7 +37,8 @@ final class LogTruncateCommand extends CliCommand {
     var time = TimeArgument.parse(until, ZoneId.systemDefault());
     try (var storage = Storages.open(location.config(), SystemEnv.create())) {
       var deleted =
-          LogTruncation.truncate(storage, LogIndexReader.read(storage), time.tso(), dryRun);
+          LogTruncation.truncate(
+              storage, LogIndexReader.read(storage), time.tso(), dryRun, LogIndexReader::fetchAll);
       var result =
           LogOutput.object()
               .put("dry_run", dryRun)

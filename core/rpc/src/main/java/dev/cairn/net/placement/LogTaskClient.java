@@ -1,9 +1,12 @@
 package dev.cairn.net.placement;
 
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import kvproto.cairnpb.ChangeLogTaskRequest;
+import kvproto.cairnpb.ClaimRequest;
+import kvproto.cairnpb.ClaimResponse;
 import kvproto.cairnpb.GetLogTaskStatusRequest;
 import kvproto.cairnpb.LogBackupTaskGrpc;
 import kvproto.cairnpb.LogTaskHeartbeatRequest;
@@ -79,5 +82,25 @@ public final class LogTaskClient {
             response
                 .filter(LogTaskHeartbeatResponse::hasTask)
                 .map(LogTaskHeartbeatResponse::getTask));
+  }
+
+  /// A store's claim on a backup storage; empty if PD is of a release without claims.
+  public CompletableFuture<Optional<ClaimResponse>> claimStorage(ClaimRequest request) {
+    return claim(LogBackupTaskGrpc.getClaimBackupStorageMethod(), request);
+  }
+
+  /// The same for the command of a full backup.
+  public CompletableFuture<Optional<ClaimResponse>> claimFullBackup(ClaimRequest request) {
+    return claim(LogBackupTaskGrpc.getClaimFullBackupMethod(), request);
+  }
+
+  private CompletableFuture<Optional<ClaimResponse>> claim(
+      MethodDescriptor<ClaimRequest, ClaimResponse> method, ClaimRequest request) {
+    return ifSupported(
+        caller.call(
+            new PdCall<>(
+                method,
+                header -> request.toBuilder().setHeader(header).build(),
+                ClaimResponse::getHeader)));
   }
 }

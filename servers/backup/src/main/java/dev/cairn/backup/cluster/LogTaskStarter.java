@@ -5,6 +5,8 @@ import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.format.LogInventory;
+import dev.cairn.backup.history.ClaimFiles;
+import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
@@ -34,6 +36,8 @@ public final class LogTaskStarter {
   private static final List<String> STORE_DIRECTORIES =
       List.of(
           LogInventory.DIRECTORY,
+          ClaimFiles.LOG_DIRECTORY,
+          HistoryFile.OF_LOG,
           FlushManifest.DIRECTORY,
           LOG_DIRECTORY + "data/",
           LogEvents.DEFINITIONS.directory(),

@@ -1,6 +1,7 @@
 package dev.cairn.backup.cluster;
 
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.OutageWait;
 import dev.cairn.backup.storage.StrictStorage;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.Clock;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /// A store's lease on one run of the backup schedule, and its reports to PD.
 ///
-/// Thread: [#renew] and [#end] on any; the rest on the run's.
+/// Thread: [#renew] and [#end] on any; the rest on the run's, which may wait for others that call
+/// [#check].
 final class ScheduleLease {
   private static final Logger log = LoggerFactory.getLogger(ScheduleLease.class);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
@@ -152,10 +154,19 @@ final class ScheduleLease {
   }
 
   /// Throws [LostException] unless the run has the lease. It asks PD if that is in doubt.
-  void check() {
+  synchronized void check() {
     if (ended || validUntil.expired()) {
       var _ = deliver(report.build());
     }
+  }
+
+  /// Waits for S3. The lease is confirmed after each pause, so that no change is repeated without
+  /// it.
+  OutageWait outageWait() {
+    return OutageWait.forJob(time -> {
+      BackupRound.sleep(time);
+      check();
+    });
   }
 
   /// A view of `storage` whose calls show that the run does not hang.
@@ -175,6 +186,12 @@ final class ScheduleLease {
     public void write(String name, byte[] data) {
       beginChange();
       storage.write(name, data);
+    }
+
+    @Override
+    public void writeChecked(String name, byte[] data, Runnable check) {
+      beginChange();
+      storage.writeChecked(name, data, check);
     }
 
     @Override

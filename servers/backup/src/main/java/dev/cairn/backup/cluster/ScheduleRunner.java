@@ -1,6 +1,8 @@
 package dev.cairn.backup.cluster;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import dev.cairn.backup.history.OtherHistoryException;
+import dev.cairn.backup.history.StoreClaims;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.internal.ClusterConnection;
@@ -39,7 +41,8 @@ public final class ScheduleRunner implements AutoCloseable {
   /// What the store provides. It keeps `pd` and `tls` open until the runner is closed.
   ///
   /// @param token proves to PD that the store may have the schedule's credentials
-  public record Dependencies(long storeId, PdClient pd, StoreToken token, Tls tls, Env env) {}
+  public record Dependencies(
+      long storeId, PdClient pd, StoreToken token, StoreClaims claims, Tls tls, Env env) {}
 
   private record ActiveRun(ScheduleLease lease, Thread thread) {
     void cancel() {
@@ -127,10 +130,10 @@ public final class ScheduleRunner implements AutoCloseable {
   /// Returns why the run failed, or an empty string.
   private String attempt(BackupRunGrant grant, ScheduleLease lease) {
     try (var cluster = connect()) {
-      return ScheduledRun.execute(cluster, dependencies.env(), grant, lease);
+      return ScheduledRun.execute(cluster, dependencies.env(), grant, lease, dependencies.claims());
     } catch (ScheduleLease.LostException e) {
       throw e;
-    } catch (CairnException e) {
+    } catch (CairnException | OtherHistoryException e) {
       return String.valueOf(e.getMessage());
     } catch (RuntimeException e) {
       log.atError().setCause(e).log("a run of the backup schedule failed; it is retried later");

@@ -14,6 +14,7 @@ import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.base.tso.Timestamps;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,9 @@ final class ScheduledCleanup {
   private final Map<String, FullEntry> backups = new LinkedHashMap<>();
 
   private final Map<String, LogEntry> logs = new LinkedHashMap<>();
+
+  /// Damaged backups whose entries a full storage could not take, as after an interrupted deletion.
+  private final List<FullEntry> unmarked = new ArrayList<>();
 
   ScheduledCleanup(ScheduledRun run) {
     this.run = run;
@@ -109,7 +113,11 @@ final class ScheduledCleanup {
   /// Takes the backup out of this run's plan, which then neither uses nor deletes it.
   private void markDamaged(FullEntry entry, String problem) {
     run.lease().incident("the backup %s is damaged: %s".formatted(entry.name(), problem));
-    run.catalog().put(entry.with(State.DAMAGED));
+    try {
+      run.catalog().put(entry.with(State.DAMAGED));
+    } catch (StorageException _) {
+      unmarked.add(entry);
+    }
     backups.remove(entry.name());
   }
 
@@ -161,11 +169,14 @@ final class ScheduledCleanup {
     for (var backup : plan.backups()) {
       delete(Invariant.present(backups.remove(backup.name()), "backup"));
     }
+    var base = plan.base();
+    unmarked.stream()
+        .filter(entry -> base != null && entry.backupTs() < base.backupTs())
+        .forEach(this::delete);
     for (var ended : plan.logs()) {
       run.catalog().delete(Invariant.present(logs.remove(ended.name()), "log"));
       logDeletion(ended.name());
     }
-    var base = plan.base();
     for (var old : plan.truncated()) {
       if (base != null && Invariant.present(logs.get(old.name()), "log").hasOwnFiles()) {
         truncate(old.name(), base.backupTs());
@@ -203,7 +214,7 @@ final class ScheduledCleanup {
         return;
       }
       if (untilTs <= index.checkpoint()) {
-        var _ = LogTruncation.truncate(storage, index, untilTs, false);
+        var _ = LogTruncation.truncate(storage, index, untilTs, false, LogIndexReader::fetchAll);
       }
     }
   }

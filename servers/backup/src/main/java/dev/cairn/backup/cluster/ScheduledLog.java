@@ -17,6 +17,7 @@ import kvproto.cairnpb.LogTaskInfo;
 /// | the cluster's task | action |
 /// |---|---|
 /// | none | start one |
+/// | of an earlier history | stop it and start one |
 /// | not started by the schedule | record where it writes, and never change it |
 /// | in the schedule's former storage, or at its former S3 endpoint | flush and stop it, and start one |
 /// | failed, and its log has ended | stop it and start one |
@@ -45,6 +46,10 @@ final class ScheduledLog {
       return;
     }
     var task = run.grant().getLogTask();
+    if (task.getEnded()) {
+      replace(task);
+      return;
+    }
     var location = new StorageConfig(task.getStorageUrl(), "").redactedUrl();
     var entry = run.catalog().read().logs().stream().filter(one -> run.writes(task, one)).findAny();
     boolean hasSameKey = task.getKeyFile().equals(run.storage().keyFile());

@@ -1,6 +1,7 @@
 package dev.cairn.backup.cluster;
 
 import dev.cairn.backup.full.BackupVerifier;
+import dev.cairn.backup.history.StoreClaims;
 import dev.cairn.backup.schedule.ScheduleCatalog;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageConfig;
@@ -33,23 +34,40 @@ record ScheduledRun(
     ScheduleCatalog catalog) {
   /// Blocks, and returns why the run failed, or an empty string.
   static String execute(
-      ClusterConnection cluster, Env env, BackupRunGrant grant, ScheduleLease lease) {
+      ClusterConnection cluster,
+      Env env,
+      BackupRunGrant grant,
+      ScheduleLease lease,
+      StoreClaims claims) {
     var schedule = grant.getSchedule();
     var storage = new StorageConfig(schedule.getStorageUrl(), schedule.getKeyFile());
-    try (var root = lease.guard(Storages.open(storage, env))) {
-      var catalog = new ScheduleCatalog(root, PdClient.await(cluster.pd().clusterId()));
+    try (var root = lease.guard(Storages.open(storage, env, lease.outageWait()))) {
+      long history = grant.getProgress().getHistoryId();
+      long id = history == 0 ? PdClient.await(cluster.pd().clusterId()) : history;
+      var catalog = new ScheduleCatalog(root, id, LogIndexReader::fetchAll);
       var run = new ScheduledRun(cluster, env, grant, lease, storage, catalog);
-      var errors = new ArrayList<String>();
-      run.step("log backup", new ScheduledLog(run)::ensure, errors);
-      run.step("full backup", new ScheduledFullBackup(run)::takeIfNeeded, errors);
-      run.step("cleanup", new ScheduledCleanup(run)::clean, errors);
-      return String.join("; ", errors);
+      return run.takeSteps(new ScheduledClaims(run, claims));
     }
   }
 
-  private void step(String phase, Runnable step, List<String> errors) {
+  private String takeSteps(ScheduledClaims claims) {
+    var errors = new ArrayList<String>();
+    try {
+      claims.claim();
+    } catch (CairnException _) {
+      // The storage may be full. The last step reports what this cleanup cannot do.
+      step("cleanup", claims::claimOrCheck, new ScheduledCleanup(this)::clean, new ArrayList<>());
+    }
+    step("log backup", claims::claim, new ScheduledLog(this)::ensure, errors);
+    step("full backup", claims::claim, new ScheduledFullBackup(this)::takeIfNeeded, errors);
+    step("cleanup", claims::claimOrCheck, new ScheduledCleanup(this)::clean, errors);
+    return String.join("; ", errors);
+  }
+
+  private void step(String phase, Runnable claim, Runnable step, List<String> errors) {
     var _ = lease.report(phase);
     try {
+      claim.run();
       step.run();
     } catch (CairnException e) {
       var cause = e instanceof FullBackup.ResumableException resumable ? resumable.failure() : e;
@@ -63,7 +81,7 @@ record ScheduledRun(
   }
 
   ExternalStorage open(StorageConfig config) {
-    return lease.guard(Storages.open(config, env));
+    return lease.guard(Storages.open(config, env, lease.outageWait()));
   }
 
   /// The cluster's log backup task without its credentials, or null.

@@ -49,9 +49,8 @@ final class BreakCheck {
     return switch (one.cause()) {
       case RANGE_DELETION, RANGE_DESTRUCTION -> one.loggedBy() != taskStartTs;
       case UNSAFE_RECOVERY -> true;
-      // An initial scan finds an import, and notices GC by itself. A recovery of PD warns of what
-      // it
-      // may have lost. The others change no data.
+      // An initial scan finds an import, and notices GC by itself. A recovery of PD ends the task
+      // in PD. The others change no data.
       case IMPORT, COLLECTED, CUT_OVER, RESTORE, PD_RECOVERY -> false;
     };
   }

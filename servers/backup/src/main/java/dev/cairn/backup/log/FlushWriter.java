@@ -14,6 +14,7 @@ import dev.cairn.backup.format.RecordBatch;
 import dev.cairn.backup.scan.SnapshotWriter;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.StorageUnavailableException;
 import dev.cairn.base.bytes.RangeMax;
 import dev.cairn.base.tso.Timestamps;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ final class FlushWriter {
   private final ExternalStorage storage;
   private final LogTask task;
   private final long store;
+  private final LogTaskGateway pd;
   private final InventoryWriter inventory;
   private String previous = "";
 
@@ -37,14 +39,15 @@ final class FlushWriter {
       List<InitialScan.Result> scans,
       List<RegionCheckpoint> checkpoints) {}
 
-  FlushWriter(ExternalStorage storage, LogTask task, long store) {
+  FlushWriter(ExternalStorage storage, LogTask task, long store, LogTaskGateway pd) {
     this.storage = storage;
     this.task = task;
     this.store = store;
+    this.pd = pd;
     this.inventory = new InventoryWriter(storage, task.startTs(), store);
   }
 
-  /// Checks the header. The first call that succeeds also tests a write.
+  /// Checks the header and claims the log. The first call that succeeds also tests a write.
   ///
   /// @param ts a timestamp from PD that no later flush precedes
   void checkStorage(long ts) {
@@ -52,6 +55,7 @@ final class FlushWriter {
     if (!inventory.hasWritten()) {
       checkNotEnded();
     }
+    pd.claim(storage, task.startTs());
     inventory.open(ts);
   }
 
@@ -64,6 +68,8 @@ final class FlushWriter {
     NavigableSet<Long> ends;
     try {
       ends = LogEvents.BREAKS.list(storage);
+    } catch (StorageUnavailableException e) {
+      throw e;
     } catch (StorageException _) {
       // A store needs no right to list the storage. `log status --storage` reports the end then.
       return;
@@ -102,6 +108,7 @@ final class FlushWriter {
   /// Ends the log, and returns the error for the task.
   FatalTaskException end(LogBreak end) {
     checkHeader();
+    pd.claim(storage, task.startTs());
     LogEvents.BREAKS.write(storage, end.ts(), end);
     return endedAt(end);
   }
@@ -119,7 +126,9 @@ final class FlushWriter {
   /// @param fileBytes a data file exceeds this by less than one record
   long write(Content content, long flushTs, int fileBytes) {
     checkStorage(flushTs);
-    var files = writeChanges(content.changes(), flushTs, fileBytes);
+    var files =
+        UnlistedFiles.writeAllOrNone(
+            storage, target -> writeChanges(target, content.changes(), flushTs, fileBytes));
     var images = new ArrayList<FlushManifest.Image>();
     long maxTs = Timestamps.max(flushTs, maxCommitTs(content.changes()));
     long scannedFromTs = 0;
@@ -148,7 +157,7 @@ final class FlushWriter {
 
   /// A change may span files. Each of its batches has the position of its first record.
   private List<FileRef> writeChanges(
-      List<Subscription.Change> changes, long flushTs, int fileBytes) {
+      ExternalStorage target, List<Subscription.Change> changes, long flushTs, int fileBytes) {
     var files = new ArrayList<FileRef>();
     var batches = new ArrayList<RecordBatch>();
     long bytes = 0;
@@ -166,21 +175,22 @@ final class FlushWriter {
                 change.stamp().value(),
                 records.subList(start, end)));
         if (bytes >= fileBytes) {
-          files.add(writeFile(batches, flushTs, files.size()));
+          files.add(writeFile(target, batches, flushTs, files.size()));
           batches.clear();
           bytes = 0;
         }
       }
     }
     if (!batches.isEmpty()) {
-      files.add(writeFile(batches, flushTs, files.size()));
+      files.add(writeFile(target, batches, flushTs, files.size()));
     }
     return files;
   }
 
-  private FileRef writeFile(List<RecordBatch> batches, long flushTs, int number) {
+  private FileRef writeFile(
+      ExternalStorage target, List<RecordBatch> batches, long flushTs, int number) {
     return LogDataFile.write(
-        storage, "log/data/%d/%016x-%d".formatted(store, flushTs, number), batches);
+        target, "log/data/%d/%016x-%d".formatted(store, flushTs, number), batches);
   }
 
   private static long maxCommitTs(List<Subscription.Change> changes) {

@@ -214,6 +214,11 @@ public final class LogBackupWorker implements AutoCloseable {
     public void onFatal(String error) {
       LogBackupWorker.this.onFatal(error);
     }
+
+    @Override
+    public void onDisowned(String reason) {
+      endSession(reason, true);
+    }
   }
 
   /// Flushes everything that was applied before this call in the Regions that this store leads.

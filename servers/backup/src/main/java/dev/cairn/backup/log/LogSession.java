@@ -2,6 +2,7 @@ package dev.cairn.backup.log;
 
 import dev.cairn.backup.format.DestroyedRange;
 import dev.cairn.backup.format.RecordFile;
+import dev.cairn.backup.history.OtherHistoryException;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.config.DurationText;
@@ -84,6 +85,9 @@ final class LogSession implements Subscriptions.Scanner {
 
     /// The task must be paused; the listener closes the session.
     void onFatal(String error);
+
+    /// PD has ended or stopped the task; the listener closes the session.
+    void onDisowned(String reason);
   }
 
   /// A flush's content, frozen when every Region that the store led was ready or not.
@@ -110,7 +114,7 @@ final class LogSession implements Subscriptions.Scanner {
     this.subscriptions = new Subscriptions(deps.store(), context, this);
     this.resolver =
         new CheckpointResolver(deps.store(), deps.locks(), deps.format(), threads.flush());
-    this.writer = new FlushWriter(storage, task, deps.store().id());
+    this.writer = new FlushWriter(storage, task, deps.store().id(), deps.pd());
     this.definitions = new DefinitionRecorder(deps.pd(), threads, writer, task.checkpoint());
     this.taskStartTs = task.startTs();
     this.breaks = new BreakCheck(writer, taskStartTs);
@@ -348,12 +352,17 @@ final class LogSession implements Subscriptions.Scanner {
 
   private CompletableFuture<Optional<InitialScan.Result>> scan(
       Subscription subscription, Subscription.Start start) {
-    var scan = new InitialScan(storage, deps.format(), task, deps.store().id());
+    var scanned = task;
     return stamps
         .tick()
         .thenCombineAsync(
             deps.pd().breaksAfter(task.checkpoint()),
-            (_, listed) -> scan.run(subscription, start, listed, fileBytes()),
+            (_, listed) ->
+                UnlistedFiles.writeAllOrNone(
+                    storage,
+                    target ->
+                        new InitialScan(target, deps.format(), scanned, deps.store().id())
+                            .run(subscription, start, listed, fileBytes())),
             threads.scan());
   }
 
@@ -415,7 +424,10 @@ final class LogSession implements Subscriptions.Scanner {
           .log("log backup failed; retrying");
     }
     error = describe(cause);
-    if (cause instanceof FatalTaskException || now() - failingSinceNanos > FAILING_MAX.toNanos()) {
+    if (cause instanceof OtherHistoryException) {
+      listener.onDisowned(error);
+    } else if (cause instanceof FatalTaskException
+        || now() - failingSinceNanos > FAILING_MAX.toNanos()) {
       listener.onFatal(error);
     }
   }

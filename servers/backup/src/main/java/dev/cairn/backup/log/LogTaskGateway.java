@@ -1,13 +1,15 @@
 package dev.cairn.backup.log;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.history.HistoryBreak;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import kvproto.cairnpb.GetDefinitionsResponse;
 
-/// The calls of a store's log backup to PD. No call blocks, and every future completes eventually.
+/// The calls of a store's log backup to PD. Only [#claim] blocks, and every future completes
+/// eventually.
 public interface LogTaskGateway {
   /// Sends a report and returns the task, if there is one.
   CompletableFuture<Optional<LogTask>> heartbeat(LogReport report);
@@ -22,4 +24,8 @@ public interface LogTaskGateway {
   default CompletableFuture<Optional<GetDefinitionsResponse>> definitions(ByteString knownDigest) {
     return CompletableFuture.completedFuture(Optional.empty());
   }
+
+  /// Precedes each change of a task's log; see [dev.cairn.backup.history.StoreClaims#claimLog]. A
+  /// PD without claims needs none.
+  default void claim(ExternalStorage log, long taskStartTs) {}
 }

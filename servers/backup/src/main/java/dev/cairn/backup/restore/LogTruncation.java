@@ -4,8 +4,10 @@ import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.history.ClaimFiles;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.StorageUnavailableException;
 import dev.cairn.base.tso.Timestamps;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -21,6 +25,9 @@ import java.util.stream.Collectors;
 ///
 /// The order of its steps makes it repeatable after a crash: it writes the header, then a journal
 /// of the data files to delete, and then deletes manifests, data files and the journal.
+///
+/// In a full storage it deletes first. Until the header is written, a restore from an earlier full
+/// backup then reports lost files.
 public final class LogTruncation {
   static final String JOURNAL_NAME = "log/truncation.meta";
 
@@ -50,6 +57,17 @@ public final class LogTruncation {
   /// The same, for a caller that has just read the `index` of `log`.
   public static Result truncate(
       ExternalStorage log, LogBackupIndex index, long untilTs, boolean dryRun) {
+    return truncate(log, index, untilTs, dryRun, List::forEach);
+  }
+
+  /// The same, with `forEach` to delete the files. It may run its action on several threads, and
+  /// returns once all names are done.
+  public static Result truncate(
+      ExternalStorage log,
+      LogBackupIndex index,
+      long untilTs,
+      boolean dryRun,
+      BiConsumer<List<String>, Consumer<String>> forEach) {
     long checkpoint = index.checkpoint();
     if (Timestamps.isAfter(untilTs, checkpoint)) {
       throw new StorageException(
@@ -69,16 +87,34 @@ public final class LogTruncation {
     if (!dryRun) {
       var files = new ArrayList<>(sizes.keySet());
       files.addAll(leftovers);
-      writeHeader(log, index.header(), truncatedTs);
-      JsonFile.write(log, JOURNAL_NAME, new Journal(files));
-      old.forEach(flush -> log.delete(flush.objectName()));
-      files.forEach(log::delete);
+      try {
+        writeHeader(log, index.header(), truncatedTs);
+        JsonFile.write(log, JOURNAL_NAME, new Journal(files));
+      } catch (StorageUnavailableException e) {
+        throw e;
+      } catch (StorageException _) {
+        // The storage may be full. Without their data files, the manifests need no journal.
+        forEach.accept(files, log::delete);
+        forEach.accept(allButLastOfEachSession(old), log::delete);
+        writeHeader(log, index.header(), truncatedTs);
+      }
+      forEach.accept(old.stream().map(FlushManifest::objectName).toList(), log::delete);
+      forEach.accept(files, log::delete);
+      var claims = ClaimFiles.ofLog(log, index.header().startTs());
+      claims.trim(claims.list());
       deleteEvents(log, untilTs);
       deleteInventories(log, index, untilTs, oldNames);
       log.delete(JOURNAL_NAME);
     }
     long bytes = sizes.values().stream().mapToLong(Long::longValue).sum();
     return new Result(truncatedTs, old.size(), sizes.size(), bytes, leftovers.size());
+  }
+
+  /// The manifests that can go before the header changes. A session's last one shows that those
+  /// before it have no change that a later full backup needs.
+  private static List<String> allButLastOfEachSession(List<FlushManifest> old) {
+    var names = old.stream().map(FlushManifest::objectName).collect(Collectors.toSet());
+    return old.stream().map(FlushManifest::previous).filter(names::contains).toList();
   }
 
   /// Spares a store's newest flush if it has a scan. The store may take that flush for failed, and

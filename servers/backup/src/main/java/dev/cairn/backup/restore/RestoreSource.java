@@ -4,6 +4,7 @@ import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Segment;
+import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.tso.Timestamps;
@@ -112,6 +113,7 @@ public final class RestoreSource implements BackupSource {
       Point point,
       Engine scratch,
       long partBytes) {
+    HistoryFile.requireSame(reader.storage(), log.log());
     var fold = LogFold.of(reader, log, index, point, scratch, partBytes);
     long lastTs = point.isLatest() ? Timestamps.max(point.ts(), fold.rawGapsEndTs()) : point.ts();
     var definitions =

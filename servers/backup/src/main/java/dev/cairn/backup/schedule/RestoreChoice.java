@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The full backup and the log in a schedule's storage from which a time is restored.
@@ -36,7 +36,7 @@ public record RestoreChoice(
 
   /// What to restore.
   ///
-  /// @param clusterId 0 for the only cluster in the storage
+  /// @param clusterId see [ScheduleHistories#choose]
   /// @param ts empty for the latest time
   /// @param backupTs that of the full backup which an interrupted restore has used; otherwise 0
   /// @param log where the log is, if not where the schedule found it
@@ -54,33 +54,18 @@ public record RestoreChoice(
       Function<StorageConfig, ExternalStorage> opener,
       Function<ExternalStorage, LogBackupIndex> indexReader) {
     try (var root = opener.apply(request.storage())) {
-      var contents = new ScheduleCatalog(root, clusterId(root, request.clusterId())).read();
-      return new Search(request, contents, opener, indexReader).run();
+      var history =
+          new ScheduleHistories(root, request.storage(), opener)
+              .choose(request.clusterId(), request.ts().orElse(Long.MAX_VALUE));
+      var contents = new ScheduleCatalog(root, history.id()).read();
+      var found = new Search(request, contents, opener, indexReader).run();
+      var warnings = Stream.concat(history.warnings().stream(), found.warnings.stream()).toList();
+      var possibleLoss =
+          request.ts().isEmpty() && history.isSuperseded()
+              ? "a later history of the cluster has no verified backup"
+              : found.possibleLoss;
+      return new RestoreChoice(found.full, found.log, warnings, possibleLoss);
     }
-  }
-
-  private static long clusterId(ExternalStorage root, long wanted) {
-    var clusters = ScheduleCatalog.clusters(root);
-    if (clusters.isEmpty()) {
-      throw new StorageException(
-          root.location() + " holds no scheduled backups; for others, give --full and --log");
-    }
-    if (wanted == 0 ? clusters.size() == 1 : clusters.contains(wanted)) {
-      return wanted == 0 ? clusters.getFirst() : wanted;
-    }
-    throw new StorageException(
-        "choose a cluster with --cluster-id; %s holds the scheduled backups of %s"
-            .formatted(
-                root.location(),
-                clusters.stream().map(id -> describe(root, id)).collect(Collectors.joining(", "))));
-  }
-
-  private static String describe(ExternalStorage root, long clusterId) {
-    var backups = good(new ScheduleCatalog(root, clusterId).read());
-    return Long.toUnsignedString(clusterId)
-        + (backups.isEmpty()
-            ? " (no readable backup)"
-            : " (last backup at " + Timestamps.toInstant(backups.getLast().backupTs()) + ")");
   }
 
   private static List<FullEntry> good(ScheduleCatalog.Contents contents) {

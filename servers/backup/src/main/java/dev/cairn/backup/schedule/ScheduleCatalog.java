@@ -5,6 +5,8 @@ import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.full.ProgressFile;
+import dev.cairn.backup.history.ClaimFiles;
+import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.backup.schedule.Retention.State;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
@@ -19,15 +21,20 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The record, in a schedule's storage, of the full backups and logs that it has for one cluster.
+/// The record, in a schedule's storage, of the full backups and logs that it has for one history of
+/// one cluster.
 ///
 /// ```
-/// schedule/CLUSTER_ID/NAME    a FullEntry or LogEntry, as a JsonFile
+/// schedule/ID/NAME            a FullEntry or LogEntry, as a JsonFile
+/// schedule/claims/ID/         its ClaimFiles
 /// NAME/                       the full backup or log
+/// ID = the cluster's id for its first history, and otherwise the history's
 /// NAME = ("full" | "log") "-" UTC time "-" 8 random hexadecimal digits
 /// ```
 ///
@@ -43,6 +50,8 @@ public final class ScheduleCatalog {
 
   private final ExternalStorage root;
   private final String directory;
+  private final ClaimFiles claims;
+  private final BiConsumer<List<String>, Consumer<String>> forEach;
 
   /// A full backup. Until it is verified, `backupTs` is a lower bound and the other numbers are 0.
   ///
@@ -71,12 +80,26 @@ public final class ScheduleCatalog {
   public record Contents(List<FullEntry> backups, List<LogEntry> logs, List<String> problems) {}
 
   /// The caller closes `root`, the schedule's storage.
-  public ScheduleCatalog(ExternalStorage root, long clusterId) {
-    this.root = root;
-    this.directory = DIRECTORY + Long.toUnsignedString(clusterId) + "/";
+  public ScheduleCatalog(ExternalStorage root, long id) {
+    this(root, id, List::forEach);
   }
 
-  /// The ids of the clusters that have entries in `root`.
+  /// The same, with `forEach` to delete files. It may run its action on several threads, and
+  /// returns once all names are done.
+  public ScheduleCatalog(
+      ExternalStorage root, long id, BiConsumer<List<String>, Consumer<String>> forEach) {
+    this.root = root;
+    this.directory = DIRECTORY + Long.toUnsignedString(id) + "/";
+    this.claims = new ClaimFiles(root, DIRECTORY + "claims/" + Long.toUnsignedString(id) + "/");
+    this.forEach = forEach;
+  }
+
+  /// The claims on this catalog.
+  public ClaimFiles claims() {
+    return claims;
+  }
+
+  /// The ids of the catalogs that have entries in `root`.
   public static List<Long> clusters(ExternalStorage root) {
     return root.list(DIRECTORY).stream()
         .map(ENTRY::matcher)
@@ -152,22 +175,33 @@ public final class ScheduleCatalog {
   public void delete(FullEntry entry) {
     var prefix = entry.name() + "/";
     if (entry.state() != State.UNFINISHED) {
-      put(entry.with(State.UNFINISHED));
+      withdraw(entry);
     }
     var files =
         root.list(prefix).stream()
             .filter(file -> isBackupFile(file.substring(prefix.length())))
             .toList();
-    files.forEach(root::delete);
+    forEach.accept(files, root::delete);
     root.prune(prefix + "data/");
     if (files.isEmpty() || entry.state() != State.UNFINISHED) {
       root.delete(directory + entry.name());
     }
   }
 
+  /// Keeps restores from choosing a backup. A full storage cannot take the changed entry, but a
+  /// backup without its manifest is passed over too.
+  private void withdraw(FullEntry entry) {
+    try {
+      put(entry.with(State.UNFINISHED));
+    } catch (StorageException _) {
+      root.delete(entry.name() + "/" + FullManifest.NAME);
+    }
+  }
+
   private static boolean isBackupFile(String name) {
     return FullManifest.isDataFile(name)
-        || List.of(FullManifest.NAME, ProgressFile.NAME, DefinitionsFile.NAME).contains(name);
+        || List.of(FullManifest.NAME, ProgressFile.NAME, DefinitionsFile.NAME, HistoryFile.OF_FULL)
+            .contains(name);
   }
 
   /// Deletes a log that has ended, and spares other files in its directory. Of a log that the
@@ -176,7 +210,7 @@ public final class ScheduleCatalog {
     if (entry.hasOwnFiles()) {
       // Without its header, no restore takes the rest for a log.
       root.delete(entry.name() + "/" + LogHeader.NAME);
-      root.list(logFiles(entry)).forEach(root::delete);
+      forEach.accept(root.list(logFiles(entry)), root::delete);
       root.prune(logFiles(entry));
     }
     root.delete(directory + entry.name());

@@ -1,12 +1,15 @@
 package dev.cairn.pd.api.grpc;
 
 import dev.cairn.net.placement.StoreToken;
+import dev.cairn.pd.service.logbackup.BackupHistory;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.logbackup.StoreVerifier;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import kvproto.cairnpb.ChangeLogTaskRequest;
+import kvproto.cairnpb.ClaimRequest;
+import kvproto.cairnpb.ClaimResponse;
 import kvproto.cairnpb.GetLogTaskStatusRequest;
 import kvproto.cairnpb.LogBackupTaskGrpc;
 import kvproto.cairnpb.LogTaskHeartbeatRequest;
@@ -19,17 +22,20 @@ import kvproto.pdpb.ErrorType;
 public final class LogBackupTaskService extends LogBackupTaskGrpc.LogBackupTaskImplBase {
   private final RpcDispatcher dispatcher;
   private final LogBackupTasks tasks;
+  private final BackupHistory history;
   private final StoreVerifier verifier;
 
   /// `onFatal` receives failures that must stop PD.
   public LogBackupTaskService(
       LogBackupTasks tasks,
+      BackupHistory history,
       StoreVerifier verifier,
       long clusterId,
       PdService.Threads threads,
       Consumer<Throwable> onFatal) {
     this.dispatcher = new RpcDispatcher(clusterId, () -> true, threads, onFatal);
     this.tasks = tasks;
+    this.history = history;
     this.verifier = verifier;
   }
 
@@ -67,6 +73,23 @@ public final class LogBackupTaskService extends LogBackupTaskGrpc.LogBackupTaskI
     } else {
       dispatcher.respond(request.getHeader(), guarded, work);
     }
+  }
+
+  @Override
+  public void claimBackupStorage(ClaimRequest request, StreamObserver<ClaimResponse> out) {
+    dispatcher.respondOnCommitPool(
+        request.getHeader(),
+        out,
+        () -> history.claimStorage(request).toBuilder().setHeader(dispatcher.okHeader()).build());
+  }
+
+  @Override
+  public void claimFullBackup(ClaimRequest request, StreamObserver<ClaimResponse> out) {
+    dispatcher.respondOnCommitPool(
+        request.getHeader(),
+        out,
+        () ->
+            history.claimFullBackup(request).toBuilder().setHeader(dispatcher.okHeader()).build());
   }
 
   /// Sends a response with credentials only to a verified store. Others get a refusal and not the

@@ -136,7 +136,11 @@ final class PdPermissions {
           .with(Permission.CLIENT, "cairnpb.ClusterTime/", "GetClusterTime")
           .with(Permission.INSPECT, "cairnpb.BackupSchedules/", "GetBackupSchedule")
           .with(Permission.MEMBER, "cairnpb.BackupSchedules/", "BackupScheduleHeartbeat")
-          .with(Permission.MEMBER, "cairnpb.LogBackupTask/", "LogTaskHeartbeat");
+          .with(
+              Permission.MEMBER,
+              "cairnpb.LogBackupTask/",
+              "LogTaskHeartbeat",
+              "ClaimBackupStorage");
 
   /// The routes of the peer port.
   static final PermissionTable PEER_PORT = PermissionTable.EMPTY.with(Permission.MEMBER, "", "*");

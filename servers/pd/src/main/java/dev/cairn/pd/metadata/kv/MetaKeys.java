@@ -50,6 +50,9 @@ import java.util.HexFormat;
 /// revoked-key/<hash>      text     the name of a revoked certificate
 /// write-fences            cairnpb.FenceSet
 /// log-backup/task         cairnpb.LogTaskInfo   with its checkpoint and storage credentials
+/// backup-history/record   cairnpb.BackupHistoryRecord
+/// backup-history/term/<id>   cairnpb.BackupClaim   the last of a leader's term
+/// backup-history/store/<id>  cairnpb.ClaimingStore
 /// backup-schedule/record  cairnpb.BackupScheduleRecord
 /// backup-schedule/ages    cairnpb.TimestampAges
 /// rescue/finished         number   when unsafe recovery finished, Unix ms
@@ -147,6 +150,11 @@ public final class MetaKeys {
 
   /// The log backup task; absent if there is none.
   public static final Key LOG_BACKUP_TASK = Key.of("log-backup/task");
+
+  /// The history to which new backups belong; absent in the first.
+  public static final Key BACKUP_HISTORY = Key.of("backup-history/record");
+
+  public static final KeyRange BACKUP_CLAIMS = prefixRange("backup-history/term");
 
   /// The backup schedule, without credentials; absent before the first.
   public static final Key BACKUP_SCHEDULE = Key.of("backup-schedule/record");
@@ -251,6 +259,14 @@ public final class MetaKeys {
 
   public static Key formerGroup(long id) {
     return Key.of("former-member/group/" + HexFormat.of().toHexDigits(id));
+  }
+
+  public static Key backupClaim(long term) {
+    return Key.of("backup-history/term/" + HexFormat.of().toHexDigits(term));
+  }
+
+  public static Key claimingStore(long id) {
+    return Key.of("backup-history/store/" + HexFormat.of().toHexDigits(id));
   }
 
   public static Key store(long id) {

@@ -24,6 +24,7 @@ import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.service.etcd.RevisionJump;
 import dev.cairn.pd.service.history.BreakStore;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
+import dev.cairn.pd.service.logbackup.BackupHistory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -160,6 +161,7 @@ public final class ForcedCluster {
     long bound = time + tsoWindow.plus(TIMESTAMP_MARGIN).toMillis();
     changes.put(MetaKeys.TSO_BOUND, bound);
     BreakStore.putPdRecovery(changes, Timestamps.ofMillis(bound));
+    BackupHistory.putPdRecovery(meta, Timestamps.ofMillis(bound), changes);
     KeyspaceManager.skipIds(meta, changes);
     RevisionJump.add(meta, REVISION_MARGIN, changes);
   }

@@ -6,7 +6,6 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.Invariant;
-import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.base.format.ClusterFormat;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.base.tso.Timestamps;
@@ -22,6 +21,7 @@ import dev.cairn.pd.metadata.raft.ForcedCluster;
 import dev.cairn.pd.service.etcd.RevisionJump;
 import dev.cairn.pd.service.history.BreakStore;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
+import dev.cairn.pd.service.logbackup.BackupHistory;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.time.Instant;
@@ -131,7 +131,7 @@ final class MetadataRebuild {
         "warning: watches and standbys cannot resume, since the record of changes outside transactions may be incomplete");
     if (meta.get(MetaKeys.LOG_BACKUP_TASK) != null) {
       findings.add(
-          "warning: if an unsafe recovery, a range deletion or an import ran after the log backup's last flush, its log can lack that; then stop the task, start a new one and take a full backup");
+          "warning: the log backup has ended. A backup schedule replaces it; otherwise stop the task, start a new one and take a full backup");
     }
   }
 
@@ -164,6 +164,8 @@ final class MetadataRebuild {
             tsoBound * ForcedCluster.IDS_PER_MILLI);
     commit.put(MetaKeys.TSO_BOUND, tsoBound).put(MetaKeys.ID_BOUND, idBound);
     BreakStore.putPdRecovery(commit, Timestamps.ofMillis(tsoBound));
+    BackupHistory.putPdRecovery(meta, Timestamps.ofMillis(tsoBound), commit);
+    commit.delete(GcStateManager.globalBarrierKey(LogBackupTasks.BARRIER));
     // No store knows the etcd revision, so the time stands in for it.
     RevisionJump.add(
         meta, ForcedCluster.REVISION_MARGIN, tsoBound * ForcedCluster.IDS_PER_MILLI, commit);
@@ -285,14 +287,6 @@ final class MetadataRebuild {
     var found = evidence.safePoints();
     long clusterWide = raise(MetaKeys.CLUSTER_GC, found.clusterWide());
     findings.add("GC safe point: " + DecodedSurvey.describe(clusterWide));
-    if (LogBackupTasks.failIfPassed(meta, found.max(), commit)) {
-      findings.add(
-          "warning: GC has passed the saved checkpoint of the log backup task, which is now paused;"
-              + " stop it, start a new one and take a full backup");
-    } else if (LogBackupTasks.lacksCredentials(meta)) {
-      findings.add(
-          "warning: the log backup task is paused: " + ReleasedMessages.CREDENTIALS_MISSING);
-    }
     new TreeMap<>(found.keyspaces())
         .forEach((id, point) -> {
           var keys = MetaKeys.keyspaceGc(id);

@@ -2,16 +2,13 @@ package dev.cairn.pd.service.backupschedule;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
-import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaMessages;
 import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.service.logbackup.BackupHistory;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.logbackup.StorageUrls;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +70,9 @@ public final class BackupSchedules {
     this.logTasks = logTasks;
     this.ages = new RetentionClock(meta, clock, timestamps);
     this.renewedMillis = clock.monotonicMillis();
-    var record = load(meta, MetaKeys.BACKUP_SCHEDULE, BackupScheduleRecord.getDefaultInstance());
+    var record =
+        MetaMessages.read(
+            meta, MetaKeys.BACKUP_SCHEDULE, BackupScheduleRecord.getDefaultInstance());
     byte[] url = meta.get(MetaKeys.BACKUP_SCHEDULE_URL);
     var secret = url == null ? "" : new String(url, StandardCharsets.UTF_8);
     this.stored =
@@ -95,11 +94,14 @@ public final class BackupSchedules {
   /// The schedule without credentials, compared with the digest of a URL; no header. Never blocks.
   public BackupScheduleResponse describe(ByteString urlDigest) {
     var current = stored;
+    var response =
+        BackupScheduleResponse.newBuilder()
+            .putAllFormerRetentionMs(current.record().getFormerRetentionMsMap());
     if (!current.record().hasSchedule()) {
-      return BackupScheduleResponse.getDefaultInstance();
+      return response.build();
     }
     byte[] digest = Hashing.sha256().hashString(current.url(), StandardCharsets.UTF_8).asBytes();
-    return BackupScheduleResponse.newBuilder()
+    return response
         .setSchedule(current.record().getSchedule())
         .setStorageUrlMatches(
             !current.url().isEmpty() && MessageDigest.isEqual(digest, urlDigest.toByteArray()))
@@ -117,10 +119,8 @@ public final class BackupSchedules {
     record.setHasCredentials(!shown.getStorageUrl().equals(url));
     if (!StorageUrls.location(url)
         .equals(StorageUrls.location(old.getSchedule().getStorageUrl()))) {
-      record.setSetTs(timestamps.getAsLong()).clearVerifiedTs().clearFailedRuns();
-      record.setProgress(
-          BackupScheduleProgress.newBuilder()
-              .setOwnLogLocation(old.getProgress().getOwnLogLocation()));
+      rememberRetention(old, record);
+      forgetBackups(record);
     }
     if (old.hasRun() && !(shown.equals(old.getSchedule()) && url.equals(stored.url()))) {
       record.getRunBuilder().setCancelled(true);
@@ -160,6 +160,7 @@ public final class BackupSchedules {
       return;
     }
     var record = BackupScheduleRecord.newBuilder();
+    rememberRetention(old, record);
     if (!keepLog) {
       record.getProgressBuilder().setOwnLogLocation(old.getProgress().getOwnLogLocation());
     }
@@ -170,6 +171,17 @@ public final class BackupSchedules {
     save(record.build(), "");
     log.atInfo().log("backup schedule removed");
     stopOwnLog();
+  }
+
+  /// A later schedule at the same location must not delete its backups through a default.
+  private static void rememberRetention(
+      BackupScheduleRecord old, BackupScheduleRecord.Builder next) {
+    next.putAllFormerRetentionMs(old.getFormerRetentionMsMap());
+    if (old.hasSchedule()) {
+      next.putFormerRetentionMs(
+          StorageUrls.location(old.getSchedule().getStorageUrl()),
+          old.getSchedule().getRetentionMs());
+    }
   }
 
   private void stopOwnLog() {
@@ -208,6 +220,7 @@ public final class BackupSchedules {
   /// @param isVerified whether the caller has proved to be the store, and may get credentials
   public synchronized BackupScheduleHeartbeatResponse heartbeat(
       BackupScheduleHeartbeatRequest request, boolean isVerified) {
+    followHistory();
     var response = BackupScheduleHeartbeatResponse.newBuilder();
     if (request.getRunId() == 0) {
       if (!canGrant(request.getStoreId())) {
@@ -328,11 +341,43 @@ public final class BackupSchedules {
   /// Counts the time that retention needs. After a removal, it stops a log that the cancelled run
   /// was just starting. Call it once a second.
   public synchronized void tick() {
+    followHistory();
     if (stored.record().hasSchedule()) {
       ages.tick(stored.record().getSchedule().getRetentionMs());
     } else {
       stopOwnLog();
     }
+  }
+
+  /// In a new history, the schedule starts again as it does in a new storage.
+  private void followHistory() {
+    var history = BackupHistory.current(meta);
+    var old = stored.record();
+    if (!old.hasSchedule() || old.getProgress().getHistoryId() == history.getId()) {
+      return;
+    }
+    var record = old.toBuilder().setChanged(true).clearRetryTs();
+    forgetBackups(record);
+    if (old.hasRun()) {
+      record.getRunBuilder().setCancelled(true);
+    }
+    recordFailure(
+        record,
+        "a new log and a full backup follow under the id %d, because %s. The earlier backups can still be restored, and this cluster no longer deletes them"
+            .formatted(history.getId(), history.getCause()));
+    save(record);
+  }
+
+  private void forgetBackups(BackupScheduleRecord.Builder record) {
+    var progress =
+        BackupScheduleProgress.newBuilder()
+            .setHistoryId(BackupHistory.current(meta).getId())
+            .setOwnLogLocation(record.getProgress().getOwnLogLocation());
+    record
+        .setProgress(progress)
+        .setSetTs(timestamps.getAsLong())
+        .clearVerifiedTs()
+        .clearFailedRuns();
   }
 
   private void save(BackupScheduleRecord.Builder changed) {
@@ -348,18 +393,6 @@ public final class BackupSchedules {
             ? batch.put(MetaKeys.BACKUP_SCHEDULE_URL, url.getBytes(StandardCharsets.UTF_8))
             : batch.delete(MetaKeys.BACKUP_SCHEDULE_URL));
     stored = new Stored(record, url);
-  }
-
-  /// The message at `key`, or `empty` if there is none.
-  static <M extends Message> M load(MetaStore meta, Key key, M empty) {
-    byte[] value = meta.get(key);
-    try {
-      @SuppressWarnings("unchecked") // A message's parser returns its type.
-      var message = value == null ? empty : (M) empty.getParserForType().parseFrom(value);
-      return message;
-    } catch (InvalidProtocolBufferException e) {
-      throw new CairnException(ErrorCode.FILE_CORRUPT, "corrupt " + key + " in PD metadata", e);
-    }
   }
 
   private static void check(boolean condition, String problem) {

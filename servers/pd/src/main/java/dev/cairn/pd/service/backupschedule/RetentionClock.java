@@ -4,6 +4,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaMessages;
 import dev.cairn.pd.metadata.kv.MetaStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ final class RetentionClock {
     this.clock = clock;
     this.timestamps = timestamps;
     this.savedMillis = clock.monotonicMillis();
-    BackupSchedules.load(meta, MetaKeys.BACKUP_SCHEDULE_AGES, TimestampAges.getDefaultInstance())
+    MetaMessages.read(meta, MetaKeys.BACKUP_SCHEDULE_AGES, TimestampAges.getDefaultInstance())
         .getSamplesList()
         .forEach(one -> samples.add(new Sample(one.getTs(), savedMillis - one.getAgeMs())));
   }

@@ -106,8 +106,8 @@ public final class LogBackupTasks {
   /// Resumes the task from its checkpoint, and clears its error.
   public synchronized void resume(long startTs) {
     var found = require(startTs);
-    if (found.task().getError().equals(CREDENTIALS_MISSING)) {
-      throw new IllegalArgumentException(CREDENTIALS_MISSING);
+    if (found.task().getEnded() || found.task().getError().equals(CREDENTIALS_MISSING)) {
+      throw new IllegalArgumentException(found.task().getError());
     }
     if (found.task().getPaused()) {
       var refusal = holdGc(found.task().getCheckpoint());
@@ -180,7 +180,7 @@ public final class LogBackupTasks {
   /// Brings the GC barrier in line with the task. Call it periodically.
   public synchronized void tick() {
     var found = current;
-    if (found == null) {
+    if (found == null || found.task().getEnded()) {
       gc.deleteGlobalBarrier(BARRIER);
     } else {
       holdGc(found.task().getCheckpoint()).ifPresent(reason -> fail(gcPassedCheckpoint(reason)));
@@ -246,20 +246,29 @@ public final class LogBackupTasks {
     current = new Current(task, progress);
   }
 
-  /// Adds to `batch` the failure of a stored task whose checkpoint is before the recovered
-  /// `safePoint`, and returns whether there is one. The record is outdated then, and the task may
-  /// have been stopped since, which would leave a gap in its log.
-  public static boolean failIfPassed(MetaView meta, long safePoint, MetaBatch batch) {
-    byte[] stored = meta.get(MetaKeys.LOG_BACKUP_TASK);
-    var task = stored == null ? null : decode(stored);
-    if (task == null || task.getCheckpoint() >= safePoint) {
-      return false;
+  /// Ends the task, if there is one, in one write with `batch`.
+  synchronized void end(String cause, MetaBatch batch) {
+    putEnded(meta, cause, batch);
+    meta.apply(batch);
+    var found = current;
+    if (found != null) {
+      current = new Current(ended(found.task(), cause), found.progress());
     }
-    var error = gcPassedCheckpoint("PD was recovered from older metadata");
-    var failed = task.toBuilder().setPaused(true).setError(error).build();
-    batch.put(MetaKeys.LOG_BACKUP_TASK, failed.toByteArray());
-    batch.delete(GcStateManager.globalBarrierKey(BARRIER));
-    return true;
+  }
+
+  /// Adds to `batch` the end of the stored task, if there is one.
+  static void putEnded(MetaView meta, String cause, MetaBatch batch) {
+    byte[] stored = meta.get(MetaKeys.LOG_BACKUP_TASK);
+    if (stored != null) {
+      batch.put(MetaKeys.LOG_BACKUP_TASK, ended(decode(stored), cause).toByteArray());
+    }
+  }
+
+  private static LogTaskInfo ended(LogTaskInfo task, String cause) {
+    var error =
+        "the log cannot continue, because %s; stop the task, start a new one and take a full backup"
+            .formatted(cause);
+    return task.toBuilder().setPaused(true).setEnded(true).setError(error).build();
   }
 
   /// The `stored` record as it may leave PD. A task that loses its credentials is paused.
@@ -273,12 +282,6 @@ public final class LogBackupTasks {
         .setError(CREDENTIALS_MISSING)
         .build()
         .toByteArray();
-  }
-
-  /// Whether `meta` has a task that lost its credentials in [#exported].
-  public static boolean lacksCredentials(MetaView meta) {
-    byte[] stored = meta.get(MetaKeys.LOG_BACKUP_TASK);
-    return stored != null && decode(stored).getError().equals(CREDENTIALS_MISSING);
   }
 
   private static LogTaskInfo decode(byte[] stored) {

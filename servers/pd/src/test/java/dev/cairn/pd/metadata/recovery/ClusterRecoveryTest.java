@@ -21,6 +21,7 @@ import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.service.logbackup.BackupHistory;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcBarrier;
 import dev.cairn.pd.service.safepoint.GcScope;
@@ -29,7 +30,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import kvproto.cairnpb.LogTaskHeartbeatRequest;
 import kvproto.cairnpb.LogTaskInfo;
 import kvproto.cairnpb.StartLogTaskRequest;
 import org.junit.jupiter.api.Test;
@@ -336,7 +336,7 @@ final class ClusterRecoveryTest {
   }
 
   @Test
-  void aSavedLogBackupTaskContinuesOnlyIfGcHasNotPassedItsCheckpoint() {
+  void aSavedLogBackupTaskEndsAndReleasesGc() {
     var old = recovered(onlyStore());
     var task = LogTaskInfo.newBuilder().setName("log").setStartTs(1).setCheckpoint(300).build();
     old.meta.apply(new MetaBatch().put(MetaKeys.LOG_BACKUP_TASK, task.toByteArray()));
@@ -348,15 +348,18 @@ final class ClusterRecoveryTest {
       fresh.recovery.start(PLAIN, old.recovery.save());
       assertServes(fresh.report(store));
       var tasks = new LogBackupTasks(fresh.meta, fresh.clock, fresh.gc(), fresh::nextTimestamp);
-      assertThat(tasks.task().orElseThrow().getPaused()).isEqualTo(safePoint > 300);
-      if (safePoint > 300) {
-        assertThatThrownBy(() -> tasks.resume(1)).hasMessageContaining("GC has passed");
-      }
+      assertThat(tasks.task().orElseThrow().getPaused()).isTrue();
+      assertThatThrownBy(() -> tasks.resume(1)).hasMessageContaining("PD was recovered");
+      assertThat(BackupHistory.current(fresh.meta).getId())
+          .isGreaterThan(BackupHistory.current(old.meta).getId());
+      tasks.tick();
+      assertThat(fresh.gc().globalBarriers())
+          .noneMatch(one -> one.id().equals(LogBackupTasks.BARRIER));
     }
   }
 
   @Test
-  void aSavedLogBackupTaskHasNoCredentialsAndWaitsForNewOnes() {
+  void aSavedLogBackupTaskHasNoCredentialsAndNewOnesDoNotResumeIt() {
     var old = recovered(onlyStore());
     var start =
         StartLogTaskRequest.newBuilder()
@@ -371,14 +374,11 @@ final class ClusterRecoveryTest {
     pd.recovery.start(PLAIN, file);
     assertServes(pd.report(onlyStore()));
 
-    assertThat(pd.recovery.status().findings()).anyMatch(line -> line.contains("resume --storage"));
+    assertThat(pd.recovery.status().findings())
+        .anyMatch(line -> line.contains("the log backup has ended"));
     var tasks = new LogBackupTasks(pd.meta, pd.clock, pd.gc(), pd::nextTimestamp);
-    assertThatThrownBy(() -> tasks.resume(300)).hasMessageContaining("resume --storage");
     tasks.start(start);
-    tasks.resume(300);
-    var task = tasks.heartbeat(LogTaskHeartbeatRequest.getDefaultInstance()).orElseThrow();
-    assertThat(task.getPaused()).isFalse();
-    assertThat(task.getStorageUrl()).isEqualTo(start.getStorageUrl());
+    assertThatThrownBy(() -> tasks.resume(300)).hasMessageContaining("start a new one");
   }
 
   @Test

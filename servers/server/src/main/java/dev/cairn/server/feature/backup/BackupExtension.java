@@ -1,8 +1,11 @@
 package dev.cairn.server.feature.backup;
 
+import com.google.common.base.Suppliers;
 import dev.cairn.backup.cluster.ScheduleRunner;
 import dev.cairn.backup.full.FullBackupWorker;
 import dev.cairn.backup.full.SstScratch;
+import dev.cairn.backup.history.DiskCounter;
+import dev.cairn.backup.history.StoreClaims;
 import dev.cairn.backup.log.FlushResult;
 import dev.cairn.backup.log.LogBackupLimits;
 import dev.cairn.backup.log.LogBackupWorker;
@@ -15,7 +18,9 @@ import dev.cairn.mvcc.history.BreakRecordingKv;
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.channel.Deadline;
+import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.placement.BreakClient;
+import dev.cairn.net.placement.PdClient;
 import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.RunningStore;
 import dev.cairn.server.extension.StoreContext;
@@ -26,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import kvproto.cairnpb.ClaimingStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -140,13 +146,14 @@ public final class BackupExtension implements StoreExtension {
 
   @Override
   public void start(RunningStore running) {
+    var claims = openClaims(running);
     var worker =
         new LogBackupWorker(
             new LogBackupWorker.Dependencies(
                 running.store(),
                 context.txn().memoryLocks(),
                 context.format(),
-                new PdLogTaskGateway(running.pd(), logBackup.token()),
+                new PdLogTaskGateway(running.pd(), logBackup.token(), claims),
                 storage -> Storages.open(storage, context.env()),
                 context.env(),
                 limits,
@@ -157,16 +164,42 @@ public final class BackupExtension implements StoreExtension {
     guard.attach(worker);
     LogBackupMetrics.register(context.metrics(), worker);
     worker.start();
-    startScheduleRunner(running);
+    startScheduleRunner(running, claims);
   }
 
-  private void startScheduleRunner(RunningStore running) {
+  private StoreClaims openClaims(RunningStore running) {
+    var pd = running.pd();
+    var place =
+        Suppliers.memoize(
+            () -> host(running) + ":" + context.dataDir().toAbsolutePath().normalize());
+    return new StoreClaims(
+        request -> PdClient.await(pd.logTask().claimStorage(request)),
+        () ->
+            ClaimingStore.newBuilder()
+                .setId(running.store().id())
+                .setPlace(place.get())
+                .addAllPdAddresses(pd.memberAddresses())
+                .build(),
+        new DiskCounter(context.unwatchedEnv().disk(), context.dataDir().resolve("backup-claims")));
+  }
+
+  /// The host in the store's registered address. Its port may change with each start.
+  private static String host(RunningStore running) {
+    return PdClient.await(running.pd().stores(true)).stream()
+        .filter(store -> store.getId() == running.store().id())
+        .map(store -> HostPort.parse(store.getAddress(), "the store's address").host())
+        .findAny()
+        .orElse("");
+  }
+
+  private void startScheduleRunner(RunningStore running, StoreClaims claims) {
     var runner =
         new ScheduleRunner(
             new ScheduleRunner.Dependencies(
                 running.store().id(),
                 running.pd(),
                 logBackup.token(),
+                claims,
                 running.tls(),
                 context.unwatchedEnv()));
     context.teardown().push("backup schedule", runner::close);

@@ -1,9 +1,11 @@
 package dev.cairn.server.feature.backup;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.backup.history.StoreClaims;
 import dev.cairn.backup.log.LogReport;
 import dev.cairn.backup.log.LogTask;
 import dev.cairn.backup.log.LogTaskGateway;
+import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.net.placement.BreakClient;
@@ -27,11 +29,13 @@ public final class PdLogTaskGateway implements LogTaskGateway {
 
   private final PdClient pd;
   private final StoreToken token;
+  private final StoreClaims claims;
 
   /// The caller owns `pd`. PD gives a task's credentials only in return for `token`.
-  public PdLogTaskGateway(PdClient pd, StoreToken token) {
+  public PdLogTaskGateway(PdClient pd, StoreToken token, StoreClaims claims) {
     this.pd = pd;
     this.token = token;
+    this.claims = claims;
   }
 
   @Override
@@ -54,6 +58,11 @@ public final class PdLogTaskGateway implements LogTaskGateway {
   @Override
   public CompletableFuture<Optional<GetDefinitionsResponse>> definitions(ByteString knownDigest) {
     return new DefinitionsClient(pd, RETRIES).get(knownDigest);
+  }
+
+  @Override
+  public void claim(ExternalStorage log, long taskStartTs) {
+    claims.claimLog(log, taskStartTs);
   }
 
   /// The request for a report, without a header.
