@@ -133,7 +133,9 @@ final class CoprocessorRun {
     } catch (KeyErrorException blocked) {
       var error = TxnReadContext.keyError(blocked.key(), blocked.result(), options);
       return CoprocessorResponses.keyError(Invariant.present(error, "error of a blocked read"));
-    } catch (RequestException | RecordException | SqlException refused) {
+    } catch (RecordException unreadable) {
+      return CoprocessorResponses.error(unreadable.getMessage() + RecordException.ADVICE);
+    } catch (RequestException | SqlException refused) {
       return CoprocessorResponses.error(String.valueOf(refused.getMessage()));
     } catch (CoprocessorMemory.QuotaExhaustedException _) {
       return CoprocessorResponses.regionError(permit.busyError());
