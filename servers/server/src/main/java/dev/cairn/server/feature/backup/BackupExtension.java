@@ -10,6 +10,7 @@ import dev.cairn.backup.log.FlushResult;
 import dev.cairn.backup.log.LogBackupLimits;
 import dev.cairn.backup.log.LogBackupWorker;
 import dev.cairn.backup.log.RangeDeletionGuard;
+import dev.cairn.backup.storage.OutageWait;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.base.history.HistoryBreak;
@@ -154,7 +155,7 @@ public final class BackupExtension implements StoreExtension {
                 context.txn().memoryLocks(),
                 context.format(),
                 new PdLogTaskGateway(running.pd(), logBackup.token(), claims),
-                storage -> Storages.open(storage, context.env()),
+                storage -> Storages.open(storage, context.env(), OutageWait.NONE),
                 context.env(),
                 limits,
                 context.onFatal()));
