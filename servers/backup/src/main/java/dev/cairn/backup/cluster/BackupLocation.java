@@ -5,12 +5,17 @@ import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.full.ProgressFile;
+import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
+import kvproto.cairnpb.ClaimRequest;
+import kvproto.cairnpb.ClaimResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +47,7 @@ final class BackupLocation {
           unfinished
               && (name.equals(ProgressFile.NAME)
                   || name.equals(DefinitionsFile.NAME)
+                  || name.equals(HistoryFile.OF_FULL)
                   || FullManifest.isDataFile(name));
       if (!own && !name.startsWith(LOG_BACKUP)) {
         throw new StorageException(
@@ -75,6 +81,11 @@ final class BackupLocation {
       throw new StorageException(
           "another backup command has finished the backup in " + storage.location());
     }
+  }
+
+  /// See [HistoryFile#claimFullBackup].
+  void claimHistory(Function<ClaimRequest, Optional<ClaimResponse>> pd, boolean hasData) {
+    HistoryFile.claimFullBackup(storage, pd, hasData);
   }
 
   void saveDefinitions(DefinitionsFile definitions) {

@@ -164,6 +164,7 @@ public final class FullBackup {
   private FullManifest complete(Map<Long, Long> regionMebibytes) {
     try {
       location.claim(state.snapshot());
+      claimHistory();
       saveDefinitions();
       state.begin(uncoveredRegions(regionMebibytes));
       coverKeySpace();
@@ -178,12 +179,19 @@ public final class FullBackup {
               finishedTs,
               keyspaces,
               done.segments());
+      claimHistory();
       location.finish(done.run(), manifest);
       gcHold.release();
       return manifest;
     } catch (CairnException e) {
       throw abandon(e);
     }
+  }
+
+  private void claimHistory() {
+    location.claimHistory(
+        request -> PdClient.await(cluster.pd().logTask().claimFullBackup(request)),
+        !state.snapshot().segments().isEmpty());
   }
 
   /// A resumed backup keeps those of its first run, which match its timestamp.

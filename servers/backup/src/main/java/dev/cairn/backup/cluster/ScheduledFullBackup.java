@@ -92,7 +92,9 @@ final class ScheduledFullBackup {
                 run.grant().getSchedule().getRateLimit(),
                 CONCURRENCY,
                 RETRY_TIMEOUT);
-        try (var watched = run.lease().watch(Storages.open(options.storage(), run.env()))) {
+        try (var watched =
+            run.lease()
+                .watch(Storages.open(options.storage(), run.env(), run.lease().outageWait()))) {
           var _ =
               FullBackup.run(
                   run.cluster(), run.env(), options, watched, ProgressListener.NONE, Map.of());
