@@ -128,7 +128,7 @@ final class MemberAdmission implements AutoCloseable {
     log.atWarn()
         .addKeyValue("cluster", Long.toUnsignedString(membership.clusterId()))
         .log(
-            "forced a new cluster with only this member; changes that it had not received are lost, so watches and standbys fail. If an unsafe recovery, a range deletion or an import ran after the log backup's last flush, start a new log backup. Remove --force-new-cluster, and add members with --join");
+            "forced a new cluster with only this member; changes that it had not received are lost, so watches and standbys fail. A log backup has ended; without a backup schedule, start a new one and take a full backup. Remove --force-new-cluster, and add members with --join");
   }
 
   /// Keeps locating the members, and fails the process if it is refused later.

@@ -119,6 +119,25 @@ final class LogTruncationTest {
   }
 
   @Test
+  void aFullStorageIsTruncatedAndStaysUsableIfOthersTakeTheRoom() {
+    backup.flush(1, 50);
+    backup.flush(1, 60);
+    backup.fullBackup();
+    var kept = backup.flush(1, 200, entry(101, 150, raw("a", "1")));
+    int capacity = backup.log.list("").size();
+
+    backup.log.objectsMax = 0;
+    assertThatThrownBy(() -> LogTruncation.truncate(backup.log, 100, false))
+        .hasMessage("no space left");
+    assertThat(backup.restore(200)).containsExactly("a/default=1");
+
+    backup.log.objectsMax = capacity;
+    LogTruncation.truncate(backup.log, 100, false);
+    assertThat(backup.log.list(""))
+        .containsExactly(kept.files().getFirst().name(), kept.objectName(), LogHeader.NAME);
+  }
+
+  @Test
   void theFilesOfAScanSurviveWhileARetriedFlushMayListThem() {
     var files = List.of(backup.dataFile(1, 40, List.of()));
     var images = List.of(new FlushManifest.Image(KeyRange.ALL, Position.ZERO, 40));

@@ -20,6 +20,9 @@ final class TracingStorage implements ExternalStorage {
 
   volatile Consumer<String> onRead = _ -> {};
 
+  /// Writes fail while the storage has this many objects.
+  int objectsMax = Integer.MAX_VALUE;
+
   void failAfter(int changes) {
     changesLeft = changes;
   }
@@ -34,6 +37,9 @@ final class TracingStorage implements ExternalStorage {
   @Override
   public void write(String name, byte[] data) {
     change();
+    if (objectsMax < Integer.MAX_VALUE && objects.list("").size() >= objectsMax) {
+      throw new StorageException("no space left");
+    }
     objects.write(name, data);
   }
 

@@ -1,0 +1,241 @@
+package dev.cairn.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.cairn.backup.history.ClaimFiles;
+import dev.cairn.backup.history.DiskCounter;
+import dev.cairn.backup.history.HistoryFile;
+import dev.cairn.backup.history.OtherHistoryException;
+import dev.cairn.backup.history.StoreClaims;
+import dev.cairn.backup.storage.MemoryStorage;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.format.FormatLevel;
+import dev.cairn.pd.metadata.kv.MemoryMetaStore;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
+import dev.cairn.pd.service.logbackup.BackupHistory;
+import dev.cairn.pd.service.logbackup.LogBackupTasks;
+import dev.cairn.pd.service.safepoint.GcBarrier;
+import dev.cairn.pd.service.safepoint.GcEtcd;
+import dev.cairn.pd.service.safepoint.GcScope;
+import dev.cairn.pd.service.safepoint.GcStateManager;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import kvproto.cairnpb.ClaimRequest;
+import kvproto.cairnpb.ClaimResponse;
+import kvproto.cairnpb.ClaimingStore;
+import kvproto.cairnpb.StartLogTaskRequest;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The claims of stores and PD's record of them, in copies of a cluster that share a log.
+final class BackupClaimsTest {
+  private static final long TASK = 1;
+
+  private final Env env = SystemEnv.create();
+  private final AtomicLong tso = new AtomicLong(100);
+  private final MemoryStorage log = new MemoryStorage();
+
+  @TempDir private Path dir;
+  private Cluster original;
+
+  /// PD's metadata and the stores' disk counters.
+  private final class Cluster implements GcEtcd {
+    final MetaStore meta = new MemoryMetaStore();
+    Path disks = dir.resolve("disks-" + tso.incrementAndGet());
+    String host = "host";
+    String pdAddress = "pd";
+    Runnable afterNextIssue = () -> {};
+    LogBackupTasks tasks;
+    BackupHistory history;
+
+    void restartPd() {
+      var gc =
+          new GcStateManager(
+              meta,
+              env.clock(),
+              new KeyspaceManager(meta, env.clock()),
+              () -> FormatLevel.SUPPORTED,
+              this);
+      tasks = new LogBackupTasks(meta, env.clock(), gc, tso::incrementAndGet);
+      history = new BackupHistory(meta, tasks, tso::incrementAndGet, env.random());
+    }
+
+    Cluster copy() throws IOException {
+      var copy = new Cluster();
+      meta.range(KeyRange.ALL, Integer.MAX_VALUE)
+          .forEach(entry -> copy.meta.apply(new MetaBatch().put(entry.key(), entry.value())));
+      try (var paths = Files.walk(disks)) {
+        for (var path : paths.toList()) {
+          Files.copy(path, copy.disks.resolve(disks.relativize(path)));
+        }
+      }
+      copy.restartPd();
+      return copy;
+    }
+
+    /// Claims the log from a new process of the store.
+    void flush(long store) {
+      var self = ClaimingStore.newBuilder().setId(store).setPlace(host).addPdAddresses(pdAddress);
+      new StoreClaims(
+              this::answer,
+              self::build,
+              new DiskCounter(env.disk(), disks.resolve("store-" + store)))
+          .claimLog(log, TASK);
+    }
+
+    private Optional<ClaimResponse> answer(ClaimRequest request) {
+      var response = history.claimStorage(request);
+      if (request.getIssue()) {
+        var action = afterNextIssue;
+        afterNextIssue = () -> {};
+        action.run();
+      }
+      return Optional.of(response);
+    }
+
+    MemoryStorage backUp(MemoryStorage full) {
+      HistoryFile.claimFullBackup(
+          full, request -> Optional.of(history.claimFullBackup(request)), true);
+      return full;
+    }
+
+    /// Also checks that the second store begins no further history.
+    void assertLogEnds(String cause) {
+      assertThatThrownBy(() -> flush(1))
+          .isInstanceOf(OtherHistoryException.class)
+          .hasMessageContaining(cause);
+      long id = BackupHistory.current(meta).getId();
+      restartPd();
+      assertThatThrownBy(() -> flush(2)).hasMessageContaining(cause);
+      assertThatThrownBy(() -> tasks.resume(TASK)).hasMessageContaining(cause);
+      assertThat(BackupHistory.current(meta).getId()).isEqualTo(id).isPositive();
+    }
+
+    void assertLogGoesOn() {
+      flush(1);
+      flush(2);
+      assertThat(BackupHistory.current(meta).getId()).isZero();
+    }
+
+    @Override
+    public void publishTxnSafePoint(GcScope scope, long timestamp) {}
+
+    @Override
+    public List<GcBarrier> minStartTimestamps(GcScope scope) {
+      return List.of();
+    }
+  }
+
+  @BeforeEach
+  void startLog() {
+    original = new Cluster();
+    original.restartPd();
+    original.tasks.start(
+        StartLogTaskRequest.newBuilder()
+            .setName("log")
+            .setStorageUrl("/log")
+            .setStartTs(TASK)
+            .build());
+    original.assertLogGoesOn();
+  }
+
+  @Test
+  void restartsLostResponsesAndMovesOfSomeServersDoNotEndTheLog() {
+    for (int round = 0; round < 5; round++) {
+      original.afterNextIssue =
+          () -> {
+            throw new IllegalStateException("lost");
+          };
+      assertThatThrownBy(() -> original.flush(1)).hasMessage("lost");
+      original.afterNextIssue =
+          () -> {
+            original.restartPd();
+            original.flush(2);
+          };
+      original.host = "host-" + round;
+      original.assertLogGoesOn();
+      original.pdAddress = "pd-" + round;
+      original.assertLogGoesOn();
+    }
+    assertThat(ClaimFiles.ofLog(log, TASK).list()).hasSizeLessThan(10);
+  }
+
+  @Test
+  void aCopyThatIsBehindTheLogWritesNothing() throws IOException {
+    var copy = original.copy();
+    original.flush(2);
+    var files = log.list("");
+
+    copy.assertLogEnds("went back to a copy");
+
+    assertThat(log.list("")).isEqualTo(files);
+    original.assertLogGoesOn();
+  }
+
+  @Test
+  void aCloneOnOtherServersLeavesTheLogEvenIfItWritesFirst() throws IOException {
+    var clone = original.copy();
+    clone.host = "staging";
+    clone.pdAddress = "staging-pd";
+
+    clone.assertLogEnds("may be a clone");
+
+    assertThat(BackupHistory.current(clone.meta).getElsewhere()).isTrue();
+    original.assertLogGoesOn();
+  }
+
+  @Test
+  void ofTwoCopiesThatClaimAtOnceOnlyOneSucceeds() throws IOException {
+    var clone = original.copy();
+    clone.afterNextIssue = () -> original.flush(2);
+
+    clone.assertLogEnds("a clone of it has written");
+  }
+
+  @Test
+  void storesThatGoBackWithoutPdEndTheLog() throws IOException {
+    var earlier = original.copy().disks;
+    original.assertLogGoesOn();
+    original.disks = earlier;
+
+    original.assertLogEnds("the data of store 1 went back");
+  }
+
+  @Test
+  void aPdWithoutClaimsLetsTheLogGoOn() {
+    var files = log.list("");
+    new StoreClaims(
+            _ -> Optional.empty(),
+            ClaimingStore::getDefaultInstance,
+            new DiskCounter(env.disk(), original.disks.resolve("store-1")))
+        .claimLog(log, TASK);
+
+    assertThat(log.list("")).isEqualTo(files);
+    original.assertLogGoesOn();
+  }
+
+  @Test
+  void aFullBackupOfAnotherCopyIsNeitherCombinedWithTheLogNorResumed() throws IOException {
+    var shared = original.backUp(new MemoryStorage());
+    var copy = original.copy();
+    var abandoned = original.backUp(new MemoryStorage());
+    copy.assertLogGoesOn();
+
+    HistoryFile.requireSame(shared, log);
+    HistoryFile.requireSame(copy.backUp(new MemoryStorage()), log);
+    assertThatThrownBy(() -> HistoryFile.requireSame(abandoned, log))
+        .hasMessageContaining("different histories");
+    assertThatThrownBy(() -> copy.backUp(abandoned)).hasMessageContaining("use another location");
+    copy.assertLogGoesOn();
+  }
+}
