@@ -197,7 +197,7 @@ final class FlushWriter {
     long max = 0;
     for (var change : changes) {
       for (var record : change.records()) {
-        if (record instanceof BackupRecord.Version version) {
+        if (record instanceof BackupRecord.Version version && !version.lost()) {
           max = Timestamps.max(max, version.commitTs());
         }
       }

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Cairn's full backup, alone or continued by its log up to one timestamp. Its parts cover the key
@@ -158,14 +157,19 @@ public final class RestoreSource implements BackupSource {
 
   @Override
   public List<String> warnings() {
-    return fold == null
-        ? List.of()
-        : Stream.concat(fold.warnings().stream(), definitions.warnings().stream()).toList();
+    var warnings = new ArrayList<String>();
+    manifest().incompleteness().ifPresent(warnings::add);
+    if (fold != null) {
+      warnings.addAll(fold.warnings());
+      warnings.addAll(definitions.warnings());
+    }
+    return warnings;
   }
 
   /// Why data or definitions may be missing; null if none can be. It is among the [#warnings].
   public @Nullable String possibleLoss() {
     var losses = new ArrayList<>(definitions.warnings());
+    manifest().incompleteness().ifPresent(losses::add);
     if (fold != null) {
       losses.addAll(fold.possibleLosses());
     }
