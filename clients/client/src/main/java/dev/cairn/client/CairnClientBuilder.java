@@ -3,6 +3,7 @@ package dev.cairn.client;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.ConnectionConfig;
+import dev.cairn.client.internal.DefaultKeyspace;
 import dev.cairn.client.internal.MicrometerMetrics;
 import dev.cairn.client.policy.BackoffPolicy;
 import dev.cairn.client.policy.CircuitBreakerPolicy;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The settings of a [CairnClient]. Invalid ones throw [IllegalArgumentException]. Not thread-safe.
 public final class CairnClientBuilder {
-  private static final String DEFAULT_KEYSPACE = "DEFAULT";
+
   private static final int IO_THREADS_MAX = 256;
 
   private final List<String> endpoints;
@@ -141,7 +142,8 @@ public final class CairnClientBuilder {
     return Objects.requireNonNull(file, "a TLS file is null").toAbsolutePath().toString();
   }
 
-  /// The API version of the stores. Default: V1, or V2 if a keyspace is set.
+  /// The API version of the stores. Default: V2 if a keyspace is set or PD reports that version
+  /// when the client connects; otherwise V1.
   public CairnClientBuilder apiVersion(ApiVersion apiVersion) {
     this.apiVersion = Objects.requireNonNull(apiVersion, "apiVersion is null");
     return this;
@@ -243,6 +245,11 @@ public final class CairnClientBuilder {
       if (!labels.isEmpty()) {
         connection.awaitPd(connection.stores().setClientLabels(labels), connectWithin);
       }
+      if (keyspace == null
+          && apiVersion == null
+          && DefaultKeyspace.of(connection, connectWithin).isApiV2()) {
+        keyspaceName = DefaultKeyspace.NAME;
+      }
       var defaults = TxnConfig.DEFAULT;
       var txnConfig =
           new TxnConfig(
@@ -271,7 +278,7 @@ public final class CairnClientBuilder {
     if (keyspace != null && apiVersion == ApiVersion.V1) {
       throw new IllegalArgumentException("a keyspace needs API V2, but the API version is V1");
     }
-    return keyspace == null && apiVersion == ApiVersion.V2 ? DEFAULT_KEYSPACE : keyspace;
+    return keyspace == null && apiVersion == ApiVersion.V2 ? DefaultKeyspace.NAME : keyspace;
   }
 
   /// The first connection of a JVM loads many classes, so a short timeout must not apply to it.

@@ -6,6 +6,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.internal.DefaultKeyspace;
 import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.txn.TxnConfig;
 import dev.cairn.tools.bench.BankBenchmark;
@@ -83,10 +84,11 @@ public final class BenchBankCommand extends CliCommand {
     var config = TxnConfig.DEFAULT.withTimeout(flags.timeout());
     try (var cluster = flags.connectForLoad();
         var transport = new RemoteTxnCluster(cluster)) {
-      var client = RemoteTxnCluster.client(transport, config);
+      var codec = DefaultKeyspace.of(cluster).txn();
+      var client = RemoteTxnCluster.client(transport, codec, config);
       var kind = new BankBenchmark.Transfers(lock, serializable, extraRead);
       var benchmark = new BankBenchmark(client, callers, accounts, kind, this::note, quiet);
-      return benchmark.run(time, this::say) ? Exit.OK : Exit.FAILED;
+      return benchmark.run(codec, time, this::say) ? Exit.OK : Exit.FAILED;
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.internal.DefaultKeyspace;
 import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.internal.raw.RawKvClient;
 import dev.cairn.client.txn.TxnConfig;
@@ -103,11 +104,13 @@ public final class BenchTxnCommand extends CliCommand {
     }
     try (var cluster = flags.connectForLoad();
         var transport = new RemoteTxnCluster(cluster)) {
+      var keyspace = DefaultKeyspace.of(cluster);
       var client =
-          RemoteTxnCluster.client(transport, TxnConfig.DEFAULT.withTimeout(flags.timeout()));
-      var raw = RawKvClient.retryingWrites(cluster, flags.timeout());
+          RemoteTxnCluster.client(
+              transport, keyspace.txn(), TxnConfig.DEFAULT.withTimeout(flags.timeout()));
+      var raw = RawKvClient.retryingWrites(cluster, keyspace.raw(), flags.timeout());
       new TxnBenchmark(kinds, callers, keys, valueSize, this::note, this::say)
-          .run(cluster, raw, client, times);
+          .run(cluster, new TxnBenchmark.Clients(keyspace, raw, client), times);
       return Exit.OK;
     }
   }

@@ -43,7 +43,7 @@ public final class HttpCommand extends CliCommand {
   @Option(
       names = "--keyspace",
       paramLabel = "NAME",
-      description = "Keyspace of requests that name none. Default: none, for API V1.")
+      description = "Keyspace of requests that name none. Default: DEFAULT on API V2.")
   private @Nullable String keyspace;
 
   @Option(

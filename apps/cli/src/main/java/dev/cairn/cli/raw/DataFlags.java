@@ -1,7 +1,11 @@
 package dev.cairn.cli.raw;
 
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.CairnClientBuilder;
+import dev.cairn.client.internal.DefaultKeyspace;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,8 +23,13 @@ public final class DataFlags {
   @Option(
       names = "--keyspace",
       paramLabel = "NAME",
-      description = "Use API V2 and this keyspace, such as DEFAULT. Default: API V1.")
+      description = "Keyspace of API V2. Default: DEFAULT, if PD reports that version.")
   private @Nullable String keyspace;
+
+  @Option(
+      names = "--api-v1",
+      description = "Use API V1 even on a cluster of API V2, to reach the keys of TiDB.")
+  private boolean apiV1;
 
   /// For picocli.
   public DataFlags() {}
@@ -30,14 +39,21 @@ public final class DataFlags {
     return cluster;
   }
 
-  /// The name of the keyspace; null for API V1.
-  public @Nullable String keyspace() {
-    return keyspace;
+  /// The name of the keyspace that a client of these flags uses; null for API V1.
+  public @Nullable String keyspace(CairnClient client) {
+    boolean isApiV2 = !client.txn().context().codec().prefix().isEmpty();
+    return keyspace == null && isApiV2 ? DefaultKeyspace.NAME : keyspace;
   }
 
   /// A builder with the settings of these flags.
   public CairnClientBuilder builder() {
+    if (apiV1 && keyspace != null) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, "specify either --api-v1 or --keyspace");
+    }
     var builder = cluster.clientBuilder();
+    if (apiV1) {
+      return builder.apiVersion(ApiVersion.V1);
+    }
     return keyspace == null ? builder : builder.keyspace(keyspace);
   }
 

@@ -118,7 +118,7 @@ public final class ExportCommand extends CliCommand {
     var exporter = new Exporter(client, out, progress);
     if (mode == DataMode.RAW) {
       boolean hasTtl =
-          withTtl != null ? withTtl : data.keyspace() != null || exporter.isV1WithTtl();
+          withTtl != null ? withTtl : data.keyspace(client) != null || exporter.isV1WithTtl();
       try (var connection = data.cluster().connect(1)) {
         var clock =
             ExpiryClock.of(
@@ -130,7 +130,8 @@ public final class ExportCommand extends CliCommand {
     var snapshot = at == null ? client.txn().snapshot() : client.txn().snapshotAt(at);
     try (var connection = data.cluster().connect(1);
         var _ =
-            ServiceSafePoint.hold(connection, data.keyspace(), snapshot.timestamp(), this::note)) {
+            ServiceSafePoint.hold(
+                connection, data.keyspace(client), snapshot.timestamp(), this::note)) {
       exporter.exportSnapshot(snapshot, range);
     }
   }

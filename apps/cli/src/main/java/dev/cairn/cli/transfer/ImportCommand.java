@@ -6,6 +6,7 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.DataFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.CairnClient;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.net.placement.PdClient;
@@ -72,7 +73,7 @@ public final class ImportCommand extends CliCommand {
               client,
               mode,
               progress,
-              found -> bulkWriter(connection, found),
+              found -> bulkWriter(client, connection, found),
               clock::earliestSeconds)
           .run(in);
     } catch (IOException e) {
@@ -82,7 +83,8 @@ public final class ImportCommand extends CliCommand {
     return Exit.OK;
   }
 
-  private Optional<BulkWriter> bulkWriter(ClusterConnection connection, DataMode mode) {
+  private Optional<BulkWriter> bulkWriter(
+      CairnClient client, ClusterConnection connection, DataMode mode) {
     var ingester = mode == DataMode.RAW || ingest ? PairIngester.open(connection, ingest) : null;
     if (ingester == null && ingest) {
       note(
@@ -90,11 +92,11 @@ public final class ImportCommand extends CliCommand {
     }
     return ingester == null
         ? Optional.empty()
-        : Optional.of(new IngestWriter(ingester, codec(connection, mode), mode));
+        : Optional.of(new IngestWriter(ingester, codec(client, connection, mode), mode));
   }
 
-  private KeyCodec codec(ClusterConnection connection, DataMode mode) {
-    var keyspace = data.keyspace();
+  private KeyCodec codec(CairnClient client, ClusterConnection connection, DataMode mode) {
+    var keyspace = data.keyspace(client);
     if (keyspace == null) {
       return mode == DataMode.RAW ? KeyCodec.RAW : KeyCodec.TXN;
     }

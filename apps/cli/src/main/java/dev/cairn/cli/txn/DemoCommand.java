@@ -6,6 +6,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.internal.DefaultKeyspace;
 import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.txn.CommitOutcome;
 import dev.cairn.client.txn.Transaction;
@@ -31,31 +32,35 @@ final class DemoCommand extends CliCommand {
     var config = TxnConfig.DEFAULT.withTimeout(flags.timeout()).withTwoPhaseCommit();
     try (var cluster = flags.connect(1);
         var transport = new RemoteTxnCluster(cluster)) {
-      var client = RemoteTxnCluster.client(new NarratedCluster(transport, console()), config);
+      var codec = DefaultKeyspace.of(cluster).txn();
+      var aliceKey = codec.toWire(ALICE);
+      var bobKey = codec.toWire(BOB);
+      var client =
+          RemoteTxnCluster.client(new NarratedCluster(transport, codec, console()), codec, config);
 
       say("1. Alice and Bob start with " + INITIAL_BALANCE + " each.");
       var setup = client.begin();
-      put(setup, ALICE, INITIAL_BALANCE);
-      put(setup, BOB, INITIAL_BALANCE);
+      put(setup, aliceKey, INITIAL_BALANCE);
+      put(setup, bobKey, INITIAL_BALANCE);
       expectCommitted(setup.commit());
 
       say("2. A transaction reads Alice's balance. It sees a snapshot as of its start timestamp.");
       var transfer = client.begin();
-      long alice = get(transfer, ALICE);
+      long alice = get(transfer, aliceKey);
       say("3. A second transaction reads the same balance.");
       var other = client.begin();
-      long seen = get(other, ALICE);
+      long seen = get(other, aliceKey);
 
       say("4. The first transaction moves " + AMOUNT + " from Alice to Bob.");
-      long bob = get(transfer, BOB);
-      put(transfer, ALICE, alice - AMOUNT);
-      put(transfer, BOB, bob + AMOUNT);
+      long bob = get(transfer, bobKey);
+      put(transfer, aliceKey, alice - AMOUNT);
+      put(transfer, bobKey, bob + AMOUNT);
       say("   The writes are buffered in the client, so no other transaction sees them yet.");
       say("5. It commits: prewrite locks all keys, then committing the primary key decides.");
       expectCommitted(transfer.commit());
 
       say("6. The second transaction read " + seen + " as Alice's balance and tries to spend it.");
-      put(other, ALICE, seen - INITIAL_BALANCE);
+      put(other, aliceKey, seen - INITIAL_BALANCE);
       if (!(other.commit() instanceof CommitOutcome.RolledBack(var reason))) {
         throw new CairnException(ErrorCode.BUG, "two conflicting transactions both committed");
       }
@@ -63,7 +68,7 @@ final class DemoCommand extends CliCommand {
 
       say("7. Final balances:");
       var end = client.begin();
-      say("   Alice %d, Bob %d".formatted(get(end, ALICE), get(end, BOB)));
+      say("   Alice %d, Bob %d".formatted(get(end, aliceKey), get(end, bobKey)));
       return Exit.OK;
     }
   }

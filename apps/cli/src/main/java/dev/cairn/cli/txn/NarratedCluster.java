@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.cli.terminal.Console;
+import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.txn.Rpc;
 import dev.cairn.client.txn.TxnCluster;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import kvproto.metapb.Peer;
 import org.jspecify.annotations.Nullable;
 
 /// Prints the requests and responses between a client and the cluster, for the demo.
-record NarratedCluster(TxnCluster delegate, Console console) implements TxnCluster {
+record NarratedCluster(TxnCluster delegate, KeyCodec codec, Console console) implements TxnCluster {
   @Override
   public OptionalLong timestamp() {
     var timestamp = delegate.timestamp();
@@ -51,14 +52,14 @@ record NarratedCluster(TxnCluster delegate, Console console) implements TxnClust
     return reply;
   }
 
-  private static @Nullable String describeRequest(Object request) {
+  private @Nullable String describeRequest(Object request) {
     return switch (request) {
-      case GetRequest get -> "get " + show(get.getKey()) + " at " + get.getVersion() + ":";
+      case GetRequest get -> "get " + key(get.getKey()) + " at " + get.getVersion() + ":";
       case PrewriteRequest prewrite ->
           "prewrite %s; the primary key is %s"
               .formatted(
                   keys(prewrite.getMutationsList().stream().map(Mutation::getKey).toList()),
-                  show(prewrite.getPrimaryLock()));
+                  key(prewrite.getPrimaryLock()));
       case CommitRequest commit ->
           "commit %s at %d".formatted(keys(commit.getKeysList()), commit.getCommitVersion());
       case BatchRollbackRequest rollback -> "roll back %s".formatted(keys(rollback.getKeysList()));
@@ -78,8 +79,12 @@ record NarratedCluster(TxnCluster delegate, Console console) implements TxnClust
     };
   }
 
-  private static String keys(List<ByteString> keys) {
-    return keys.stream().map(NarratedCluster::show).collect(Collectors.joining(" and "));
+  private String key(ByteString wireKey) {
+    return show(codec.toUser(wireKey));
+  }
+
+  private String keys(List<ByteString> keys) {
+    return keys.stream().map(this::key).collect(Collectors.joining(" and "));
   }
 
   private static String show(ByteString bytes) {

@@ -91,7 +91,7 @@ final class FeedCommandsTest {
 0 {"op":"image","start":"","pairs":[{"key":"k1","value_base64":"AA=="},{"key":"k2","value":"v","expires_at":N}]}
 {"checkpoint":"N"}
 """);
-      assertThat(cairn(command)).contains("this cluster has API V2; name a keyspace");
+      assertThat(cairn(command + " --api-v1")).contains("this cluster has API V2; name a keyspace");
       assertThat(cairn(command + " --from 1")).contains("--raw takes neither --from");
     }
   }

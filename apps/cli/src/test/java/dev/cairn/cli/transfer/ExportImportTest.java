@@ -92,6 +92,28 @@ final class ExportImportTest {
     assertThat(v2.text("raw scan --keyspace DEFAULT --prefix pipe/")).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"raw", "txn"})
+  void commandsThatNameNoKeyspaceUseTheDefaultOneOfApiV2(String mode) {
+    v2.run(0, mode + " put unnamed/1 a", "");
+    v2.run(0, "import --" + mode, pair("unnamed/2", "b"));
+
+    assertThat(v2.text(mode + " get --plain --keyspace DEFAULT unnamed/1")).startsWith("a");
+    assertThat(v2.text("export --prefix unnamed/ --" + mode))
+        .contains(pair("unnamed/1", "a") + pair("unnamed/2", "b"));
+    assertThat(v2.run(1, mode + " get --api-v1 unnamed/1", "")).contains("name a keyspace");
+  }
+
+  @Test
+  void theDemoAndTheBenchmarksDataUseTheDefaultKeyspaceOfApiV2() {
+    assertThat(v2.text("txn demo")).contains("the primary key is demo/", "Alice 90, Bob 110");
+    v2.run(0, "bench raw --fill 10 --keys 10", "");
+
+    var client = v2.cluster().client();
+    assertThat(client.txn().snapshot().get("demo/bob")).contains("110");
+    assertThat(client.raw().scan(Range.prefix("0")).toList()).hasSize(10);
+  }
+
   @Test
   void aLargeInputArrivesWholeInAnyOrder() {
     var lines =

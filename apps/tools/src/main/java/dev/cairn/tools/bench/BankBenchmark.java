@@ -1,7 +1,9 @@
 package dev.cairn.tools.bench;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.txn.TxnClient;
 import java.time.Duration;
 import java.util.List;
@@ -46,9 +48,11 @@ public final class BankBenchmark {
 
   /// Runs for `time` and writes the results to `report`. Returns whether the total was always
   /// right. Throws [CairnException] if no transfer committed.
-  public boolean run(Duration time, Consumer<String> report) throws InterruptedException {
+  public boolean run(KeyCodec codec, Duration time, Consumer<String> report)
+      throws InterruptedException {
     // The timestamp makes the keys unique to this run.
-    var load = new BankWorkload(client, "bench-bank/%d/".formatted(client.now()), accounts, kind);
+    var prefix = ByteString.copyFromUtf8("bench-bank/%d/".formatted(client.now()));
+    var load = new BankWorkload(client, codec.toWire(prefix), accounts, kind);
     load.createAccounts();
     progress.accept("created %d accounts".formatted(accounts));
     var run = new Run(load);

@@ -36,9 +36,10 @@ final class BankWorkload {
 
   /// @param prefix a key prefix that nothing else uses
 
-  BankWorkload(TxnClient client, String prefix, int accounts, BankBenchmark.Transfers transfers) {
+  BankWorkload(
+      TxnClient client, ByteString prefix, int accounts, BankBenchmark.Transfers transfers) {
     this.client = client;
-    this.prefix = ByteString.copyFromUtf8(prefix);
+    this.prefix = prefix;
     this.accounts = accounts;
     this.transfers = transfers;
   }

@@ -4,8 +4,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.DefaultKeyspace;
 import dev.cairn.client.internal.raw.RawKvClient;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.tools.check.ParallelRunner;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,13 +46,13 @@ public final class BatchPutFill {
   public static Result run(
       ClusterConnection cluster, RawWorkloadSpec workload, int batchPairs, int callers) {
     // A wrong address fails here instead of being retried.
-    var _ = PdClient.await(cluster.pd().clusterId());
-    var client = RawKvClient.retryingWrites(cluster, BATCH_TIMEOUT);
+    var codec = DefaultKeyspace.of(cluster).raw();
+    var client = RawKvClient.retryingWrites(cluster, codec, BATCH_TIMEOUT);
     var tasks = new ArrayList<Runnable>();
     for (long caller = 0; caller < callers; caller++) {
       int first = (int) (workload.keys() * caller / callers);
       int end = (int) (workload.keys() * (caller + 1) / callers);
-      tasks.add(() -> write(client, workload, first, end, batchPairs));
+      tasks.add(() -> write(client, codec, workload, first, end, batchPairs));
     }
     long startNanos = System.nanoTime();
     ParallelRunner.run(tasks, callers);
@@ -60,14 +61,19 @@ public final class BatchPutFill {
   }
 
   private static void write(
-      RawKvClient client, RawWorkloadSpec workload, int first, int end, int batchPairs) {
+      RawKvClient client,
+      KeyCodec codec,
+      RawWorkloadSpec workload,
+      int first,
+      int end,
+      int batchPairs) {
     var value = new byte[workload.valueSize()];
     var batch = new ArrayList<KvPair>();
     for (int number = first; number < end; number++) {
       ThreadLocalRandom.current().nextBytes(value);
       batch.add(
           KvPair.newBuilder()
-              .setKey(ByteString.copyFrom(workload.key(number)))
+              .setKey(codec.toWire(ByteString.copyFrom(workload.key(number))))
               .setValue(ByteString.copyFrom(value))
               .build());
       if (batch.size() == batchPairs || number == end - 1) {

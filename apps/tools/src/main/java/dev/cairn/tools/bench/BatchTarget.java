@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.DefaultKeyspace;
 import dev.cairn.client.internal.transport.SendOutcome;
 import dev.cairn.client.internal.transport.StoreTransport;
 import dev.cairn.client.routing.KeyCodec;
@@ -35,6 +36,7 @@ public final class BatchTarget implements BenchmarkTarget {
   private final ClusterConnection cluster;
   private final Router router;
   private final List<StoreTransport> transports;
+  private volatile KeyCodec codec = KeyCodec.RAW;
 
   public BatchTarget(ClusterConnection cluster, int connections) {
     this.cluster = cluster;
@@ -65,6 +67,7 @@ public final class BatchTarget implements BenchmarkTarget {
   public void open() {
     RegionErrorHandler.warmUp();
     var _ = PdClient.await(cluster.regions().locate(ByteString.EMPTY));
+    codec = DefaultKeyspace.of(cluster).raw();
   }
 
   @Override
@@ -76,7 +79,7 @@ public final class BatchTarget implements BenchmarkTarget {
         context ->
             RawPutRequest.newBuilder()
                 .setContext(context)
-                .setKey(UnsafeByteOperations.unsafeWrap(key))
+                .setKey(wireKey(key))
                 .setValue(UnsafeByteOperations.unsafeWrap(value))
                 .build(),
         done);
@@ -88,11 +91,7 @@ public final class BatchTarget implements BenchmarkTarget {
         caller,
         key,
         Operation.GET,
-        context ->
-            RawGetRequest.newBuilder()
-                .setContext(context)
-                .setKey(UnsafeByteOperations.unsafeWrap(key))
-                .build(),
+        context -> RawGetRequest.newBuilder().setContext(context).setKey(wireKey(key)).build(),
         done);
   }
 
@@ -102,7 +101,7 @@ public final class BatchTarget implements BenchmarkTarget {
       Operation<Q, R> operation,
       Function<Context.Builder, Q> request,
       Callback done) {
-    var location = router.cached(Key.of(key));
+    var location = router.cached(storedKey(key));
     if (location == null) {
       load(key, () -> send(caller, key, operation, request, done), done);
       return;
@@ -111,11 +110,7 @@ public final class BatchTarget implements BenchmarkTarget {
     var _ =
         transports
             .get(caller % transports.size())
-            .send(
-                target.store(),
-                operation.method(),
-                request.apply(target.context(KeyCodec.RAW)),
-                TIMEOUT)
+            .send(target.store(), operation.method(), request.apply(target.context(codec)), TIMEOUT)
             .thenAccept(delivery -> done.onComplete(onDelivery(target, operation, delivery)));
   }
 
@@ -123,7 +118,7 @@ public final class BatchTarget implements BenchmarkTarget {
     var _ =
         cluster
             .loader()
-            .load(Key.of(key), cluster.timeout())
+            .load(storedKey(key), cluster.timeout())
             .whenComplete((found, failed) -> {
               if (failed == null && found.isPresent()) {
                 then.run();
@@ -145,6 +140,14 @@ public final class BatchTarget implements BenchmarkTarget {
     var regionError = operation.regionError().apply(response);
     router.onResponse(target, regionError, call);
     return RegionErrorHandler.errorName(regionError, operation.failure().apply(response));
+  }
+
+  private ByteString wireKey(byte[] key) {
+    return codec.toWire(UnsafeByteOperations.unsafeWrap(key));
+  }
+
+  private Key storedKey(byte[] key) {
+    return codec.isEncoded() ? codec.toStored(wireKey(key)) : Key.of(key);
   }
 
   @Override

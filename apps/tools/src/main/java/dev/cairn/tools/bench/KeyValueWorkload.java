@@ -7,6 +7,7 @@ import dev.cairn.base.bytes.RegionBounds;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.DefaultKeyspace;
 import dev.cairn.client.internal.raw.RawKvClient;
 import dev.cairn.client.routing.PrefixRange;
 import dev.cairn.client.txn.CommitOutcome;
@@ -36,6 +37,7 @@ final class KeyValueWorkload {
   /// point.
   private static final int READS_PER_TRANSACTION = 100;
 
+  private final DefaultKeyspace keyspace;
   private final RawKvClient raw;
   private final TxnClient txn;
   private final ByteString rawPrefix;
@@ -51,20 +53,15 @@ final class KeyValueWorkload {
   ///   near prefix
   /// @param versions the initial number of versions of each near key
   KeyValueWorkload(
-      RawKvClient raw,
-      TxnClient txn,
-      String name,
-      int parts,
-      int versions,
-      int keys,
-      int valueSize) {
-    this.raw = raw;
-    this.txn = txn;
+      TxnBenchmark.Clients clients, String name, int parts, int versions, int keys, int valueSize) {
+    this.keyspace = clients.keyspace();
+    this.raw = clients.raw();
+    this.txn = clients.txn();
     this.parts = parts;
     // Equal lengths, so that key size does not skew the comparison.
-    this.rawPrefix = RAW.concat(ByteString.copyFromUtf8(name + "1/"));
-    this.nearPrefix = TXN.concat(ByteString.copyFromUtf8(name + "1/"));
-    this.farPrefix = TXN.concat(ByteString.copyFromUtf8(name + "2/"));
+    this.rawPrefix = keyspace.raw().toWire(RAW).concat(ByteString.copyFromUtf8(name + "1/"));
+    this.nearPrefix = keyspace.txn().toWire(TXN).concat(ByteString.copyFromUtf8(name + "1/"));
+    this.farPrefix = keyspace.txn().toWire(TXN).concat(ByteString.copyFromUtf8(name + "2/"));
     this.versions = versions;
     this.keys = keys;
     byte[] bytes = new byte[valueSize];
@@ -74,16 +71,22 @@ final class KeyValueWorkload {
 
   /// Splits so that each prefix has its own Regions.
   void splitRegions(ClusterConnection cluster) {
-    // Encoded bounds around all raw keys of the benchmark, so that other Regions stay decodable.
-    var guards = RegionBounds.guards(Key.of(rawPrefix.toByteArray()));
-    split(cluster, guards.stream().map(key -> ByteString.copyFrom(key.bytes())).toList(), false);
+    if (!keyspace.isApiV2()) {
+      // Encoded bounds around all raw keys of the benchmark, so that other Regions stay decodable.
+      var guards = RegionBounds.guards(Key.of(rawPrefix.toByteArray()));
+      split(cluster, guards.stream().map(key -> ByteString.copyFrom(key.bytes())).toList(), false);
+    }
     split(
         cluster,
-        List.of(rawPrefix, PrefixRange.end(rawPrefix), stored(nearPrefix), stored(farPrefix)),
+        List.of(
+            storedRaw(rawPrefix),
+            storedRaw(PrefixRange.end(rawPrefix)),
+            stored(nearPrefix),
+            stored(farPrefix)),
         false);
     if (parts > 1) {
       // Scatter separately: Regions scattered together are balanced only as a group.
-      split(cluster, startKeys(rawPrefix), true);
+      split(cluster, startKeys(rawPrefix).stream().map(this::storedRaw).toList(), true);
       split(cluster, startKeys(nearPrefix).stream().map(KeyValueWorkload::stored).toList(), true);
     }
   }
@@ -100,6 +103,10 @@ final class KeyValueWorkload {
           ErrorCode.REQUEST_FAILED,
           "cannot split Regions; check the cluster with 'cairn ctl region --check'");
     }
+  }
+
+  private ByteString storedRaw(ByteString key) {
+    return keyspace.isApiV2() ? stored(key) : key;
   }
 
   private static ByteString stored(ByteString key) {
@@ -151,9 +158,11 @@ final class KeyValueWorkload {
 
   /// Deletes the transactional keys of all workloads, with their versions. Does nothing if there
   /// are none, because a range tombstone would slow later reads.
-  static void clear(TxnClient txn) {
-    if (!txn.begin().scan(TXN, PrefixRange.end(TXN), 1).isEmpty()) {
-      txn.deleteRange(TXN, PrefixRange.end(TXN));
+  static void clear(TxnBenchmark.Clients clients) {
+    var txn = clients.txn();
+    var prefix = clients.keyspace().txn().toWire(TXN);
+    if (!txn.begin().scan(prefix, PrefixRange.end(prefix), 1).isEmpty()) {
+      txn.deleteRange(prefix, PrefixRange.end(prefix));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.cairn.tools.bench;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.DefaultKeyspace;
 import dev.cairn.client.internal.raw.RawKvClient;
 import dev.cairn.client.txn.TxnClient;
 import java.time.Duration;
@@ -67,13 +68,13 @@ public final class TxnBenchmark {
   }
 
   /// Loads the keys, runs the comparisons and reports the results.
-  public void run(ClusterConnection cluster, RawKvClient raw, TxnClient client, Times times)
+  public void run(ClusterConnection cluster, Clients clients, Times times)
       throws InterruptedException {
-    KeyValueWorkload.clear(client);
+    KeyValueWorkload.clear(clients);
     // Reads run last, on their own keys: load-based splits would leave the two sides with different
     // numbers of Regions.
-    var written = new KeyValueWorkload(raw, client, "put", 1, 1, keys, valueSize);
-    var read = new KeyValueWorkload(raw, client, "get", READ_REGIONS, VERSIONS, keys, valueSize);
+    var written = new KeyValueWorkload(clients, "put", 1, 1, keys, valueSize);
+    var read = new KeyValueWorkload(clients, "get", READ_REGIONS, VERSIONS, keys, valueSize);
     var completed = new ArrayList<Comparison>();
     completed.addAll(runSelected(cluster, written, writes(written), times));
     completed.addAll(runSelected(cluster, read, reads(read), times));
@@ -81,7 +82,7 @@ public final class TxnBenchmark {
             completed.stream().flatMap(entry -> entry.sides.stream()).map(Side::stats).toList())
         .forEach(report);
     completed.forEach(entry -> printResult(entry.label, entry.result.getAsDouble(), entry.target));
-    KeyValueWorkload.clear(client);
+    KeyValueWorkload.clear(clients);
     completed.stream()
         .flatMap(entry -> entry.sides.stream())
         .forEach(side -> OperationStats.requireSuccess(List.of(side.stats())));
@@ -99,6 +100,9 @@ public final class TxnBenchmark {
       String label,
       DoubleSupplier result,
       String target) {}
+
+  /// The clients of the two sides, which take the wire keys of `keyspace`.
+  public record Clients(DefaultKeyspace keyspace, RawKvClient raw, TxnClient txn) {}
 
   /// How long each side warms up and is measured.
   public record Times(Duration warmUp, Duration measured) {}

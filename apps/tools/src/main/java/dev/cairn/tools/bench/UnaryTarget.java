@@ -3,13 +3,17 @@ package dev.cairn.tools.bench;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.DefaultKeyspace;
 import dev.cairn.client.internal.RegionRoute;
+import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.net.placement.PdClient;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import kvproto.errorpb.Error;
+import kvproto.kvrpcpb.APIVersion;
+import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.tikvpb.TikvGrpc;
@@ -19,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class UnaryTarget implements BenchmarkTarget {
   private final ClusterConnection cluster;
   private final int connections;
+  private volatile KeyCodec codec = KeyCodec.RAW;
 
   public UnaryTarget(ClusterConnection cluster, int connections) {
     this.cluster = cluster;
@@ -29,19 +34,20 @@ public final class UnaryTarget implements BenchmarkTarget {
   public void open() {
     RegionErrorHandler.warmUp();
     var _ = PdClient.await(cluster.regions().locate(ByteString.EMPTY));
+    codec = DefaultKeyspace.of(cluster).raw();
   }
 
   @Override
   public void put(int caller, byte[] key, byte[] value, Callback done) {
-    var keyBytes = UnsafeByteOperations.unsafeWrap(key);
-    var route = cluster.regions().cached(keyBytes);
+    var keyBytes = wireKey(key);
+    var route = cluster.regions().cached(storedKey(keyBytes));
     if (route == null) {
       locate(keyBytes, () -> put(caller, key, value, done), done);
       return;
     }
     var request =
         RawPutRequest.newBuilder()
-            .setContext(route.context())
+            .setContext(context(route))
             .setKey(keyBytes)
             .setValue(UnsafeByteOperations.unsafeWrap(value))
             .build();
@@ -59,13 +65,13 @@ public final class UnaryTarget implements BenchmarkTarget {
 
   @Override
   public void get(int caller, byte[] key, Callback done) {
-    var keyBytes = UnsafeByteOperations.unsafeWrap(key);
-    var route = cluster.regions().cached(keyBytes);
+    var keyBytes = wireKey(key);
+    var route = cluster.regions().cached(storedKey(keyBytes));
     if (route == null) {
       locate(keyBytes, () -> get(caller, key, done), done);
       return;
     }
-    var request = RawGetRequest.newBuilder().setContext(route.context()).setKey(keyBytes).build();
+    var request = RawGetRequest.newBuilder().setContext(context(route)).setKey(keyBytes).build();
     call(
         new Destination(caller, route),
         TikvGrpc.getRawGetMethod(),
@@ -85,7 +91,7 @@ public final class UnaryTarget implements BenchmarkTarget {
     var _ =
         cluster
             .regions()
-            .locate(key)
+            .locate(storedKey(key))
             .whenComplete((_, failed) -> {
               if (failed == null) {
                 then.run();
@@ -121,6 +127,20 @@ public final class UnaryTarget implements BenchmarkTarget {
           }
           done.onComplete(error);
         });
+  }
+
+  private ByteString wireKey(byte[] key) {
+    return codec.toWire(UnsafeByteOperations.unsafeWrap(key));
+  }
+
+  private ByteString storedKey(ByteString wireKey) {
+    return codec.isEncoded() ? ByteString.copyFrom(codec.toStored(wireKey).bytes()) : wireKey;
+  }
+
+  private Context context(RegionRoute route) {
+    return codec.prefix().isEmpty()
+        ? route.context()
+        : route.context().toBuilder().setApiVersion(APIVersion.V2).build();
   }
 
   @Override

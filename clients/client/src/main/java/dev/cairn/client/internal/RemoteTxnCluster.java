@@ -57,12 +57,22 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
 
   /// Creates a transactional client that records a span for each request.
   public static TxnClient client(TxnCluster cluster, TxnConfig config, Tracer tracer) {
+    return client(cluster, KeyCodec.TXN, config, tracer);
+  }
+
+  /// Creates a transactional client for the wire keys of `codec`.
+  public static TxnClient client(TxnCluster cluster, KeyCodec codec, TxnConfig config) {
+    return client(cluster, codec, config, TracerProvider.noop().get(""));
+  }
+
+  private static TxnClient client(
+      TxnCluster cluster, KeyCodec codec, TxnConfig config, Tracer tracer) {
     Env env = SystemEnv.create();
     var router =
         cluster instanceof RemoteTxnCluster remote
             ? remote.cluster.router()
             : new Router(env.clock(), env.random());
-    return new TxnClient(cluster, router, KeyCodec.TXN, config, tracer);
+    return new TxnClient(cluster, router, codec, config, tracer);
   }
 
   @Override

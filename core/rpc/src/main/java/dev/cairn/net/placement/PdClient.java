@@ -202,13 +202,21 @@ public final class PdClient implements AutoCloseable {
 
   /// Whether the cluster is bootstrapped.
   public CompletableFuture<Boolean> isBootstrapped() {
-    return caller
-        .call(
-            new PdCall<>(
-                PDGrpc.getIsBootstrappedMethod(),
-                header -> IsBootstrappedRequest.newBuilder().setHeader(header).build(),
-                IsBootstrappedResponse::getHeader))
-        .thenApply(IsBootstrappedResponse::getBootstrapped);
+    return bootstrapState().thenApply(IsBootstrappedResponse::getBootstrapped);
+  }
+
+  /// Whether PD says that the stores use API V2. It does not before the first store has started,
+  /// nor does the PD of TiKV or of release 0.4 and earlier.
+  public CompletableFuture<Boolean> isApiV2() {
+    return bootstrapState().thenApply(IsBootstrappedResponse::getCairnIsApiV2);
+  }
+
+  private CompletableFuture<IsBootstrappedResponse> bootstrapState() {
+    return caller.call(
+        new PdCall<>(
+            PDGrpc.getIsBootstrappedMethod(),
+            header -> IsBootstrappedRequest.newBuilder().setHeader(header).build(),
+            IsBootstrappedResponse::getHeader));
   }
 
   /// Bootstraps the cluster. Returns false if it is already bootstrapped, including by an earlier

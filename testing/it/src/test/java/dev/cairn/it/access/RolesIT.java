@@ -525,6 +525,12 @@ final class RolesIT extends RefusalCases {
   }
 
   @Test
+  void aCommandWithoutAKeyspaceNeedsOnlyRightsToTheDefaultOne() {
+    assertThat(cluster.cairn("one", "raw", "get", "missing")).contains("key not found");
+    assertThat(cluster.cairn("two", "raw", "get", "missing")).contains(DENIED);
+  }
+
+  @Test
   void anAdminRunsCtlAndBackupAndIsAudited() {
     assertThat(cluster.cairn("admin", "ctl", "store")).startsWith("0 ");
     assertThat(cluster.cairn("one", "ctl", "store")).doesNotStartWith("0 ").contains(DENIED);

@@ -172,7 +172,7 @@ final class ClientV2IT extends ClientContract {
 
   @Test
   void apiV1IsRejected() {
-    assertWrongApiVersion(builder());
+    assertWrongApiVersion(builder().apiVersion(ApiVersion.V1));
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.cairn.it.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.Command;
@@ -54,7 +55,7 @@ final class PlaygroundIT {
     try (var playground = playground(home, pdPort, List.of("--api-version", "2", "--stores=1"))) {
       playground.start();
       awaitReady(playground);
-      try (var v1 = CairnClient.connect("127.0.0.1:" + pdPort);
+      try (var v1 = CairnClient.builder("127.0.0.1:" + pdPort).apiVersion(ApiVersion.V1).connect();
           var v2 = CairnClient.builder("127.0.0.1:" + pdPort).keyspace("DEFAULT").connect()) {
         v2.raw().put("session", "a", Duration.ofHours(1));
         v2.txn().execute(txn -> txn.put("account", "1"));

@@ -10,24 +10,27 @@ import java.util.List;
 import java.util.Optional;
 import kvproto.kvrpcpb.KvPair;
 
-/// Blocking raw operations with protobuf types, for commands, benchmarks and drills on API V1.
-/// Thread-safe.
+/// Blocking raw operations with protobuf types, for commands, benchmarks and drills. Its keys are
+/// wire keys, by default of API V1. Thread-safe.
 
 public final class RawKvClient {
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
   private static final int SCAN_PAGE = 1024;
 
+  private final KeyCodec codec;
   private final RawCommands commands;
   private final RawExecutor executor;
 
   /// Creates a client whose calls fail after `timeout`. It does not retry a write whose outcome is
   /// unknown.
   public RawKvClient(ClusterConnection cluster, Duration timeout) {
-    this(cluster, timeout, false);
+    this(cluster, KeyCodec.RAW, timeout, false);
   }
 
-  private RawKvClient(ClusterConnection cluster, Duration timeout, boolean retriesWrites) {
-    this.commands = new RawCommands(cluster, KeyCodec.RAW);
+  private RawKvClient(
+      ClusterConnection cluster, KeyCodec codec, Duration timeout, boolean retriesWrites) {
+    this.codec = codec;
+    this.commands = new RawCommands(cluster, codec);
     this.executor =
         new RawExecutor(cluster.router(), new RawOptions(timeout, ATTEMPT_TIMEOUT, retriesWrites));
   }
@@ -35,7 +38,13 @@ public final class RawKvClient {
   /// Creates a client that also retries writes whose outcome is unknown, as TiKV's official clients
   /// do. Safe only for keys with a single writer.
   public static RawKvClient retryingWrites(ClusterConnection cluster, Duration timeout) {
-    return new RawKvClient(cluster, timeout, true);
+    return retryingWrites(cluster, KeyCodec.RAW, timeout);
+  }
+
+  /// The same, for the keys of `codec`.
+  public static RawKvClient retryingWrites(
+      ClusterConnection cluster, KeyCodec codec, Duration timeout) {
+    return new RawKvClient(cluster, codec, timeout, true);
   }
 
   /// The value of `key`, if it exists.
@@ -61,7 +70,7 @@ public final class RawKvClient {
   /// The first `limit` pairs from `from` (inclusive) to `to` (exclusive; empty for unbounded), in
   /// key order, across Regions.
   public List<KvPair> scan(ByteString from, ByteString to, int limit, boolean keysOnly) {
-    var cursor = new ScanCursor(KeyCodec.RAW, from, to, false);
+    var cursor = new ScanCursor(codec, from, to, false);
     var pairs = new ArrayList<KvPair>();
     while (pairs.size() < limit && !cursor.isDone()) {
       int page = Math.min(SCAN_PAGE, limit - pairs.size());

@@ -87,6 +87,7 @@ final class StoreHandler {
     return IsBootstrappedResponse.newBuilder()
         .setHeader(dispatcher.okHeader())
         .setBootstrapped(driver.isBootstrapped())
+        .setCairnIsApiV2(driver.isApiV2())
         .build();
   }
 

@@ -114,6 +114,11 @@ public final class PlacementDriver {
     return cluster.isBootstrapped();
   }
 
+  /// Whether the stores are known to use API V2.
+  public synchronized boolean isApiV2() {
+    return cluster.rawFormats().recorded() == RawFormat.V2;
+  }
+
   /// The bootstrap time in Unix milliseconds, or 0 before bootstrap.
   public synchronized long bootstrappedMillis() {
     return cluster.bootstrappedMillis();
