@@ -1,5 +1,6 @@
 package dev.cairn.mvcc.read;
 
+import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Cursor;
@@ -34,9 +35,10 @@ public final class TxnValues implements AutoCloseable {
     return CLASSIFIER.hasTxnShape(ColumnFamily.DEFAULT, key);
   }
 
-  /// Looks up a single key.
+  /// Looks up a single key, for which [#mayContain] must hold.
   public static boolean contains(Reads snapshot, byte[] key) {
-    try (var values = new TxnValues(snapshot, KeyRange.ALL)) {
+    var records = new KeyRange(StoredKeys.key(key), Key.of(key).next());
+    try (var values = new TxnValues(snapshot, records)) {
       return values.contains(key);
     }
   }
