@@ -21,7 +21,7 @@ final class Life {
   private Workload workload;
   private @Nullable Copy copy;
 
-  private record Copy(Servers.Copy disks, State state, Schedule.Storage storage, long ts) {}
+  private record Copy(Servers.Copy disks, State state, Schedule.Storage storage) {}
 
   /// Starts a cluster with some data and a schedule.
   Life(Sandbox sandbox) {
@@ -103,7 +103,7 @@ final class Life {
 
   private void expireBackups() {
     schedule.expire();
-    restores.forget(schedule.source(), _ -> true);
+    restores.forget(point -> point.source().equals(schedule.source()));
   }
 
   private void crash() {
@@ -144,9 +144,7 @@ final class Life {
   }
 
   private void takeCopy() throws IOException {
-    long ts = site.now();
-    copy =
-        new Copy(site.maintain().copyTo(sandbox.newPath("copy")), model.current(), storage(), ts);
+    copy = new Copy(site.maintain().copyTo(sandbox.newPath("copy")), model.current(), storage());
   }
 
   /// The operator may forget `pd-recover`.
@@ -158,7 +156,8 @@ final class Life {
     }
     long now = site.now();
     model.changed(old.state(), Math.min(lastTs, now), now, /* isLogPaused= */ false);
-    restores.forget(schedule.source(), ts -> ts > old.ts());
+    // The abandoned history stays recoverable, except for timestamps that PD now issues again.
+    restores.forget(point -> point.source().model() == model && point.ts() >= now);
     schedule = new Schedule(site, model, old.storage());
     workload = new Workload(sandbox, site, model, schedule);
     schedule.awaitProtection();

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs sequences of operations, several at once because they mostly wait for timers.
 @SuppressWarnings("SystemOut") // A long run shows its progress.
 final class OperatorLifeIT {
+  /// Among their steps are, in this order: a new keyspace after a recovery of PD, a return to a
+  /// copy, a full backup with a paused log, and a cut-over with archived keyspaces. A change of
+  /// [Plan] or of a weight needs new seeds with the same cases.
   private static final List<Long> FIXED_SEEDS = List.of(12940L, 7742L, 22455L, 2590L);
 
   @TempDir Path home;
@@ -40,9 +44,15 @@ final class OperatorLifeIT {
   @Test
   @Tag("soak")
   void freshSequencesRestoreWhatTheModelHolds() {
-    long first = Long.getLong("it.life.seed", System.currentTimeMillis());
+    long first = Long.getLong("it.life.first", System.currentTimeMillis());
     int count = Integer.getInteger("it.life.count", 50);
-    runAll(LongStream.range(first, first + count).mapToObj(Plan::of).toList());
+    var given = System.getProperty("it.life.seeds");
+    var seeds =
+        given == null
+            ? LongStream.range(first, first + count)
+            : Stream.of(given.split(",", -1)).mapToLong(Long::parseLong);
+
+    runAll(seeds.mapToObj(Plan::of).toList());
   }
 
   private void runAll(List<Plan> plans) {
@@ -69,8 +79,7 @@ final class OperatorLifeIT {
       System.out.println("passed: " + plan);
     } catch (IOException | RuntimeException | AssertionError e) {
       var repeat =
-          "repeat: ./cairn test -Dtest='OperatorLifeIT#fresh*' -Dit.life.count=1 -Dit.life.seed="
-              + plan.seed();
+          "repeat: ./cairn test -Dtest='OperatorLifeIT#fresh*' -Dit.life.seeds=" + plan.seed();
       var report =
           String.join(
               "\n",

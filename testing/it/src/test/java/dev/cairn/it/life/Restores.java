@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.it.cluster.Command;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /// Collects times that the status has called recoverable, and checks restores against the [Model].
@@ -23,7 +23,7 @@ final class Restores {
 
   private int exactPoints;
 
-  private record Point(Schedule.Source source, long ts) {}
+  record Point(Schedule.Source source, long ts) {}
 
   Restores(Sandbox sandbox) {
     this.sandbox = sandbox;
@@ -48,9 +48,9 @@ final class Restores {
         });
   }
 
-  /// Gives up the times of `source` that match.
-  void forget(Schedule.Source source, LongPredicate times) {
-    promised.removeIf(point -> point.source().equals(source) && times.test(point.ts()));
+  /// Gives up the times that match.
+  void forget(Predicate<Point> lost) {
+    promised.removeIf(lost);
   }
 
   /// Loses the cluster. Then restores the latest time, an end of the window, and an earlier time.
