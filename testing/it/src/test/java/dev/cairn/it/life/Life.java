@@ -187,8 +187,18 @@ final class Life {
     Sandbox.await("the replicator exits", () -> assertThat(replicator.result()).isPresent());
     replicator.result().orElseThrow().assertSuccess();
     site.close();
-    standby.check("the standby", Expectation.exactly(model.current()));
-    use(standby, model.current(), storage());
+    useStandby(standby);
+  }
+
+  /// A standby gets no archived keyspaces, but must not use their ids again.
+  private void useStandby(Site standby) {
+    var primary = model.current();
+    var copied = primary.withoutArchivedKeyspaces();
+    standby.check("the standby", Expectation.exactly(copied));
+    use(standby, copied, storage());
+    if (!copied.equals(primary)) {
+      workload.createKeyspaceAfter(primary);
+    }
   }
 
   private Schedule.Storage storage() {

@@ -57,4 +57,10 @@ record State(Map<String, Keyspace> keyspaces, Map<Key, String> pairs) {
     changed.keySet().removeIf(deleted);
     return new State(keyspaces, changed);
   }
+
+  State withoutArchivedKeyspaces() {
+    var kept = new HashMap<>(keyspaces);
+    kept.keySet().retainAll(enabled());
+    return new State(kept, pairs).without(key -> !kept.containsKey(key.keyspace()));
+  }
 }

@@ -102,13 +102,17 @@ record Workload(Sandbox sandbox, Site site, Model model, Schedule schedule) {
     site.run("ctl split --txn " + key(keyspace, State.Kind.TXN, sandbox.below(KEYS)).name() + flag);
   }
 
-  /// PD chooses the id, which must be a new one.
   void createKeyspace() {
+    createKeyspaceAfter(model.current());
+  }
+
+  /// PD chooses the id, which no keyspace of `earlier` may have.
+  void createKeyspaceAfter(State earlier) {
     var name = sandbox.newName("tenant");
     change(state -> {
       site.run("ctl keyspace create " + name);
       int id = site.keyspaces().get(name).id();
-      assertThat(state.keyspaces().values())
+      assertThat(earlier.keyspaces().values())
           .as("the keyspaces before %s", name)
           .noneMatch(old -> old.id() == id);
       return state.with(name, new State.Keyspace(id, true));
