@@ -2,16 +2,15 @@ package dev.cairn.cli.backup;
 
 import dev.cairn.backup.cluster.BackupScheduleClient;
 import dev.cairn.backup.schedule.BackupSchedule;
-import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cli.ctl.UnencryptedBackupWarning;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.ClusterConnection;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +54,7 @@ final class ScheduleCommand extends CommandGroup {
   @Command(
       name = "set",
       description = {
-        "Creates or replaces the schedule. An option that is left out gets its default, but only --retention can shorten the retention.",
+        "Creates or replaces the schedule. An option that is left out gets its default, but only --retention can shorten the retention, and only --key-file '' can end the encryption.",
         "It fails, and changes nothing, unless the stores can write to the location. The first full backup begins at once."
       })
   static final class SetSchedule extends CliCommand {
@@ -94,17 +93,25 @@ final class ScheduleCommand extends CommandGroup {
 
     @Override
     public Integer call() throws InterruptedException {
-      var schedule = schedule();
+      var settings = givenSettings();
+      var schedule = parse(settings);
       var report = new ScheduleReport(cluster, console(), output);
       try (var connection = cluster.connect(1)) {
         var client = client(connection);
         var before = client.compare(schedule);
-        if (retention == null && before.state() == BackupScheduleClient.State.DIFFERENT) {
-          refuseShorterRetention(report.retention(), schedule.retention());
+        var change = client.plan(schedule, settings.keySet());
+        var refusal =
+            change.refusal((key, value) -> "--" + key + " " + (value.isEmpty() ? "''" : value));
+        if (refusal.isPresent()) {
+          throw new CairnException(ErrorCode.REQUEST_FAILED, refusal.get());
         }
         client
             .set(schedule, BackupSchedule.Owner.COMMAND)
             .forEach(warning -> note("warning: " + warning));
+        if (change.deletesBackups()) {
+          note(change.text());
+        }
+        UnencryptedBackupWarning.print(cluster, schedule.storage(), console());
         if (before.owner() == BackupSchedule.Owner.TOPOLOGY) {
           note(
               "warning: this replaces the schedule of a topology file or Kubernetes resource, which may set its own again");
@@ -113,22 +120,20 @@ final class ScheduleCommand extends CommandGroup {
       return report.showAfterRequest(waits);
     }
 
-    private static void refuseShorterRetention(Duration current, Duration byDefault) {
-      if (byDefault.compareTo(current) < 0) {
-        throw new CairnException(
-            ErrorCode.REQUEST_FAILED,
-            "the schedule keeps backups for %1$s, and the default of %2$s would delete the older ones; add --retention %1$s to keep them, or --retention %2$s"
-                .formatted(DurationText.of(current), DurationText.of(byDefault)));
-      }
-    }
-
-    private BackupSchedule schedule() {
+    private Map<String, String> givenSettings() {
       var storage = location.config();
-      var settings = new HashMap<>(Map.of("storage", storage.url(), "key-file", storage.keyFile()));
+      var settings = new HashMap<>(Map.of("storage", storage.url()));
+      if (spec().commandLine().getParseResult().hasMatchedOption("--key-file")) {
+        settings.put("key-file", storage.keyFile());
+      }
       settings.computeIfAbsent("interval", _ -> interval);
       settings.computeIfAbsent("retention", _ -> retention);
       settings.computeIfAbsent("rate-limit", _ -> rateLimit);
       settings.computeIfAbsent("flush-interval", _ -> flushInterval);
+      return settings;
+    }
+
+    private BackupSchedule parse(Map<String, String> settings) {
       try {
         return BackupSchedule.parse(settings);
       } catch (CairnException e) {

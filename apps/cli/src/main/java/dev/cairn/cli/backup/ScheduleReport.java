@@ -54,13 +54,6 @@ record ScheduleReport(ClusterFlags cluster, Console console, LogOutput output) {
     }
   }
 
-  /// The retention of the cluster's schedule; zero if it has none.
-  Duration retention() {
-    try (var http = new JsonHttpClient(cluster.timeout(), cluster.tls())) {
-      return DurationText.parse(read(http).at("/schedule/retention").asText("0s"));
-    }
-  }
-
   private ObjectNode awaitRun(JsonHttpClient http) throws InterruptedException {
     var clock = SystemEnv.create().clock();
     var idle = Deadline.in(IDLE_MAX, clock);

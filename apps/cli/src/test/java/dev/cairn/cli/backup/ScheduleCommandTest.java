@@ -217,7 +217,11 @@ final class ScheduleCommandTest {
     assertThat(schedule(Exit.FAILED, "set", location)).contains("--retention 90d");
     assertThat(status().at("/schedule/retention").asText()).isEqualTo("90d");
 
-    schedule(Exit.OK, "set", location, "--retention=2d");
+    schedule(Exit.OK, "remove");
+    assertThat(schedule(Exit.FAILED, "set", location)).contains("--retention 90d");
+
+    assertThat(schedule(Exit.OK, "set", location, "--retention=2d"))
+        .contains("from 90d to 2d", "deletes");
     schedule(Exit.OK, "set", location);
     assertThat(status().at("/schedule/retention").asText()).isEqualTo("7d");
   }

@@ -4,6 +4,9 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.cairn.backup.schedule.BackupSchedule;
 import dev.cairn.backup.schedule.BackupSchedule.Owner;
+import dev.cairn.backup.schedule.ScheduleChange;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -16,6 +19,7 @@ import io.grpc.MethodDescriptor;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import kvproto.cairnpb.BackupScheduleInfo;
 import kvproto.cairnpb.BackupScheduleResponse;
@@ -89,18 +93,52 @@ public final class BackupScheduleClient {
     return new Comparison(isEqual ? State.EQUAL : State.DIFFERENT, owner);
   }
 
+  /// The cluster's schedule without credentials; null if it has none.
+  public @Nullable BackupSchedule current() {
+    return decode(getIfSupported());
+  }
+
+  /// What [#set] would change. Callers check its refusal first.
+  public ScheduleChange plan(BackupSchedule wanted, Set<String> givenKeys) {
+    var found = getIfSupported();
+    long formerMillis = found.getFormerRetentionMsOrDefault(wanted.storage().redactedUrl(), 0);
+    return new ScheduleChange(wanted, givenKeys, decode(found), Duration.ofMillis(formerMillis));
+  }
+
+  private BackupScheduleResponse getIfSupported() {
+    try {
+      return get("");
+    } catch (UnsupportedException _) {
+      return BackupScheduleResponse.getDefaultInstance();
+    }
+  }
+
   /// Creates or replaces the schedule, once the stores have tested its storage. It returns before
   /// the first backup, with warnings about stores that are down. Throws [UnsupportedException]
   /// while PD's leader or a store is too old.
   public List<String> set(BackupSchedule schedule, Owner owner) {
-    var _ = get("");
-    var warnings = ClusterStorageProbe.run(cluster, schedule.storage());
+    var warnings = probe(schedule);
     var request = SetBackupScheduleRequest.newBuilder().setSchedule(encode(schedule, owner));
     var _ =
         call(
             BackupSchedulesGrpc.getSetBackupScheduleMethod(),
             header -> request.setHeader(header).build());
     return warnings;
+  }
+
+  /// A shorter retention is how an operator makes room, so a full storage does not prevent it.
+  private List<String> probe(BackupSchedule wanted) {
+    var current = get(wanted.storage().url());
+    try {
+      return ClusterStorageProbe.run(cluster, wanted.storage());
+    } catch (StorageException e) {
+      if (current.getStorageUrlMatches()
+          && current.getSchedule().getKeyFile().equals(wanted.storage().keyFile())
+          && wanted.retention().toMillis() < current.getSchedule().getRetentionMs()) {
+        return List.of("the shorter retention is set, although " + e.getMessage());
+      }
+      throw e;
+    }
   }
 
   /// Removes the schedule, and returns whether there was one to remove. Its backups stay.
@@ -171,6 +209,19 @@ public final class BackupScheduleClient {
       }
       throw e;
     }
+  }
+
+  private static @Nullable BackupSchedule decode(BackupScheduleResponse found) {
+    if (!found.hasSchedule()) {
+      return null;
+    }
+    var stored = found.getSchedule();
+    return new BackupSchedule(
+        new StorageConfig(stored.getStorageUrl(), stored.getKeyFile()),
+        Duration.ofMillis(stored.getIntervalMs()),
+        Duration.ofMillis(stored.getRetentionMs()),
+        stored.getRateLimit(),
+        Duration.ofMillis(stored.getFlushIntervalMs()));
   }
 
   private static BackupScheduleInfo.Builder encode(BackupSchedule schedule, Owner owner) {
