@@ -52,6 +52,8 @@ spec:
                     retention: {type: string}
                     rate-limit: {x-kubernetes-int-or-string: true}
                     flush-interval: {type: string}
+                    key-secret: {type: string, maxLength: 253, pattern: '^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$'}
+                    key-file: {type: string}
                 ca:
                   type: object
                   properties:
@@ -110,11 +112,12 @@ spec:
                         type: object
                         properties:
                           secretKeyRef: {type: object, properties: {name: {type: string}, key: {type: string}}}
+                # The operator supplies the default of `replicas`, so that it can tell an omission from a removal of servers.
                 pd:
                   type: object
                   default: {}
                   properties:
-                    replicas: {type: integer, minimum: 1, maximum: 200, not: {enum: [2]}, default: 3}
+                    replicas: {type: integer, minimum: 1, maximum: 200, not: {enum: [2]}}
                     storage: {type: string, pattern: '^[0-9]+[MGT]i?$', default: 20Gi}
                     storageClassName: {type: string}
                     config: {type: string, default: ""}
@@ -139,7 +142,7 @@ spec:
                   type: object
                   default: {}
                   properties:
-                    replicas: {type: integer, minimum: 3, maximum: 200, default: 3}
+                    replicas: {type: integer, minimum: 3, maximum: 200}
                     storage: {type: string, pattern: '^[0-9]+[MGT]i?$', default: 200Gi}
                     storageClassName: {type: string}
                     config: {type: string, default: ""}
@@ -164,7 +167,7 @@ spec:
                   type: object
                   default: {}
                   properties:
-                    replicas: {type: integer, minimum: 0, maximum: 200, default: 0}
+                    replicas: {type: integer, minimum: 0, maximum: 200}
                     storage: {type: string, pattern: '^[0-9]+[MGT]i?$', default: 200Gi}
                     storageClassName: {type: string}
                     config: {type: string, default: ""}

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Version;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The custom resource. The API server validates it and fills in the defaults; see
@@ -55,6 +56,10 @@ public final class CairnCluster extends CustomResource<CairnCluster.Spec, CairnC
       };
     }
 
+    int replicas(Server.Kind kind) {
+      return Objects.requireNonNullElse(servers(kind).replicas(), kind == Server.Kind.EDGE ? 0 : 3);
+    }
+
     HttpServers httpServers() {
       return http == null ? HttpServers.NONE : http;
     }
@@ -83,8 +88,10 @@ public final class CairnCluster extends CustomResource<CairnCluster.Spec, CairnC
   public record KmsKey(String keyId, String region, String endpoint) {}
 
   /// The servers of one kind.
+  ///
+  /// @param replicas null if it is omitted, which must not remove servers
   public record Servers(
-      int replicas,
+      @Nullable Integer replicas,
       String storage,
       @Nullable String storageClassName,
       String config,
@@ -112,6 +119,6 @@ public final class CairnCluster extends CustomResource<CairnCluster.Spec, CairnC
     }
   }
 
-  /// The conditions Available, Ready, Blocked, Degraded and NodesReadable.
+  /// The conditions that docs/operate/kubernetes.md lists.
   public record Status(List<Condition> conditions) {}
 }

@@ -43,7 +43,7 @@ record Fault(String reason, String message, boolean needsPerson) {
     boolean isRequested = spec.replaces(claim);
     var reason = installed.isClaimDeleted() ? "ClaimDeleted" : "DataLost";
     if (installed.isLost() || installed.isClaimDeleted()) {
-      if (server.isPd() && spec.pd().replicas() == 1 && !installed.isLost()) {
+      if (server.isPd() && spec.replicas(Server.Kind.PD) == 1 && !installed.isLost()) {
         return fault(
             reason,
             subject

@@ -27,6 +27,7 @@ final class Inspection {
   private final ServerObjects objects;
   private final CairnCluster.Spec spec;
   private final Topology topology;
+  private final BackupKeys backupKeys;
   private final Nodes nodes;
   private final Map<String, String> refusals;
   private final ClusterState cluster;
@@ -43,12 +44,14 @@ final class Inspection {
   Inspection(
       ServerObjects objects,
       Topology topology,
+      BackupKeys backupKeys,
       Nodes nodes,
       Map<String, String> refusals,
       ClusterState cluster) {
     this.objects = objects;
     this.spec = objects.manifests().cluster().getSpec();
     this.topology = topology;
+    this.backupKeys = backupKeys;
     this.nodes = nodes;
     this.refusals = refusals;
     this.cluster = cluster;
@@ -84,7 +87,8 @@ final class Inspection {
   }
 
   private Template wanted(Server server) {
-    return Template.wanted(spec, server.kind(), topology.config(server, "0.0.0.0"));
+    var template = Template.wanted(spec, server.kind(), topology.config(server, "0.0.0.0"));
+    return server.isStore() ? backupKeys.addTo(template) : template;
   }
 
   String files(Server server) {
@@ -260,7 +264,7 @@ final class Inspection {
   private boolean isOutdated(Installation installed) {
     var server = installed.server();
     if (installed.isClaimDeleted()) {
-      return isToBeReplaced(server) && !(server.isPd() && spec.pd().replicas() == 1);
+      return isToBeReplaced(server) && !(server.isPd() && spec.replicas(Server.Kind.PD) == 1);
     }
     return differs(installed) && (isForced(installed) || rollout.blocker(server).isEmpty());
   }

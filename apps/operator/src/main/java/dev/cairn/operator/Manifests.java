@@ -65,7 +65,7 @@ record Manifests(CairnCluster cluster) {
   static final String CONFIG_FILE = "config.toml";
   static final String RECORD_FILE = "record.json";
   private static final String KIND = "cairn.dev/kind";
-  private static final String HOME = "/cairn";
+  static final String HOME = "/cairn";
   private static final int HTTP_PORT = 8379;
   private static final long USER = 1000;
   private static final List<String> COMMAND_WITHOUT_VOLUME =
@@ -79,6 +79,11 @@ record Manifests(CairnCluster cluster) {
   /// The Secret of [MasterKeys].
   String keySecretName() {
     return name() + "-keys-in-use";
+  }
+
+  /// The Secret of [BackupKeys].
+  String backupKeySecretName() {
+    return name() + "-backup-keys";
   }
 
   boolean isOwn(HasMetadata object) {
@@ -139,9 +144,14 @@ record Manifests(CairnCluster cluster) {
 
   /// Checked here, so that a mistake is reported also while PD is down.
   private Map<String, String> backup() {
-    var keys = cluster.getSpec().backup();
-    if (keys == null) {
+    var given = cluster.getSpec().backup();
+    if (given == null) {
       return Map.of();
+    }
+    var keys = new HashMap<>(given);
+    if (keys.remove(BackupKeys.FIELD) != null && keys.containsKey("key-file")) {
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID, "spec.backup: set either key-secret or key-file");
     }
     try {
       var _ = BackupSchedule.parse(keys);
@@ -162,7 +172,7 @@ record Manifests(CairnCluster cluster) {
   }
 
   private List<String> names(Server.Kind kind) {
-    return IntStream.range(0, cluster.getSpec().servers(kind).replicas())
+    return IntStream.range(0, cluster.getSpec().replicas(kind))
         .mapToObj(i -> name() + "-" + label(kind) + "-" + i)
         .toList();
   }
@@ -306,7 +316,10 @@ record Manifests(CairnCluster cluster) {
         .endConfigMap()
         .endVolume();
     if (keys.hasKeyFile()) {
-      mountKeys(pod);
+      mountKeys(pod, Encryption.KEY_DIRECTORY, keySecretName());
+    }
+    if (template.annotations().containsKey(BackupKeys.ANNOTATION)) {
+      mountKeys(pod, BackupKeys.DIRECTORY, backupKeySecretName());
     }
 
     return new PodBuilder()
@@ -319,18 +332,18 @@ record Manifests(CairnCluster cluster) {
         .build();
   }
 
-  private void mountKeys(PodSpecBuilder pod) {
+  private static void mountKeys(PodSpecBuilder pod, String directory, String secret) {
     pod.addNewVolume()
-        .withName(Encryption.KEY_DIRECTORY)
+        .withName(directory)
         .withNewSecret()
-        .withSecretName(keySecretName())
+        .withSecretName(secret)
         .withDefaultMode(OWNER_AND_GROUP_READ)
         .endSecret()
         .endVolume();
     pod.editFirstContainer()
         .addNewVolumeMount()
-        .withName(Encryption.KEY_DIRECTORY)
-        .withMountPath(HOME + "/" + Encryption.KEY_DIRECTORY)
+        .withName(directory)
+        .withMountPath(HOME + "/" + directory)
         .endVolumeMount()
         .endContainer();
   }

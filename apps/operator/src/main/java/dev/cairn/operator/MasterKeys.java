@@ -22,7 +22,7 @@ record MasterKeys(ServerObjects objects) {
   /// malformed, or if a volume may need another one.
   Encryption load() {
     var manifests = objects.manifests();
-    var wanted = resolve(manifests.cluster().getSpec().encryption(), this::secret);
+    var wanted = resolve(manifests.cluster().getSpec().encryption(), objects::secret);
     objects.read().installations().stream()
         .filter(each -> manifests.isWanted(each.server().name()) && !each.isLost())
         .forEach(each -> VolumeKeys.check(each, wanted, manifests.keySecretName()));
@@ -64,8 +64,8 @@ record MasterKeys(ServerObjects objects) {
     return new Encryption(
         spec.method(),
         period,
-        key("masterKey", spec.masterKey(), secrets),
-        previous == null ? null : key("previousMasterKey", previous, secrets));
+        key("spec.encryption.masterKey", spec.masterKey(), secrets),
+        previous == null ? null : key("spec.encryption.previousMasterKey", previous, secrets));
   }
 
   private static MasterKey key(
@@ -78,6 +78,12 @@ record MasterKeys(ServerObjects objects) {
     if (kms != null || entry == null) {
       throw invalid(field, "set either 'secret' or 'kms'");
     }
+    return read(field, entry, secrets);
+  }
+
+  /// @param field names the entry in errors
+  static MasterKey.File read(
+      String field, CairnCluster.SecretEntry entry, Function<String, Optional<Secret>> secrets) {
     var subject = "the Secret " + entry.name();
     var secret =
         secrets.apply(entry.name()).orElseThrow(() -> invalid(field, subject + " does not exist"));
@@ -90,11 +96,7 @@ record MasterKeys(ServerObjects objects) {
   }
 
   private Map<String, String> copies() {
-    var manifests = objects.manifests();
-    return secret(manifests.keySecretName())
-        .filter(manifests::isOwn)
-        .map(Manifests::files)
-        .orElse(Map.of());
+    return objects.ownSecretFiles(objects.manifests().keySecretName());
   }
 
   private void saveCopies(Map<String, String> files) {
@@ -102,12 +104,7 @@ record MasterKeys(ServerObjects objects) {
     objects.replaceSecret(manifests.unowned().withName(manifests.keySecretName()), files);
   }
 
-  private Optional<Secret> secret(String name) {
-    return Optional.ofNullable(objects.client().secrets().withName(name).get());
-  }
-
   private static CairnException invalid(String field, String problem) {
-    return new CairnException(
-        ErrorCode.CONFIG_INVALID, "spec.encryption." + field + ": " + problem);
+    return new CairnException(ErrorCode.CONFIG_INVALID, field + ": " + problem);
   }
 }

@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Runs each server as a Pod. Its methods act on what the last [#inspect] has found. A server takes
@@ -21,23 +22,30 @@ final class PodPlatform implements Platform {
   private final KubernetesClient client;
   private final Manifests manifests;
   private final Topology topology;
+  private final BackupKeys backupKeys;
   private final Nodes nodes;
   private final Map<String, String> refusals;
   private @Nullable Inspection inspection;
 
   /// @param refusals see [ServerObjects#replaceMissingPods]
-  PodPlatform(ServerObjects objects, Topology topology, Nodes nodes, Map<String, String> refusals) {
+  PodPlatform(
+      ServerObjects objects,
+      Topology topology,
+      BackupKeys backupKeys,
+      Nodes nodes,
+      Map<String, String> refusals) {
     this.objects = objects;
     this.client = objects.client();
     this.manifests = objects.manifests();
     this.topology = topology;
+    this.backupKeys = backupKeys;
     this.nodes = nodes;
     this.refusals = refusals;
   }
 
   @Override
   public List<Instance> inspect(ClusterState cluster) {
-    inspection = new Inspection(objects, topology, nodes, refusals, cluster);
+    inspection = new Inspection(objects, topology, backupKeys, nodes, refusals, cluster);
     return inspection.instances();
   }
 
@@ -55,6 +63,17 @@ final class PodPlatform implements Platform {
       long count = instances.stream().filter(each -> each.server().kind() == kind).count();
       objects.apply(manifests.budget(kind, (int) count));
     }
+  }
+
+  /// A template that has never worked says nothing about the data.
+  @Override
+  public Optional<String> installedConfig(Server server) {
+    return inventory()
+        .installation(server)
+        .filter(Installation::hasData)
+        .map(Installation::record)
+        .filter(ServerRecord::proven)
+        .map(record -> record.template().config());
   }
 
   /// Only the new image could check the configuration. A mistake stops the rollout at its first

@@ -57,23 +57,34 @@ final class Reconciliation {
     }
     var masterKeys = new MasterKeys(objects);
     var encryption = masterKeys.load();
-    topology = topology.withEncryption(encryption);
-    var platform = new PodPlatform(objects, topology, nodes, refusals);
+    var backupKeys = new BackupKeys(objects);
+    topology = backupKeys.addTo(topology.withEncryption(encryption));
+    var platform = new PodPlatform(objects, topology, backupKeys, nodes, refusals);
     try (var controller = new Controller(topology, platform)) {
       var seen = controller.observe();
       var goal = new ResourceGoal(spec, platform, controller);
-      var planned = goal.next(seen);
+      var planned =
+          new ResourceReview(spec, controller, seen)
+              .run(conditions)
+              .orElseGet(() -> goal.next(seen));
       if (planned instanceof Step.Done) {
         planned = awaitKeys(secrets, controller.loadedKeys(), seen).orElse(planned);
       }
       if (planned instanceof Step.Done && mustEnableHttp) {
         planned = controller.loadedKeys().awaitProxySupport().orElse(HttpPods.ENABLE);
       }
+      if (planned instanceof Step.Done done) {
+        planned =
+            controller
+                .loadedKeys()
+                .withKmsKeys(done, "change any variable in spec.env to restart all servers");
+      }
       var step = report(planned, seen, platform.inspection());
       if (spec.paused()) {
         return false;
       }
       masterKeys.deliver(encryption);
+      backupKeys.deliver();
       platform.maintain(seen.instances());
       if (step instanceof Step.Done) {
         masterKeys.forgetOthers(encryption, platform.inspection().inventory());

@@ -10,6 +10,7 @@ import dev.cairn.tools.io.ErrorLine;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -170,6 +171,15 @@ record ServerObjects(KubernetesClient client, Manifests manifests) {
   void apply(HasMetadata object) {
     var _ = existing(object);
     client.resource(object).fieldManager("cairn").forceConflicts().serverSideApply();
+  }
+
+  Optional<Secret> secret(String name) {
+    return Optional.ofNullable(client.secrets().withName(name).get());
+  }
+
+  /// Empty unless the Secret exists and is this cluster's.
+  Map<String, String> ownSecretFiles(String name) {
+    return secret(name).filter(manifests::isOwn).map(Manifests::files).orElse(Map.of());
   }
 
   /// Leaves the Secret with exactly these files, in one write. [#apply] would keep a file that

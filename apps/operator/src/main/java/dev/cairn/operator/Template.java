@@ -71,6 +71,13 @@ record Template(
         config);
   }
 
+  Template withAnnotation(String name, String value) {
+    var all = new TreeMap<>(annotations);
+    all.put(name, value);
+    return new Template(
+        image, serviceAccountName, env, resources, nodeSelector, tolerations, all, config);
+  }
+
   /// The settings that the resource gives to servers of all kinds, for comparison.
   String common() {
     return common(image, serviceAccountName, env);

@@ -2,10 +2,12 @@ package dev.cairn.cli.cluster;
 
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.collect.Comparators;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.ctl.RevokeCommand;
 import dev.cairn.cli.ctl.RevokedCommand;
+import dev.cairn.cli.ctl.TokenWarning;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cluster.cert.AuthorityReplacement;
@@ -16,6 +18,7 @@ import dev.cairn.tools.io.TextTable;
 import java.nio.file.Path;
 import java.security.cert.CertificateParsingException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -86,8 +89,15 @@ public final class CertCommand {
     @Option(
         names = "--days",
         paramLabel = "N",
-        description = "Days until it expires. Default: 365, and 3650 for the CA.")
+        description =
+            "Days until it expires. Default: 365, and 3650 for the CA; a renewal keeps a later expiry.")
     private @Nullable Integer days;
+
+    Duration ofRenewal(String name, Instant expiry) {
+      return days == null
+          ? Comparators.max(of(name), Duration.between(Instant.now(), expiry))
+          : of(name);
+    }
 
     Duration of(String name) {
       if (days == null) {
@@ -160,7 +170,7 @@ public final class CertCommand {
     List<String> run(CertificateDirectory directory) {
       for (var name : names) {
         var old = directory.certificate(name);
-        directory.renew(name, validity.of(name));
+        directory.renew(name, validity.ofRenewal(name, old.getNotAfter().toInstant()));
         if (!name.equals(CertificateDirectory.CA)) {
           note(
               "%s has a new key, so copy both of its files. The old certificate is valid until it expires or you revoke it: %s"
@@ -184,6 +194,9 @@ public final class CertCommand {
     List<String> run(CertificateDirectory directory) {
       new AuthorityReplacement(directory).enter(phase);
       note(ReplaceCaCommand.advice(phase, "server and client"));
+      if (phase == Phase.FINISH) {
+        note(TokenWarning.WITHOUT_LIST);
+      }
       return phase == Phase.REISSUE ? directory.names() : List.of(CertificateDirectory.CA);
     }
   }

@@ -6,6 +6,7 @@ import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cluster.control.Controller;
+import dev.cairn.cluster.control.Finding;
 import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.ssh.HostChecks;
 import dev.cairn.cluster.ssh.MasterKeyCheck;
@@ -13,6 +14,7 @@ import dev.cairn.cluster.ssh.Problem;
 import dev.cairn.cluster.ssh.SshPlatform;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -29,7 +31,9 @@ final class CheckCommand extends CliCommand {
     var file = topology.preview(true);
     try (var platform = new SshPlatform(file, false);
         var controller = new Controller(file.topology(), platform)) {
-      int warnings = requireHealthyHosts(platform, controller, controller.observe(), console());
+      var seen = controller.observe();
+      int warnings =
+          requireHealthyHosts(platform, controller, seen, controller.review(seen), console());
       say(warnings == 0 ? "no errors or warnings" : "no errors; warnings: " + warnings);
       return Exit.OK;
     }
@@ -37,10 +41,15 @@ final class CheckCommand extends CliCommand {
 
   /// Prints all problems, and returns their number. Throws [CairnException] if one is an error.
   static int requireHealthyHosts(
-      SshPlatform platform, Controller controller, Observation seen, Console console) {
+      SshPlatform platform,
+      Controller controller,
+      Observation seen,
+      List<Finding> findings,
+      Console console) {
     platform.checkHostPlatforms();
     var problems =
         new ArrayList<>(MasterKeyCheck.run(platform, seen, controller.loadedKeys()::masterKeyId));
+    problems.addAll(HostChecks.locate(platform, findings));
     problems.addAll(HostChecks.run(platform, seen));
     problems.forEach(problem -> console.note(problem.line()));
     long errors = problems.stream().filter(Problem::isError).count();

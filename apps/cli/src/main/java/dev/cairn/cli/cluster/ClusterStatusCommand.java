@@ -5,6 +5,7 @@ import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cluster.cert.AuthorityReplacement;
 import dev.cairn.cluster.cert.AuthorityReplacement.Phase;
 import dev.cairn.cluster.control.Controller;
+import dev.cairn.cluster.control.Finding;
 import dev.cairn.cluster.plan.Planner;
 import dev.cairn.cluster.plan.Step;
 import dev.cairn.cluster.ssh.SshPlatform;
@@ -53,9 +54,15 @@ final class ClusterStatusCommand extends CliCommand {
                 + phase
                 + "'");
       }
-      var step = Planner.next(seen);
+      var findings = controller.review(seen);
+      Finding.texts(findings, Finding.Kind.WARNING).forEach(text -> note("warning: " + text));
+      var refusals = Finding.texts(findings, Finding.Kind.REFUSAL);
+      var step = refusals.isEmpty() ? Planner.next(seen) : new Step.Blocked(refusals.getFirst());
       if (step instanceof Step.Done) {
         step = controller.loadedKeys().awaitTopology().orElse(step);
+      }
+      if (step instanceof Step.Done done) {
+        step = controller.loadedKeys().withKmsKeys(done, GoalCommand.HOW_TO_RESTART);
       }
       say((step instanceof Step.Done ? "" : "next: ") + step.text());
       return step instanceof Step.Done ? Exit.OK : Exit.FAILED;

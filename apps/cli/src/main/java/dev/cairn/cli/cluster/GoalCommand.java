@@ -6,6 +6,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cluster.control.Controller;
+import dev.cairn.cluster.control.Finding;
 import dev.cairn.cluster.plan.Goal;
 import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.plan.Server;
@@ -22,6 +23,8 @@ import picocli.CommandLine.Mixin;
 /// Executes the steps to a [Goal], once the hosts have passed their checks and the plan is
 /// confirmed.
 abstract class GoalCommand extends TopologyCommand {
+  static final String HOW_TO_RESTART = "run 'cairn cluster restart'";
+
   @Mixin private final Confirmation confirmation = new Confirmation();
 
   /// Throws [CairnException] if the arguments do not fit the cluster.
@@ -61,7 +64,8 @@ abstract class GoalCommand extends TopologyCommand {
       var planned = controller.observe();
       var goal = goal(planned, controller);
       check(goal.next(planned), platform);
-      var _ = CheckCommand.requireHealthyHosts(platform, controller, planned, console());
+      var findings = controller.review(planned);
+      var _ = CheckCommand.requireHealthyHosts(platform, controller, planned, findings, console());
       if (planned.cluster().isKnown() && planned.missing().stream().anyMatch(Server::isHttp)) {
         controller.loadedKeys().awaitProxySupport().ifPresent(step -> check(step, platform));
       }
@@ -72,9 +76,10 @@ abstract class GoalCommand extends TopologyCommand {
       var changes = new ArrayList<>(goal.changes(planned));
       if (reachesTopology()) {
         platform.encryptionChange().ifPresent(changes::add);
+        changes.addAll(Finding.texts(findings, Finding.Kind.DELETION));
       }
       changes.addAll(further);
-      if (confirmation.obtain(this, changes)) {
+      if (confirmation.obtain(this, changes.stream().distinct().toList())) {
         execute(file, goal, planned, controller, platform);
       }
       return Exit.OK;
@@ -111,8 +116,9 @@ abstract class GoalCommand extends TopologyCommand {
       var step = goal.next(seen);
       if (step instanceof Step.Done && reachesTopology()) {
         step = awaitKeys(controller, seen).orElse(step);
-        if (step instanceof Step.Done) {
+        if (step instanceof Step.Done done) {
           platform.dropPreviousMasterKeys();
+          step = withKmsKeys(controller, done);
         }
       }
       check(step, platform);
@@ -121,6 +127,9 @@ abstract class GoalCommand extends TopologyCommand {
           && goal.removals(planned).stream().noneMatch(shown -> shown.key().equals(server.key()))) {
         throw failure(
             "the plan did not show the removal of " + server.name() + "; run the command again");
+      }
+      if (step instanceof Step.Configure setting && !planned.settings().contains(setting)) {
+        refuseUnplannedDeletion(setting, controller.review(seen));
       }
       report(step.text());
       if (step instanceof Step.Done) {
@@ -134,6 +143,23 @@ abstract class GoalCommand extends TopologyCommand {
       if (!tryExecute(controller, step, seen, goal) || step instanceof Step.Wait) {
         Thread.sleep(POLL_INTERVAL);
       }
+    }
+  }
+
+  /// A moved alias is only a warning here, so that it cannot hold up a repair.
+  private Step withKmsKeys(Controller controller, Step.Done done) {
+    var step = controller.loadedKeys().withKmsKeys(done, HOW_TO_RESTART);
+    if (step instanceof Step.Blocked(var reason)) {
+      note("warning: " + reason);
+      return done;
+    }
+    return step;
+  }
+
+  /// A plan that was made while PD was down lacks the changes of its settings.
+  private static void refuseUnplannedDeletion(Step.Configure step, List<Finding> findings) {
+    if (Finding.texts(findings, Finding.Kind.DELETION).contains(step.text())) {
+      throw failure("the plan did not show this step (" + step.text() + "); run the command again");
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.cairn.cli.cluster;
 
+import dev.cairn.cli.ctl.TokenWarning;
 import dev.cairn.cluster.cert.AuthorityReplacement;
 import dev.cairn.cluster.cert.AuthorityReplacement.Phase;
 import dev.cairn.cluster.control.Controller;
@@ -80,6 +81,10 @@ final class ReplaceCaCommand extends GoalCommand {
     // The first controller has the administrator's earlier files.
     try (var renewed = new Controller(file.topology(), platform)) {
       super.execute(file, goal, planned, renewed, platform);
+      // Until now, the old CA's key could create further ones.
+      if (phase == Phase.FINISH) {
+        TokenWarning.print(renewed.tokens(), console());
+      }
     }
     say(advice(phase, "application"));
   }

@@ -6,6 +6,7 @@ import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.placement.AccessTokens;
 import dev.cairn.net.placement.HttpServerList;
 import dev.cairn.net.revocation.RevokedKeys;
 import dev.cairn.net.tls.KeyHashes;
@@ -155,6 +156,15 @@ public final class RevokeCommand extends CliCommand {
               .formatted(confirmed, servers.size(), target.key()));
     }
     say("revoked %s on all %d servers".formatted(target.key(), confirmed));
+    warnOfTokens();
     return Exit.OK;
+  }
+
+  private void warnOfTokens() {
+    try (var connection = cluster.connect(1)) {
+      TokenWarning.print(new AccessTokens(connection.pd()), console());
+    } catch (CairnException _) {
+      note(TokenWarning.WITHOUT_LIST);
+    }
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.backup.cluster.BackupScheduleClient;
 import dev.cairn.backup.cluster.ClusterLogFlush;
 import dev.cairn.backup.cluster.LogTaskAdmin;
+import dev.cairn.backup.schedule.BackupSchedule;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -17,6 +18,7 @@ import dev.cairn.cluster.plan.Registration;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.plan.Step;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.placement.AccessTokens;
 import dev.cairn.net.placement.HttpServerList;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.tools.io.ErrorLine;
@@ -71,6 +73,43 @@ public final class Controller implements AutoCloseable {
     }
   }
 
+  /// Compares the topology with the existing data and settings. Call it before the first step.
+  /// While PD is down, it finds nothing about existing backups.
+  ///
+  /// @param seen the latest observation
+  public List<Finding> review(Observation seen) {
+    var settings = ServerSettings.read(topology, platform, seen);
+    var findings = new ArrayList<>(new DataLayoutCheck(settings, seen).run());
+    findings.addAll(new Locations(topology, platform::location, pd).refusals(settings, seen));
+    findings.addAll(new RetentionCheck(settings, seen).run());
+    if (seen.cluster().isKnown()) {
+      new ScheduleSetting(topology.backup(), schedules()).review().ifPresent(findings::add);
+    }
+    if (topology.encryption().masterKey() != null && hasUnencryptedBackups(seen.cluster())) {
+      findings.add(
+          Finding.ofBackup(
+              Finding.Kind.WARNING,
+              "the data is encrypted, but the scheduled backups are not encrypted; give them a new location and a key ('key-file', or 'key-secret' in Kubernetes), or add sse=aws:kms to an S3 URL"));
+    }
+    return findings;
+  }
+
+  private boolean hasUnencryptedBackups(ClusterState cluster) {
+    if (!topology.backup().isEmpty()) {
+      return !BackupSchedule.parse(topology.backup()).storage().isEncrypted();
+    }
+    var current = cluster.isKnown() ? schedules().current() : null;
+    return current != null && !current.storage().isEncrypted();
+  }
+
+  private BackupScheduleClient schedules() {
+    return new BackupScheduleClient(connection(), SystemEnv.create().clock());
+  }
+
+  public AccessTokens tokens() {
+    return new AccessTokens(connection().pd());
+  }
+
   private ClusterState readCluster() {
     var cluster = reader.read();
     try {
@@ -94,8 +133,8 @@ public final class Controller implements AutoCloseable {
   private List<Setting> differences(ClusterState cluster) {
     var differences =
         new ArrayList<>(new Locations(topology, platform::location, pd).differences(cluster));
-    var schedules = new BackupScheduleClient(connection(), SystemEnv.create().clock());
-    new ScheduleSetting(topology.backup(), schedules).difference().ifPresent(differences::add);
+
+    new ScheduleSetting(topology.backup(), schedules()).difference().ifPresent(differences::add);
     return differences;
   }
 

@@ -13,10 +13,12 @@ import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -84,10 +86,49 @@ public final class LoadedKeys {
   /// plaintext data, and absent if the server does not answer.
   public Optional<String> masterKeyId(Server server) {
     try {
-      return Optional.of(get(Target.of(server), "/encryption?summary").path("master_key").asText());
+      var loaded = get(Target.of(server), "/encryption?summary");
+      var byArn = "kms:" + loaded.path("kms_key_arn").asText();
+      return Optional.of(
+          topology.encryption().canOpen(byArn) ? byArn : loaded.path("master_key").asText());
     } catch (IOException _) {
       return Optional.empty();
     }
+  }
+
+  /// Adds the keys in KMS that the servers really use to `done`. It is [Step.Blocked] if only some
+  /// servers have followed an alias to another key.
+  ///
+  /// @param howToRestart tells a person how to restart all servers
+  public Step withKmsKeys(Step.Done done, String howToRestart) {
+    if (!(topology.encryption().masterKey() instanceof MasterKey.Kms kms)) {
+      return done;
+    }
+    var users = new TreeMap<String, List<String>>();
+    for (var server : topology.withoutHttpServers().servers()) {
+      try {
+        var arn =
+            get(Target.of(server), "/encryption?summary")
+                .path("kms_key_arn")
+                .asText("not reported by the release");
+        users.computeIfAbsent(arn, _ -> new ArrayList<>()).add(server.name());
+      } catch (IOException e) {
+        return new Step.Wait(server.name() + " does not report its encryption: " + e.getMessage());
+      }
+    }
+    var keys =
+        users.size() == 1
+            ? users.firstKey()
+            : users.entrySet().stream()
+                .map(key -> key.getKey() + " on " + String.join(", ", key.getValue()))
+                .collect(Collectors.joining(" and "));
+    // In another region or account, the same alias stands for another key.
+    long scopes =
+        users.keySet().stream().map(arn -> arn.replaceFirst(":key/.*", "")).distinct().count();
+    return scopes == users.size()
+        ? new Step.Done(done.text() + "; the key in KMS is " + keys)
+        : new Step.Blocked(
+            "%s has moved, and the key in use is %s; keep these keys enabled, and %s"
+                .formatted(kms.keyId(), keys, howToRestart));
   }
 
   private Optional<Step> checkUnmanaged(ClusterState cluster) {

@@ -5,6 +5,8 @@ import static java.util.stream.Collectors.joining;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.cluster.plan.ClusterState;
+import dev.cairn.cluster.plan.Instance;
+import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.plan.Step;
 import dev.cairn.tools.io.PdHttpClient;
@@ -16,8 +18,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.tomlj.Toml;
+import org.tomlj.TomlTable;
 
 /// Tells PD the name and location of each server, and which labels describe locations. The labels
 /// are set online, because a Pod's node is not known before it starts.
@@ -28,6 +33,7 @@ record Locations(
   /// From the widest to the narrowest.
   private static final List<String> LEVELS = List.of("region", "dc", "zone", "rack", "host");
 
+  private static final Set<String> UNCHECKED_LABELS = Set.of("name", "engine", "engine_role");
   private static final String LOCATION_LABELS = "location-labels";
   private static final Pattern WORD = Pattern.compile("[^\\[\\]\",\\s]+");
 
@@ -70,6 +76,57 @@ record Locations(
     locationLabels(words(replication.path(LOCATION_LABELS).asText()), storeKeys)
         .ifPresent(differences::add);
     return differences;
+  }
+
+  /// With `strictly-match-label`, PD refuses a store that starts with other labels than the listed
+  /// ones.
+  List<Finding> refusals(ServerSettings settings, Observation seen) {
+    var starting =
+        seen.wanted().stream()
+            .filter(server ->
+                server.isStore() && seen.instance(server).map(Instance::isOutdated).orElse(true))
+            .toList();
+    if (starting.isEmpty()
+        || !replicationValue("strictly-match-label", settings, seen).equals("true")) {
+      return List.of();
+    }
+    var required = new TreeSet<>(words(replicationValue(LOCATION_LABELS, settings, seen)));
+    var refusals = new ArrayList<Finding>();
+    for (var store : starting) {
+      var keys = labelKeysAtStart(store, seen.cluster());
+      keys.removeIf(key -> UNCHECKED_LABELS.contains(key) && !required.contains(key));
+      boolean areAllKnown = seen.cluster().isKnown() || !settings.hasData(store);
+      if (areAllKnown && !required.isEmpty() && !keys.equals(required)) {
+        refusals.add(
+            Finding.refusal(
+                store,
+                "server.labels",
+                "%s would not start with the labels %s, because strictly-match-label requires exactly %s; correct server.labels, or turn that setting off"
+                    .formatted(store.name(), keys, required)));
+      }
+    }
+    return refusals;
+  }
+
+  /// PD's value, unless the topology changes it.
+  private String replicationValue(String name, ServerSettings settings, Observation seen) {
+    var member = seen.wanted().getFirst();
+    var wanted = settings.after(member, "replication." + name);
+    return seen.cluster().isKnown() && wanted.equals(settings.before(member, "replication." + name))
+        ? pd.get("/config/replicate").path(name).asText()
+        : wanted.orElse("");
+  }
+
+  /// PD merges the configured labels into those that it has. An empty value removes one.
+  private Set<String> labelKeysAtStart(Server store, ClusterState cluster) {
+    var labels = new TreeMap<String, Object>();
+    cluster.find(store).ifPresent(known -> labels.putAll(storeLabels(known.id())));
+    if (Toml.parse(topology.config(store, store.address().host())).get("server.labels")
+        instanceof TomlTable configured) {
+      labels.putAll(configured.toMap());
+    }
+    labels.values().removeIf(""::equals);
+    return labels.keySet();
   }
 
   private Optional<Setting> memberLabels(Server member, JsonNode labels) {

@@ -5,6 +5,7 @@ import dev.cairn.cluster.plan.Instance;
 import dev.cairn.cluster.plan.Server;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// Where the servers run. Methods block, can be repeated after an interruption at any point, and
 /// throw [dev.cairn.base.error.CairnException].
@@ -13,6 +14,9 @@ public interface Platform {
   ///
   /// @param cluster helps to find servers that are no longer wanted
   List<Instance> inspect(ClusterState cluster);
+
+  /// The configuration file of a server that has data, as of the last [#inspect].
+  Optional<String> installedConfig(Server server);
 
   /// Does what can fail before a running server is stopped, such as checking its new configuration.
   void prepare(Server server);

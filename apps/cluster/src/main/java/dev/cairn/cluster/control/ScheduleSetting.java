@@ -4,7 +4,7 @@ import dev.cairn.backup.cluster.BackupScheduleClient;
 import dev.cairn.backup.cluster.BackupScheduleClient.State;
 import dev.cairn.backup.schedule.BackupSchedule;
 import dev.cairn.backup.schedule.BackupSchedule.Owner;
-import dev.cairn.base.config.DurationText;
+import dev.cairn.backup.schedule.ScheduleChange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.error.UnavailableException;
@@ -25,12 +25,29 @@ record ScheduleSetting(Map<String, String> keys, BackupScheduleClient client) {
           : Optional.empty();
     }
     var wanted = BackupSchedule.parse(keys);
-    var text =
-        "set the backup schedule, with an interval of %s and a retention of %s"
-            .formatted(DurationText.of(wanted.interval()), DurationText.of(wanted.retention()));
-    return client.compare(wanted).state() == State.EQUAL
-        ? Optional.empty()
-        : Optional.of(new Setting(new Step.Configure(text, true), () -> set(wanted)));
+    if (client.compare(wanted).state() == State.EQUAL) {
+      return Optional.empty();
+    }
+    var change = client.plan(wanted, keys.keySet());
+    return Optional.of(new Setting(new Step.Configure(change.text(), true), () -> set(change)));
+  }
+
+  /// What the change would do to existing backups.
+  Optional<Finding> review() {
+    if (keys.isEmpty()) {
+      return Optional.empty();
+    }
+    var change = client.plan(BackupSchedule.parse(keys), keys.keySet());
+    return refusal(change)
+        .map(text -> Finding.ofBackup(Finding.Kind.REFUSAL, text))
+        .or(() ->
+            change.deletesBackups()
+                ? Optional.of(Finding.ofBackup(Finding.Kind.DELETION, change.text()))
+                : Optional.empty());
+  }
+
+  private static Optional<String> refusal(ScheduleChange change) {
+    return change.refusal((key, value) -> key + " " + TomlText.value(value));
   }
 
   private void remove() {
@@ -39,9 +56,13 @@ record ScheduleSetting(Map<String, String> keys, BackupScheduleClient client) {
 
   /// All servers are up to date and ready by now. So there is no warning about a store that is
   /// down, and a refusal needs a correction.
-  private void set(BackupSchedule wanted) {
+  private void set(ScheduleChange change) {
+    var refusal = refusal(change);
+    if (refusal.isPresent()) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, refusal.get());
+    }
     try {
-      var _ = client.set(wanted, Owner.TOPOLOGY);
+      var _ = client.set(change.wanted(), Owner.TOPOLOGY);
     } catch (CairnException e) {
       if (e instanceof UnavailableException || e.code() == ErrorCode.PD_UNREACHABLE) {
         throw e;

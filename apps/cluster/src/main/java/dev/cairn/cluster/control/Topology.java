@@ -118,6 +118,10 @@ public record Topology(
     return new Topology(settings, roles, backup, certificates, other, httpNames);
   }
 
+  public Topology withBackup(Map<String, String> other) {
+    return new Topology(settings, roles, other, certificates, encryption, httpNames);
+  }
+
   /// An HTTP server gets no master key.
   public Encryption encryptionOf(Server server) {
     return server.isHttp() ? Encryption.NONE : encryption;

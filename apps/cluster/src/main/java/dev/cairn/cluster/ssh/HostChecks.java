@@ -1,6 +1,7 @@
 package dev.cairn.cluster.ssh;
 
 import dev.cairn.base.error.CairnException;
+import dev.cairn.cluster.control.Finding;
 import dev.cairn.cluster.plan.Instance;
 import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.plan.Server;
@@ -43,8 +44,25 @@ public final class HostChecks {
             .filter(server ->
                 mustInstall(seen, server) || seen.instance(server).orElseThrow().isOutdated())
             .toList();
-    problems.addAll(SettingsCheck.run(file, platform.archive(), changed));
+    problems.addAll(SettingsCheck.run(platform, changed));
     return problems.stream().distinct().sorted(Comparator.comparing(Problem::severity)).toList();
+  }
+
+  /// The refusals and warnings, each with its line.
+  public static List<Problem> locate(SshPlatform platform, List<Finding> findings) {
+    var file = platform.file();
+    return findings.stream()
+        .filter(finding -> finding.kind() != Finding.Kind.DELETION)
+        .map(finding -> {
+          var server = finding.server();
+          var location =
+              server == null
+                  ? file.locate("backup")
+                  : file.lines().ofSetting(server, finding.setting());
+          return Problem.of(
+              finding.kind() == Finding.Kind.REFUSAL, location, HostText.escape(finding.text()));
+        })
+        .toList();
   }
 
   private static List<Problem> checkHost(

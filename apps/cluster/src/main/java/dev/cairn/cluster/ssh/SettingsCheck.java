@@ -40,17 +40,22 @@ final class SettingsCheck {
     this.directory = directory;
   }
 
-  static List<Problem> run(TopologyFile file, Path archive, List<Server> servers) {
+  static List<Problem> run(SshPlatform platform, List<Server> servers) {
+    var file = platform.file();
+    var archive = platform.archive();
     var groups = new LinkedHashMap<String, List<Server>>();
     for (var server : servers) {
       var settings = ownSettings(file, server);
-      if (!settings.isEmpty() || server.isHttp()) {
+      var online = platform.installedSettings(server).onlineChanges();
+      if (!settings.isEmpty() || !online.isEmpty() || server.isHttp()) {
         // Stores that differ only in the plain values of their labels are judged alike.
         settings.replaceAll((key, value) ->
             key.startsWith("server.labels.") && value.matches("\"[A-Za-z0-9]+(-[A-Za-z0-9]+)*\"")
                 ? ""
                 : value);
-        groups.computeIfAbsent(server.command() + settings, _ -> new ArrayList<>()).add(server);
+        groups
+            .computeIfAbsent(server.command() + settings + online, _ -> new ArrayList<>())
+            .add(server);
       }
     }
     if (groups.isEmpty()) {
@@ -65,7 +70,8 @@ final class SettingsCheck {
       }
       var problems = new ArrayList<Problem>();
       for (var group : groups.values()) {
-        problems.addAll(check.judge(group));
+        problems.addAll(
+            check.judge(group, platform.installedSettings(group.getFirst()).onlineChanges()));
       }
       return problems;
     } catch (IOException e) {
@@ -102,10 +108,14 @@ final class SettingsCheck {
     Files.deleteIfExists(release.resolve("PLATFORM"));
   }
 
-  private List<Problem> judge(List<Server> group) throws IOException {
+  /// A store validates its configuration together with the online changes in its data directory.
+  private List<Problem> judge(List<Server> group, String onlineChanges) throws IOException {
     var first = group.getFirst();
     var config = file.config(first);
+    var stored = Files.createDirectories(directory.resolve("data")).resolve("SETTINGS");
+    Files.writeString(stored, onlineChanges);
     var result = printConfig(first.command(), config, memoryOptions(first));
+    Files.delete(stored);
     var problems = new ArrayList<Problem>();
     for (var line : result.errors) {
       if (line.startsWith(WARNING)) {

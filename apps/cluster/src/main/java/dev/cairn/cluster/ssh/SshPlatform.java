@@ -43,6 +43,8 @@ public final class SshPlatform implements Platform, AutoCloseable {
 
   private static final String PLATFORM_PREFIX = "platform\t";
 
+  private static final String ENCRYPTING_PLATFORM = "linux-x86_64";
+
   private static final String KEPT_PREFIX = "kept\t";
 
   private final TopologyFile file;
@@ -56,6 +58,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
   private final Set<String> knownHosts = new TreeSet<>();
   private final Map<String, String> hostPlatforms = new HashMap<>();
   private final Map<Server, InstalledKeys> installedKeys = new HashMap<>();
+  private final Map<Server, InstalledSettings> installedSettings = new HashMap<>();
   private final Set<Server> seenRegistered = new HashSet<>();
   private final Set<Server> prepared = new HashSet<>();
   private final Set<String> hostsWithScript = new HashSet<>();
@@ -103,7 +106,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
   }
 
   /// Throws [CairnException] if an inspection has found a wanted server's host that cannot run the
-  /// file's release.
+  /// file's release, or cannot encrypt as the file asks.
   public void checkHostPlatforms() {
     for (var server : topology.servers()) {
       var host = server.address().host();
@@ -113,6 +116,14 @@ public final class SshPlatform implements Platform, AutoCloseable {
             ErrorCode.CONFIG_INVALID,
             "%s: the release %s is for %s, but the host %s is %s; use the portable release, or one for that platform"
                 .formatted(file.locate("release"), archive, releasePlatform, host, platform));
+      }
+      if (platform != null
+          && !platform.equals(ENCRYPTING_PLATFORM)
+          && topology.encryptionOf(server).masterKey() != null) {
+        throw new CairnException(
+            ErrorCode.CONFIG_INVALID,
+            "%s: encryption at rest needs %s, but the host %s is %s; use an encrypted file system instead"
+                .formatted(file.locate(EncryptionTable.NAME), ENCRYPTING_PLATFORM, host, platform));
       }
     }
   }
@@ -207,6 +218,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
     hasFileRelease |= isWanted && fields[3].equals(release);
     var keys = InstalledKeys.find(server.name(), answer.lines);
     installedKeys.put(server, keys);
+    installedSettings.put(server, InstalledSettings.find(server.name(), answer.lines));
     var state = Instance.State.valueOf(fields[2]);
     boolean isCurrent = isWanted && fields[4].startsWith(revision(server));
     return new Instance(
@@ -308,6 +320,15 @@ public final class SshPlatform implements Platform, AutoCloseable {
   /// At most one file.
   private Map<String, String> masterKeyFiles(Server server) {
     return topology.encryptionOf(server).withoutPreviousKey().files();
+  }
+
+  @Override
+  public Optional<String> installedConfig(Server server) {
+    return Optional.of(installedSettings(server).config()).filter(text -> !text.isEmpty());
+  }
+
+  InstalledSettings installedSettings(Server server) {
+    return installedSettings.getOrDefault(server, InstalledSettings.NONE);
   }
 
   /// As of the last inspection.

@@ -77,6 +77,13 @@ describe_keys() {
     "${authorities//$'\n'/|}" "${certificate//$'\n'/|}"
 }
 
+# Prints the configuration and the online changes of a server that has data, a line for each of theirs.
+describe_settings() {
+  [[ -e has-data ]] || return 0
+  read_file "$(<revision)/config.toml" | sed "s/^/config\t${PWD##*/}\t/"
+  read_file "$(data_directory)/SETTINGS" | sed "s/^/online\t${PWD##*/}\t/" || true
+}
+
 # Loads the environment of revision $1, and sets launcher.
 use_revision() {
   export LANG=C.UTF-8
@@ -353,6 +360,7 @@ do_inspect() {
     printf 'server\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$(<identity)" $state "$(<"$revision/release")" "$revision" \
       "$(read_file files)" "$(read_file evicting)" "$detail"
     describe_keys
+    describe_settings
   done
 }
 

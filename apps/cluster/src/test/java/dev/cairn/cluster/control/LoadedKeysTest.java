@@ -138,4 +138,38 @@ final class LoadedKeysTest {
   private LoadedKeys keys() {
     return new LoadedKeys(topology, servers.get("pd").client, servers.get("pd").http);
   }
+
+  @Test
+  void serversWithDifferentKeysOfOneAliasNeedARestart() {
+    encrypt("aes256-ctr", "alias/a");
+    servers.keySet().forEach(name -> reportKmsKey(name, "arn:eu:key/1"));
+    assertThat(withKmsKeys()).isEqualTo(new Step.Done("done; the key in KMS is arn:eu:key/1"));
+
+    reportKmsKey("s1", "arn:us:key/2");
+    servers.get("s3").responses.put("/encryption", "{'master_key': 'kms:alias/a'}");
+    assertThat(withKmsKeys()).isInstanceOf(Step.Done.class);
+
+    reportKmsKey("s1", "arn:eu:key/2");
+    assertThat(withKmsKeys()).isInstanceOf(Step.Blocked.class);
+    assertThat(withKmsKeys().text())
+        .contains("key/1 on pd, s2", "key/2 on s1", "not reported by the release on s3");
+  }
+
+  @Test
+  void aTopologyCanNameTheKeyBehindAnAliasByItsArn() {
+    reportKmsKey("pd", "arn:eu:key/1");
+    encrypt("aes256-ctr", "arn:eu:key/1");
+    assertThat(keys().masterKeyId(topology.servers().getFirst())).contains("kms:arn:eu:key/1");
+  }
+
+  private void reportKmsKey(String server, String arn) {
+    servers
+        .get(server)
+        .responses
+        .put("/encryption", "{'master_key': 'kms:alias/a', 'kms_key_arn': '" + arn + "'}");
+  }
+
+  private Step withKmsKeys() {
+    return keys().withKmsKeys(new Step.Done("done"), "restart");
+  }
 }

@@ -2,8 +2,11 @@ package dev.cairn.it.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.hosts.NetworkExtension;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -12,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class ShortOperatorIT {
   @RegisterExtension static final NetworkExtension NETWORK = new NetworkExtension();
   private static final String ADDED_STORE = OperatedCluster.hostName("db-store-3");
+  private static final String BACKUP_KEY = "c3".repeat(32);
   private static final Map<String, String> MASTER_KEY = Map.of("master.key", "a1".repeat(32));
 
   @Test
@@ -30,10 +34,16 @@ final class ShortOperatorIT {
                   OperatedCluster.PD_ADDRESS,
                   cluster.credentials("app"))) {
         grow(cluster, pd);
+        refuseHarmfulChanges(cluster);
         shrinkOnlyAfterTheDrain(cluster, pd);
+        refuseAMissingBackupKey(
+            cluster, "s3://bucket/db?endpoint=http://" + OperatedCluster.PD_ADDRESS);
         refuseAnInvalidSpec(cluster);
         refuseAMissingMasterKey(cluster);
         replacePodsOneAtATime(cluster);
+        assertThat(cluster.secret("db-backup-keys")).containsValue(BACKUP_KEY + "\n");
+        assertThat(cluster.pod("db-store-0").getSpec().getVolumes())
+            .anyMatch(volume -> volume.getName().equals("backup-keys"));
         assertThat(pd.get("/encryption").path("method").asText()).isEqualTo("aes256-ctr");
         pd.assertNoLeadersAreEvicted();
         refuseAnOverwrittenMasterKey(cluster);
@@ -41,6 +51,7 @@ final class ShortOperatorIT {
 
         load.verify();
         addAndRemoveAnHttpServer(cluster);
+        listTokensWithANewCa(cluster);
       }
     }
   }
@@ -57,6 +68,26 @@ final class ShortOperatorIT {
     assertThat(cluster.client.services().withName("db-http").get()).isNull();
   }
 
+  private static void listTokensWithANewCa(OperatedCluster cluster) throws IOException {
+    var tls = cluster.credentials("admin");
+    var line = new ArrayList<>(Builds.current());
+    line.addAll(
+        List.of(
+            "token",
+            "create",
+            "intruder",
+            "--timeout=60",
+            "--pd=" + OperatedCluster.PD_ADDRESS,
+            "--ca-path=" + tls.caPath(),
+            "--cert-path=" + tls.certPath(),
+            "--key-path=" + tls.keyPath()));
+    try (var command = cluster.kubelet.host("db-pd-0").start(line.toArray(String[]::new))) {
+      command.awaitSuccess(RealCluster.DEADLINE);
+    }
+    cluster.patch("{'ca': {'generation': 2}}");
+    cluster.awaitWithoutPodEvents("HasTokens", "True", "(intruder)");
+  }
+
   private static void grow(OperatedCluster cluster, PdAdmin pd) {
     cluster.patch("{'store': {'replicas': 4}}");
     cluster.awaitReady();
@@ -65,6 +96,14 @@ final class ShortOperatorIT {
         .containsEntry("zone", "zone-3")
         .containsEntry("host", cluster.pod("db-store-3").getSpec().getNodeName());
     pd.moveReplicaTo(ADDED_STORE);
+  }
+
+  private static void refuseHarmfulChanges(OperatedCluster cluster) {
+    cluster.patch("{'store': {'replicas': null, 'config': null}}");
+    cluster.awaitWithoutPodEvents("Blocked", "True", "data has api-version = 2");
+    cluster.awaitWithoutPodEvents("Blocked", "True", "spec.store.replicas is omitted");
+    var config = Builds.SHORT_TEST_STORE_CONFIG.replace('"', '`').replace("\n", "\\n");
+    cluster.patch("{'store': {'replicas': 4, 'config': '" + config + "'}}");
   }
 
   private static void shrinkOnlyAfterTheDrain(OperatedCluster cluster, PdAdmin pd) {
@@ -81,8 +120,17 @@ final class ShortOperatorIT {
     assertThat(cluster.removedVolumes().getFirst().resolve("data/CAIRN")).exists();
   }
 
+  private static void refuseAMissingBackupKey(OperatedCluster cluster, String storage) {
+    // The edge node lacks the stores' API version, so the change does not begin.
+    cluster.patch(
+        "{'edge': {'replicas': 1}, 'backup': {'storage': '" + storage + "', 'key-secret': 'b'}}");
+    cluster.awaitWithoutPodEvents("Blocked", "True", "the Secret b does not exist");
+    cluster.writeSecret("b", Map.of("backup.key", BACKUP_KEY));
+    cluster.awaitWithoutPodEvents("Blocked", "True", "db-edge-0");
+  }
+
   private static void refuseAnInvalidSpec(OperatedCluster cluster) {
-    cluster.patch("{'pd': {'config': 'name = `x`'}, 'image': 'new'}");
+    cluster.patch("{'pd': {'config': 'name = `x`'}, 'image': 'new', 'backup': null, 'edge': null}");
     cluster.awaitWithoutPodEvents("Blocked", "True", "cannot be set");
   }
 

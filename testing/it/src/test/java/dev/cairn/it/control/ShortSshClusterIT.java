@@ -41,6 +41,8 @@ final class ShortSshClusterIT {
       assertThat(pd.get("/config/replicate").path("location-labels").asText()).isEqualTo("host");
       assertThat(pd.store(site.host(1).ipv4()).at("/store/labels").findValuesAsText("value"))
           .containsExactlyInAnyOrder("s1", site.host(1).ipv4());
+      refuseHarmfulChanges();
+      listTokensAfterALeak();
       useTheHttpServer();
       removeOnlyAfterTheDrain(pd);
       assertThat(site.removedServers(HTTP_HOST)).hasSize(1);
@@ -55,6 +57,57 @@ final class ShortSshClusterIT {
     }
     stopNothingInAnotherDirectory();
     destroyOnlyByName();
+  }
+
+  private void refuseHarmfulChanges() throws IOException {
+    var topology = Files.readString(site.topology());
+    var storage = site.topology().resolveSibling("backups");
+    assertThat(
+            site.admin(1, "backup", "schedule", "set", "--storage=" + storage, "--retention=90d")
+                .checkedOutput())
+        .contains("backups are not encrypted");
+    var backup = "\n[backup]\nstorage = '" + storage + "'\n";
+    var process = pid(0);
+    var onlineChanges =
+        IntStream.range(0, 4)
+            .mapToObj(i -> site.directory(i).resolve("servers/s" + i + "/data/SETTINGS"))
+            .toList();
+    for (var file : onlineChanges) {
+      Files.writeString(file, "coprocessor.region-max-keys=90000000\n");
+    }
+
+    Files.writeString(
+        site.topology(),
+        topology
+                .replace("api-version = 2", "api-version = 1")
+                .replace(
+                    "[store-config]",
+                    "[store-config]\ncoprocessor = { region-split-keys = 95000000, region-max-keys = 99000000 }")
+            + backup);
+    var refused = site.cluster("apply", "--yes", "--wait=1s");
+    assertThat(refused.code()).isEqualTo(1);
+    assertThat(refused.output())
+        .contains(
+            "data has api-version = 2",
+            "keeps backups for 90d",
+            "region-max-keys must not be below",
+            "no server was changed");
+    assertThat(pid(0)).isEqualTo(process);
+    for (var file : onlineChanges) {
+      Files.delete(file);
+    }
+
+    Files.writeString(site.topology(), topology + backup + "retention = '2d'");
+    assertThat(site.cluster("apply", "--dry-run").checkedOutput())
+        .contains("retention from 90d to 2d", "deletes", "backups are not encrypted");
+    site.admin(1, "backup", "schedule", "remove").assertSuccess();
+    Files.writeString(site.topology(), topology);
+  }
+
+  private void listTokensAfterALeak() {
+    site.admin(1, "token", "create", "intruder").assertSuccess();
+    assertThat(site.admin(1, "cert", "revoke", "ab".repeat(32)).checkedOutput())
+        .contains("intruder", "cairn token revoke");
   }
 
   private void useTheHttpServer() {

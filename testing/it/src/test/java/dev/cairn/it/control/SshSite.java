@@ -179,10 +179,12 @@ final class SshSite implements AutoCloseable {
   /// Runs all phases, and checks that the last one shuts out the old CA's certificates. The load
   /// reloads its files from `certs`.
   void replaceCa(StrictLoad load) throws IOException {
+    admin(1, "token", "create", "intruder").assertSuccess();
     var old = copyCredentials("admin");
     for (var phase : List.of("trust", "reissue", "finish")) {
       assertThat(acceptance(old)).as("before " + phase).containsOnly(true);
-      clusterOn(List.of(phase), "replace-ca", "--yes").assertSuccess();
+      var output = clusterOn(List.of(phase), "replace-ca", "--yes").checkedOutput();
+      assertThat(output.contains("intruder")).as(output).isEqualTo(phase.equals("finish"));
       load.awaitProgress();
     }
     assertThat(acceptance(old)).containsOnly(false);
