@@ -182,6 +182,22 @@ final class DamagedRecordsTest {
   }
 
   @Test
+  void theRepairNeitherExposesAnOutdatedValueNorDeletesAReadableOne() {
+    overwrite("write", "intact", StoredKeys.version(stored("intact"), Long.MAX_VALUE));
+    cluster.put("locked", "outdated");
+    long newest = cluster.put("locked", "newest");
+    cluster.prewrite(
+        new FullBackupFixture.Txn("locked", cluster.now(), 1, true), "locked", "abandoned");
+    overwrite("write", "locked", StoredKeys.version(stored("locked"), newest));
+
+    assertThat(run(Exit.FAILED, "ctl region --check --repair")).contains("transactional keys: 1");
+
+    assertThat(run(Exit.FAILED, "txn get locked")).contains("is missing");
+    assertThat(run(Exit.OK, "txn get intact")).contains(LONG_VALUE);
+    run(Exit.OK, "ctl region --check --repair");
+  }
+
+  @Test
   void aScheduledRunFailsAndKeepsItsIncompleteBackup() {
     commitWithoutValue("no-value");
 

@@ -4,6 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.read.KeyDamage;
 import dev.cairn.mvcc.read.KeyDamage.LockState;
+import dev.cairn.mvcc.record.LastChange;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
@@ -24,6 +25,12 @@ import kvproto.kvrpcpb.KeyError;
 ///
 /// @param startTs a new timestamp from PD
 public record RepairRecords(List<Key> keys, long startTs) implements Command<String> {
+  /// Replaces the corrupt record of a key that cannot be deleted yet. Its lock can then be
+  /// resolved, and reads still fail instead of returning an older value. The GC fence marks it as
+  /// no new commit.
+  private static final WriteRecord LOST_VALUE =
+      new WriteRecord(WriteRecord.Kind.PUT, 0, null, false, 0L, LastChange.UNKNOWN, 0);
+
   public RepairRecords {
     keys = keys.stream().distinct().toList();
   }
@@ -46,12 +53,25 @@ public record RepairRecords(List<Key> keys, long startTs) implements Command<Str
 
   private void repair(MvccTxn txn, KeyDamage damage) {
     var key = damage.key();
-    damage.corruptWrites().forEach(timestamp -> txn.removeWrite(key, timestamp));
+    var future =
+        damage.corruptWrites().stream().filter(ts -> Timestamps.isAfter(ts, startTs)).toList();
+    if (!future.isEmpty()) {
+      // No transaction has written these, so the version below them is not outdated.
+      future.forEach(timestamp -> txn.removeWrite(key, timestamp));
+      return;
+    }
     Lock lock = null;
     if (damage.lock() == LockState.CORRUPT) {
       txn.removeCorruptLock(key);
     } else {
       lock = txn.lock(key);
+    }
+    for (long timestamp : damage.corruptWrites()) {
+      if (lock != null && damage.isValueLost()) {
+        txn.putWrite(key, timestamp, LOST_VALUE);
+      } else {
+        txn.removeWrite(key, timestamp);
+      }
     }
     if (lock != null && damage.lock() == LockState.VALUE_MISSING) {
       txn.writeLock(key, lock.asDeletion());
