@@ -55,7 +55,7 @@ final class DefaultClusterTest {
   }
 
   @Test
-  void anEventSourceThatGcHasPassedIsToldOnceAndThenStopped(CairnClient client) {
+  void anEventSourceThatGcHasPassedIsToldOnceAndThenStopped(CairnClient client) throws IOException {
     var old = Long.toString(client.txn().timestamp() - Timestamps.ofMillis(3_600_000));
     var events =
         await()
@@ -63,9 +63,7 @@ final class DefaultClusterTest {
             .until(() -> firstLines("prefix=gc", old), lines -> lines.contains("event: error"));
     assertToldOfGap(events);
     assertToldOfGap(firstLines("prefix=gc&snapshot=true&from=" + old, ""));
-    assertThat(api.watch("prefix=gc", old).toList())
-        .anyMatch(line -> line.contains("watch_gap"))
-        .doesNotContain("id: gap");
+    assertThat(api.status("GET /v1/watch?from=" + old + " HTTP/1.1\n\n")).isEqualTo(410);
   }
 
   private static List<String> firstLines(String query, String lastEventId) {

@@ -189,4 +189,9 @@ public final class Transactions {
     return new KvSnapshot(context, context.call("timestamp", () -> context.client().ago(staleness)))
         .withReadMode(ReadMode.STALE);
   }
+
+  /// Not a public API. Asks PD whether GC has passed a timestamp.
+  public boolean isBelowSafePoint(long timestamp) {
+    return Timestamps.isBefore(timestamp, context.cluster().safePoint(context.timeout()).orElse(0));
+  }
 }

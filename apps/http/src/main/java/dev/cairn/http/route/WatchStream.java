@@ -33,6 +33,10 @@ public record WatchStream(CairnClient client, HttpConnection connection, Runnabl
     var options = request.start(query).withBufferBytes(BUFFER_BYTES).withLargeCommitsInParts();
     try (var watch = client.watch(query.range(), hasSnapshot ? options.withSnapshot() : options)) {
       try {
+        // The stores would report this only after the status has been sent.
+        if (watch.checkpoint().stream().anyMatch(client.txn()::isBelowSafePoint)) {
+          throw passedByGc();
+        }
         var start = id(watch, watch.checkpoint());
         // A refusal that is known by now gets its HTTP status.
         var first = watch.poll(Duration.ZERO);
@@ -68,13 +72,13 @@ public record WatchStream(CairnClient client, HttpConnection connection, Runnabl
     var message = String.valueOf(failure.getMessage());
     return failure.error() == ApiError.REJECTED
             && message.contains(ReleasedMessages.BELOW_SAFE_POINT)
-        ? new ApiException(
-            ApiError.WATCH_GAP,
-            "the position of the watch"
-                + ReleasedMessages.BELOW_SAFE_POINT
-                + ReleasedMessages.FEED_GAP,
-            cause)
+        ? passedByGc()
         : failure;
+  }
+
+  private static ApiException passedByGc() {
+    return ApiError.WATCH_GAP.because(
+        "the position of the watch is below the GC safe point; start again with a snapshot");
   }
 
   private static String id(Watch watch, OptionalLong checkpoint) {
