@@ -5,6 +5,7 @@ import dev.cairn.backup.full.FullBackupWorker;
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.cli.ctl.UnencryptedBackupWarning;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.net.http.JsonHttpClient;
@@ -81,6 +82,7 @@ final class FullBackupCommand extends CliCommand {
         job.succeeded();
       }
     }
+    UnencryptedBackupWarning.print(cluster, options.storage(), console());
     var manifest = result.manifest();
     var location = options.storage().redactedUrl();
     if (json) {
