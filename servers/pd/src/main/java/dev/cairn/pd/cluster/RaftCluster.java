@@ -294,4 +294,10 @@ public final class RaftCluster {
         : "invalid peer store id %d: it must be that of the store, %d"
             .formatted(peer.store(), store.id());
   }
+
+  /// Keeps the ids of a Region that a store has reported from being allocated again.
+  public void observeIds(Region region) {
+    ids.observe(region.id());
+    region.peers().forEach(peer -> ids.observe(peer.id()));
+  }
 }

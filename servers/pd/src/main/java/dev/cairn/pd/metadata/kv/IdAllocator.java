@@ -3,6 +3,8 @@ package dev.cairn.pd.metadata.kv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Allocates ids that are unique across restarts. An upper bound is persisted before any id below
 /// it is returned, and is extended early so that callers rarely wait for a commit. A restart skips
@@ -10,7 +12,14 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// Thread-safe.
 public final class IdAllocator {
+  private static final Logger log = LoggerFactory.getLogger(IdAllocator.class);
   private static final long STEP = 20_000;
+
+  /// Skips the ids that were handed out but that no store has reported.
+  public static final long LOST_IDS_MARGIN = 100_000_000;
+
+  /// No PD allocates ids this high, and a report of one must not use up the rest.
+  private static final long PLAUSIBLE_MAX = 1L << 62;
 
   private final MetaStore meta;
   private long next;
@@ -78,6 +87,18 @@ public final class IdAllocator {
       if (next + STEP / 2 > bound) {
         extendBound(next);
       }
+    }
+  }
+
+  /// Notes an id that a store uses. One that is not allocated yet shows that the metadata has gone
+  /// back, and two Regions with one id would overwrite each other's state.
+  public synchronized void observe(long id) {
+    if (id >= next && id < PLAUSIBLE_MAX) {
+      log.atError()
+          .addKeyValue("id", id)
+          .log(
+              "a store uses an id that this PD has not allocated, so PD's data went back to a copy; new ids skip it, but run `cairn pd-recover --from-old-member` now");
+      reserve(id + LOST_IDS_MARGIN);
     }
   }
 }

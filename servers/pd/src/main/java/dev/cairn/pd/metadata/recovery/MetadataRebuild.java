@@ -13,6 +13,7 @@ import dev.cairn.net.recovery.StoreSurvey;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.metadata.format.StoredFormatLevels;
+import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
@@ -36,9 +37,6 @@ import kvproto.keyspacepb.KeyspaceMeta;
 /// Writes the metadata of a recovered cluster, while PD serves nothing. Only the last batch makes
 /// it the cluster's PD; until then every step can be repeated. Used once.
 final class MetadataRebuild {
-  /// Skips the ids that were handed out but are in no store's Region metadata.
-  private static final long ID_MARGIN = 100_000_000;
-
   /// Skips the timestamps that were handed out just before PD was lost.
   private static final long TIMESTAMP_MARGIN_MILLIS = 3_000;
 
@@ -160,7 +158,7 @@ final class MetadataRebuild {
     // The time makes a second recovery skip the first one's ids even if no store has seen them.
     long idBound =
         Math.max(
-            Math.max(seenId, stored(MetaKeys.ID_BOUND)) + ID_MARGIN,
+            Math.max(seenId, stored(MetaKeys.ID_BOUND)) + IdAllocator.LOST_IDS_MARGIN,
             tsoBound * ForcedCluster.IDS_PER_MILLI);
     commit.put(MetaKeys.TSO_BOUND, tsoBound).put(MetaKeys.ID_BOUND, idBound);
     BreakStore.putPdRecovery(commit, Timestamps.ofMillis(tsoBound));

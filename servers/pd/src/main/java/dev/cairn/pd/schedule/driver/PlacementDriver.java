@@ -465,6 +465,7 @@ public final class PlacementDriver {
         && !hasReplica(leader.store(), info.id())) {
       return new RegionHeartbeatResult.TombstoneStore(leader.store());
     }
+    cluster.observeIds(info.region());
     return switch (cluster.regions().put(info)) {
       case RegionUpdate.Stale stale -> new RegionHeartbeatResult.Stale(stale.reason());
       case RegionUpdate.Accepted accepted -> {

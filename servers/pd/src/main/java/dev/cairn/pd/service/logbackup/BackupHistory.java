@@ -127,7 +127,8 @@ public final class BackupHistory {
     var task = tasks.task().filter(one -> one.getStartTs() == request.getTaskStartTs());
     return task.isEmpty()
         ? Optional.of(ReleasedMessages.LOG_TASK_STOPPED)
-        : task.filter(LogTaskInfo::getEnded).map(LogTaskInfo::getError);
+        : task.filter(LogTaskInfo::getEnded)
+            .map(_ -> "the log has ended, because " + history.getCause());
   }
 
   private boolean hasIssued(List<BackupClaim> found) {

@@ -180,6 +180,10 @@ public final class LogBackupTasks {
   /// Brings the GC barrier in line with the task. Call it periodically.
   public synchronized void tick() {
     var found = current;
+    if (found != null && found.task().getEnded() && !found.task().getPaused()) {
+      // A leader of release 0.4 has resumed it.
+      end(BackupHistory.current(meta).getCause(), new MetaBatch());
+    }
     if (found == null || found.task().getEnded()) {
       gc.deleteGlobalBarrier(BARRIER);
     } else {

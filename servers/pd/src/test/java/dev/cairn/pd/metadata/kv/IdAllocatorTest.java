@@ -67,4 +67,17 @@ final class IdAllocatorTest {
     assertThatThrownBy(() -> new IdAllocator(new MapMetaStore()).next(0))
         .isInstanceOf(IllegalArgumentException.class);
   }
+
+  @Test
+  void metadataFromACopyDoesNotRepeatTheIdsThatStoresReport() {
+    var original = new IdAllocator(new MapMetaStore());
+    long reported = original.next();
+    long unreported = original.next(50_000) + 49_999;
+    original.observe(reported);
+    assertThat(original.next()).isEqualTo(unreported + 1);
+
+    var copy = new IdAllocator(new MapMetaStore());
+    copy.observe(reported);
+    assertThat(copy.next()).isGreaterThan(unreported);
+  }
 }
