@@ -109,15 +109,23 @@ final class FullBackupFixture implements AutoCloseable {
 
   /// A copy of `env` in which the files that are `unreadable` cannot be opened for reading.
   static Env failingReads(Env env, Predicate<Path> unreadable) {
+    return failing(env, "openForRead", unreadable, "Input/output error");
+  }
+
+  /// A copy of `env` in which the files that have `noRoom` cannot be written.
+  static Env failingWrites(Env env, Predicate<Path> noRoom) {
+    return failing(env, "openForWrite", noRoom, "No space left on device");
+  }
+
+  private static Env failing(Env env, String call, Predicate<Path> fails, String error) {
     var disk =
         (Disk)
             Proxy.newProxyInstance(
                 Disk.class.getClassLoader(),
                 new Class<?>[] {Disk.class},
                 (_, method, arguments) -> {
-                  if (method.getName().equals("openForRead")
-                      && unreadable.test((Path) arguments[0])) {
-                    throw new IOException("Input/output error");
+                  if (method.getName().equals(call) && fails.test((Path) arguments[0])) {
+                    throw new IOException(error);
                   }
                   try {
                     return method.invoke(env.disk(), arguments);

@@ -53,6 +53,7 @@ final class ScheduleCommandTest {
   private Path storage;
   private FullBackupFixture cluster;
   private volatile Predicate<Path> unreadable = _ -> false;
+  private volatile Predicate<Path> noRoom = _ -> false;
 
   @BeforeEach
   void start() {
@@ -61,7 +62,10 @@ final class ScheduleCommandTest {
         new FullBackupFixture(
             dir.resolve("source"),
             RawFormat.V1,
-            env -> FullBackupFixture.failingReads(env, file -> unreadable.test(file)));
+            env ->
+                FullBackupFixture.failingReads(
+                    FullBackupFixture.failingWrites(env, file -> noRoom.test(file)),
+                    file -> unreadable.test(file)));
     cluster.put("first", "1");
   }
 
@@ -191,6 +195,58 @@ final class ScheduleCommandTest {
     Files.delete(firstFile(lastBackup().resolve("data")));
     assertThat(restore(Exit.FAILED, "c/", "latest")).contains("--allow-incomplete");
     assertThat(restore(Exit.OK, "c/", "latest", "--allow-incomplete")).contains(" 3 keys");
+  }
+
+  @Test
+  void aShorterRetentionMakesRoomInAFullVolume() {
+    set("--interval=1s", "--retention=60s");
+    var first = lastBackup();
+    await(() -> !lastBackup().equals(first));
+    noRoom = file -> file.startsWith(storage) && Files.exists(first);
+    long fullTs = cluster.put("second", "2");
+
+    assertThat(schedule(Exit.OK, "set", "--storage=" + storage, "--interval=1s", "--retention=1s"))
+        .contains("No space left");
+
+    await(() -> !Files.exists(first) && status().at("/last_backup/ts").asLong() > fullTs);
+  }
+
+  @Test
+  void aReturnToACopyAndACloneEachBeginAHistoryAndARestartDoesNot() throws IOException {
+    set();
+    var firstLog = log();
+    var firstBackup = lastBackup();
+    var source = dir.resolve("source");
+    cluster.close();
+    copy(source, dir.resolve("copy"));
+    cluster = new FullBackupFixture(source, RawFormat.V1);
+    cluster.put("abandoned", "2");
+    cluster.cairn(Exit.OK, "log", "flush");
+    assertThat(log()).isEqualTo(firstLog);
+
+    cluster.close();
+    Files.move(source, dir.resolve("abandoned"));
+    Files.move(dir.resolve("copy"), source);
+    cluster = new FullBackupFixture(source, RawFormat.V1);
+    awaitRepair(status -> status.at("/last_failure/message").asText().contains("went back"));
+    assertThat(log()).isNotEqualTo(firstLog);
+    assertThat(restore(Exit.OK, "a/", "latest")).contains(" 1 keys");
+    var secondBackup = lastBackup();
+
+    cluster.close();
+    cluster = new FullBackupFixture(dir.resolve("abandoned"), RawFormat.V1);
+    awaitRepair(status -> status.at("/last_failure/message").asText().contains("may be a clone"));
+    assertThat(status().path("backups").asInt()).isOne();
+    assertThat(List.of(firstBackup, secondBackup)).allMatch(Files::exists);
+    assertThat(restore(Exit.FAILED, "b/", "latest")).contains("--cluster-id");
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (var paths = Files.walk(from)) {
+      for (var path : paths.toList()) {
+        Files.copy(path, to.resolve(from.relativize(path)));
+      }
+    }
   }
 
   @Test
