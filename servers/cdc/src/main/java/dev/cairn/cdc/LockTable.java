@@ -57,8 +57,8 @@ final class LockTable implements AutoCloseable {
     if (!classifier.hasTxnShape(ColumnFamily.LOCK, cursor.key())) {
       return null;
     }
-    var lock = Lock.decode(Key.of(cursor.key()), cursor.value());
-    return FILTER.matches(lock) ? lock : null;
+    var lock = Lock.tryDecode(Key.of(cursor.key()), cursor.value());
+    return lock != null && FILTER.matches(lock) ? lock : null;
   }
 
   @Nullable Held get(Key key) {

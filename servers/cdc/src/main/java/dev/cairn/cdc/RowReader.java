@@ -8,6 +8,7 @@ import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.Reads;
 import dev.cairn.mvcc.read.MvccReader;
 import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
 import kvproto.cdcpb.Event.LogType;
@@ -87,11 +88,16 @@ record RowReader(Reads reads, boolean isLive) {
     return new MvccReader(reads, new KeyRange(key, Key.of(StoredKeys.version(key, 0))));
   }
 
+  /// A lost value counts as absent, so that it does not hold back the write that repairs its key.
   private static ByteString valueAt(MvccReader reader, Key key, long timestamp) {
-    var version = reader.getPutOrDelete(key, timestamp);
-    return version != null && version.isPut()
-        ? wrap(reader.value(key, version.record()))
-        : ByteString.EMPTY;
+    try {
+      var version = reader.getPutOrDelete(key, timestamp);
+      return version != null && version.isPut()
+          ? wrap(reader.value(key, version.record()))
+          : ByteString.EMPTY;
+    } catch (RecordException _) {
+      return ByteString.EMPTY;
+    }
   }
 
   private static ByteString wrap(byte[] bytes) {

@@ -144,10 +144,22 @@ final class ScanScheduler implements AutoCloseable {
       try {
         boolean isLast = scan.read();
         afterStep(() -> finishStep(subscription, scan, feed.view(), isLast));
-      } catch (RecordException | CorruptDataException e) {
+      } catch (RecordException e) {
+        afterStep(() -> failAtDamage(subscription, feed, e));
+      } catch (CorruptDataException e) {
         afterStep(() -> feed.onUnreadable(e));
       }
     });
+  }
+
+  /// Another scan would meet the same record, unless the Region's data was being removed.
+  private static void failAtDamage(
+      FeedSubscription subscription, RegionFeed<?> feed, RecordException damage) {
+    subscription.confirmReads(feed.view());
+    if (!subscription.hasEnded()) {
+      subscription.end(FeedErrors.refused(damage.getMessage() + RecordException.ADVICE));
+    }
+    feed.onUnreadable(damage);
   }
 
   private void afterStep(Runnable result) {

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.Change;
+import dev.cairn.client.Range;
+import dev.cairn.client.WatchOptions;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.record.StoredKeys;
 import java.nio.file.Path;
@@ -205,5 +209,19 @@ final class DamagedRecordsTest {
         .contains("is incomplete", "no-value");
 
     assertThat(run(Exit.FAILED, "backup list --storage ~/b")).contains(" incomplete ");
+  }
+
+  @Test
+  void aWatchSeesTheRepairAndOneFromBeforeTheDamageFails() {
+    long before = cluster.now();
+    commitWithoutValue("no-value");
+    overwrite("lock", "bad-lock", stored("bad-lock").bytes());
+
+    try (var client = CairnClient.connect(cluster.pdAddress());
+        var watch = client.watch(Range.all(), WatchOptions.from(cluster.now()))) {
+      run(Exit.OK, "ctl region --check --repair");
+      assertThat(watch.next().changes()).map(Change::keyString).containsExactly("no-value");
+    }
+    assertThat(run(Exit.FAILED, "watch --from " + before)).contains("region --check");
   }
 }
