@@ -237,7 +237,7 @@ public final class RestoreCommand extends CommandGroup {
               if (time == null) {
                 var alone = RestoreSource.full(full);
                 var window = RestoreWindow.of(alone.manifest(), index);
-                if (window.endsBeforeBackup()) {
+                if (window.endsBeforeBackup(alone.timestamp())) {
                   note(
                       "warning: restoring the full backup alone, because the log does not reach it");
                   return checked(alone);

@@ -66,9 +66,19 @@ public final class StoreClaims {
     } catch (StorageUnavailableException e) {
       throw e;
     } catch (StorageException _) {
-      return HistoryFile.read(files.storage(), HistoryFile.OF_LOG)
-          .map(HistoryFile::claims)
-          .orElse(List.of());
+      return readLast(files.storage());
+    }
+  }
+
+  private static List<Claim> readLast(ExternalStorage storage) {
+    try {
+      var last = JsonFile.read(storage, HistoryFile.OF_LOG, HistoryFile.class);
+      return last == null ? List.of() : last.claims();
+    } catch (StorageUnavailableException e) {
+      throw e;
+    } catch (StorageException _) {
+      // Without the right to list, S3 denies the read of a missing object.
+      return List.of();
     }
   }
 

@@ -43,6 +43,9 @@ public final class LogBackupIndex {
   private static final Pattern MANIFEST_NAME =
       Pattern.compile(FlushManifest.DIRECTORY + "([0-9a-f]{16})-([0-9]{1,18})");
 
+  /// The name of a manifest or an inventory.
+  private static final Pattern DATED_NAME = Pattern.compile(".*/([0-9a-f]{16})(-[0-9]+)?");
+
   /// A destroyed range is dated this much after its destruction at most, if its store has died.
   private static final long DESTRUCTION_DELAY_MAX = Timestamps.ofMillis(60_000);
 
@@ -94,8 +97,9 @@ public final class LogBackupIndex {
   }
 
   private boolean isRetained(String name) {
-    return !MANIFEST_NAME.matcher(name).matches()
-        || Timestamps.isAfter(flushTs(name), header.truncatedTs());
+    var dated = DATED_NAME.matcher(name);
+    return !dated.matches()
+        || Timestamps.isAfter(Long.parseUnsignedLong(dated.group(1), 16), header.truncatedTs());
   }
 
   private boolean isLost(String name, Map<String, FlushManifest> byName) {

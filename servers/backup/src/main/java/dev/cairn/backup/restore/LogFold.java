@@ -55,7 +55,10 @@ final class LogFold {
       long partBytes) {
     long ts = point.ts();
     var manifest = full.manifest();
-    var window = RestoreWindow.of(manifest, index);
+    // The latest state may have raw data and deletions from after its timestamp.
+    var window =
+        RestoreWindow.of(manifest, index)
+            .startingAt(point.isLatest() ? manifest.backupTs() : manifest.earliestPoint());
     window.require(ts);
     var fold = new LogFold(full, index, ts, scratch);
     for (var flush : index.flushes()) {
@@ -71,9 +74,7 @@ final class LogFold {
         selection.files().stream().filter(FileRef::hasRangeDeletions).toList(),
         fold.rules::addRangeDeletion,
         selection::onUnusable);
-    var afterBackup =
-        new RestoreWindow(
-            manifest.finishedTs(), window.to(), window.lostManifest(), window.breakCause());
+    var afterBackup = point.isLatest() ? window : window.startingAt(manifest.finishedTs());
     long lastTs = Timestamps.max(ts, manifest.finishedTs());
     for (var event : log.destroyedRanges(index, manifest.backupTs(), lastTs)) {
       if (Timestamps.isAfter(event.ts(), ts)) {

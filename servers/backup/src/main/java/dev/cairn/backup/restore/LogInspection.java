@@ -38,13 +38,13 @@ public record LogInspection(
         Stream.concat(data, definitions).distinct().toList(),
         Stream.concat(
                 index.damagedFiles().stream(),
-                damagedDefinitions(log).map(LogEvents.DEFINITIONS::name))
+                damagedDefinitions(log, index).map(LogEvents.DEFINITIONS::name))
             .toList(),
         index.undetectableLoss(window.from(), window.to()).stream().toList());
   }
 
-  private static Stream<Long> damagedDefinitions(ExternalStorage log) {
-    return LogEvents.DEFINITIONS.list(log).stream()
+  private static Stream<Long> damagedDefinitions(ExternalStorage log, LogBackupIndex index) {
+    return LogEvents.DEFINITIONS.list(log).tailSet(index.header().truncatedTs(), false).stream()
         .filter(ts -> LogEvents.DEFINITIONS.readIfIntact(log, ts).isEmpty());
   }
 
@@ -62,7 +62,7 @@ public record LogInspection(
     return Streams.concat(
             incomplete,
             definitions,
-            damagedDefinitions(log),
+            damagedDefinitions(log, index),
             index.gaps().stream().map(LogBackupIndex.Gap::maxTs))
         .reduce(index.lastUnsupportedScanStart(log), Timestamps::max);
   }

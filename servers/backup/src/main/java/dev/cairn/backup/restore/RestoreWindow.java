@@ -47,9 +47,16 @@ public record RestoreWindow(long from, long to, String lostManifest, String brea
         end.map(LogBreak::cause).orElse(""));
   }
 
-  /// Whether the log has lost nothing, and ends before the full backup, as it does while paused.
-  public boolean endsBeforeBackup() {
-    return lostManifest.isEmpty() && Timestamps.isAfter(from, to);
+  /// Whether the log has lost nothing, and ends before the full backup at `backupTs`, as it does
+  /// while paused.
+  public boolean endsBeforeBackup(long backupTs) {
+    return lostManifest.isEmpty()
+        && Timestamps.isAfter(from, to)
+        && !Timestamps.isAfter(to, backupTs);
+  }
+
+  RestoreWindow startingAt(long ts) {
+    return new RestoreWindow(ts, to, lostManifest, breakCause);
   }
 
   /// The end of the log. Throws [StorageException] if a lost manifest ends the window before it.

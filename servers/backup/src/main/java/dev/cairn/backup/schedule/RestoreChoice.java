@@ -62,7 +62,7 @@ public record RestoreChoice(
       var warnings = Stream.concat(history.warnings().stream(), found.warnings.stream()).toList();
       var possibleLoss =
           request.ts().isEmpty() && history.isSuperseded()
-              ? "a later history of the cluster has no verified backup"
+              ? "a later history of the cluster follows this one"
               : found.possibleLoss;
       return new RestoreChoice(found.full, found.log, warnings, possibleLoss);
     }
@@ -135,7 +135,7 @@ public record RestoreChoice(
       var index = indexes.computeIfAbsent(log, this::readIndex);
       try (var storage = open(full)) {
         var window = RestoreWindow.of(new BackupVerifier(storage).manifest(), index);
-        if (window.endsBeforeBackup()) {
+        if (window.endsBeforeBackup(backup.backupTs())) {
           return useAlone(backup, "the log does not reach it");
         }
         request.ts().ifPresent(window::require);
@@ -167,7 +167,13 @@ public record RestoreChoice(
               .filter(
                   backup -> backup.state() != Retention.State.UNFINISHED && backup.backupTs() > ts)
               .map(backup -> "the newer backup " + backup.name() + " cannot be used");
-      return Streams.concat(backups, contents.problems().stream(), unreadableLogs.stream())
+      var logs =
+          contents.logs().stream()
+              .filter(log -> log.startTs() > ts && (!log.hasOwnFiles() || hasHeader(log)))
+              .map(log -> "the newer log " + log.name() + " has no usable full backup")
+              .toList();
+      return Streams.concat(
+              backups, logs.stream(), contents.problems().stream(), unreadableLogs.stream())
           .findFirst()
           .map(cause ->
               "the state of %s may not be the latest: %s"

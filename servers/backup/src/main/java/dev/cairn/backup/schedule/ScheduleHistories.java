@@ -111,7 +111,12 @@ public record ScheduleHistories(
                         .formatted(
                             root.location(), describe(ids.stream().map(this::read).toList()))));
     var others =
-        all.stream().filter(one -> one.id() != chosen.id() && !chosen.follows(one)).toList();
+        ids.stream()
+            .filter(
+                id -> id != chosen.id() && origin(id).clusterId() == chosen.origin().clusterId())
+            .map(this::read)
+            .filter(one -> !chosen.follows(one))
+            .toList();
     return new Choice(
         chosen.id(),
         others.stream().anyMatch(one -> one.follows(chosen)),

@@ -124,4 +124,22 @@ final class IncompleteLogTest {
       assertThat(source.possibleLoss()).isNull();
     }
   }
+
+  @Test
+  void theLatestStateHasTheTransactionsOfALogThatEndsDuringTheFullBackup() {
+    backup.fullBackup(raw("a", "1"));
+    backup.flush(1, 105, entry(99, 104, version("t", 103, "1")));
+
+    try (var scratch = BackupFixture.scratch()) {
+      var source =
+          RestoreSource.point(
+              backup.full,
+              backup.log,
+              LogBackupIndex.read(backup.log),
+              new RestoreSource.Point(105, true),
+              scratch,
+              List::forEach);
+      assertThat(BackupFixture.readAll(source)).containsExactly("a/default=1", "t@103=1");
+    }
+  }
 }

@@ -54,6 +54,7 @@ final class ScheduleHistoriesTest {
       assertThat(histories.choose(wanted, LATEST))
           .isEqualTo(new ScheduleHistories.Choice(3, false, List.of()));
     }
+    assertThat(histories.choose(9, LATEST).isSuperseded()).isTrue();
     assertThat(histories.choose(9, LATEST).id()).isEqualTo(9);
   }
 

@@ -8,7 +8,9 @@ import dev.cairn.backup.history.DiskCounter;
 import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.backup.history.OtherHistoryException;
 import dev.cairn.backup.history.StoreClaims;
+import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.MemoryStorage;
+import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
@@ -85,12 +87,16 @@ final class BackupClaimsTest {
 
     /// Claims the log from a new process of the store.
     void flush(long store) {
+      flush(store, log);
+    }
+
+    void flush(long store, ExternalStorage storage) {
       var self = ClaimingStore.newBuilder().setId(store).setPlace(host).addPdAddresses(pdAddress);
       new StoreClaims(
               this::answer,
               self::build,
               new DiskCounter(env.disk(), disks.resolve("store-" + store)))
-          .claimLog(log, TASK);
+          .claimLog(storage, TASK);
     }
 
     private Optional<ClaimResponse> answer(ClaimRequest request) {
@@ -162,6 +168,7 @@ final class BackupClaimsTest {
             original.restartPd();
             original.flush(2);
           };
+      original.assertLogGoesOn();
       original.host = "host-" + round;
       original.assertLogGoesOn();
       original.pdAddress = "pd-" + round;
@@ -195,6 +202,15 @@ final class BackupClaimsTest {
   }
 
   @Test
+  void aCloneBehindTheSamePdAddressLeavesTheLogToo() throws IOException {
+    var clone = original.copy();
+    clone.host = "staging";
+
+    clone.assertLogEnds("may be a clone");
+    original.assertLogGoesOn();
+  }
+
+  @Test
   void ofTwoCopiesThatClaimAtOnceOnlyOneSucceeds() throws IOException {
     var clone = original.copy();
     clone.afterNextIssue = () -> original.flush(2);
@@ -209,6 +225,48 @@ final class BackupClaimsTest {
     original.disks = earlier;
 
     original.assertLogEnds("the data of store 1 went back");
+  }
+
+  /// Without the right to list a bucket, S3 also denies the read of a missing object.
+  private record Unlistable(ExternalStorage storage) implements ExternalStorage {
+    @Override
+    public byte[] read(String name) {
+      return Optional.ofNullable(storage.read(name))
+          .orElseThrow(() -> new StorageException("access denied"));
+    }
+
+    @Override
+    public List<String> list(String directory) {
+      throw new StorageException("access denied");
+    }
+
+    @Override
+    public void write(String name, byte[] data) {
+      storage.write(name, data);
+    }
+
+    @Override
+    public void delete(String name) {
+      storage.delete(name);
+    }
+
+    @Override
+    public String location() {
+      return storage.location();
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @Test
+  void storesNeedNoRightToListTheLog() throws IOException {
+    var bucket = new Unlistable(new MemoryStorage());
+    var copy = original.copy();
+
+    original.flush(1, bucket);
+
+    assertThatThrownBy(() -> copy.flush(1, bucket)).isInstanceOf(OtherHistoryException.class);
   }
 
   @Test

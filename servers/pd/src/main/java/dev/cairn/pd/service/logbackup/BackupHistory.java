@@ -47,6 +47,9 @@ public final class BackupHistory {
   /// The last claim of each term, oldest first.
   private final SequencedMap<Long, BackupClaim> claims = new LinkedHashMap<>();
 
+  /// Whether a store has claimed in this term.
+  private boolean hasStoreClaimed;
+
   public BackupHistory(
       MetaStore meta, LogBackupTasks tasks, LongSupplier timestamps, RandomSource random) {
     this.meta = meta;
@@ -89,7 +92,9 @@ public final class BackupHistory {
           "the backup storage has later writes than this cluster knows of, so the cluster went back to a copy of its disks or a clone of it has written there",
           false);
     }
-    return respond(request, withStore(store)).setDiskCounter(diskCounter(store)).build();
+    var response = respond(request, withStore(store));
+    hasStoreClaimed |= response.getClaimsCount() > 0;
+    return response.setDiskCounter(diskCounter(store)).build();
   }
 
   /// Answers the command of a full backup; no header.
@@ -171,21 +176,22 @@ public final class BackupHistory {
         .put(MetaKeys.claimingStore(store.getId()), updated.build().toByteArray());
   }
 
-  /// Whether both the store and all of PD are elsewhere. This finds a clone even if its original
-  /// has not written since the copy.
+  /// Whether the store is elsewhere, and so is all of PD or it is the first to claim in this term.
+  /// This finds a clone even if its original has not written since the copy.
   private boolean hasMoved(ClaimingStore store) {
     var known = recorded(store);
     return known.getPdAddressesCount() > 0
         && store.getPdAddressesCount() > 0
         && !known.getPlace().equals(store.getPlace())
-        && Collections.disjoint(known.getPdAddressesList(), store.getPdAddressesList());
+        && (!hasStoreClaimed
+            || Collections.disjoint(known.getPdAddressesList(), store.getPdAddressesList()));
   }
 
   private void onMoved(ClaimingStore store) {
     var history = current(meta);
     if (recorded(store).getHistoryId() == history.getId()) {
       begin(
-          "store %d and all PD members run in other places than before, so the cluster may be a clone"
+          "store %d runs in another place than before, and PD has moved or restarted too, so the cluster may be a clone"
               .formatted(store.getId()),
           true);
     } else if (!history.getElsewhere()) {

@@ -42,7 +42,8 @@ public final class PdLogTaskGateway implements LogTaskGateway {
   public CompletableFuture<Optional<LogTask>> heartbeat(LogReport report) {
     return pd.logTask()
         .heartbeat(token.addTo(encode(report)))
-        .thenApply(task -> task.map(PdLogTaskGateway::decode));
+        // A log that has ended will never flush, so no range deletion must wait for it.
+        .thenApply(task -> task.filter(info -> !info.getEnded()).map(PdLogTaskGateway::decode));
   }
 
   @Override

@@ -24,9 +24,12 @@ final class RestoreLatches implements ReplicatedKv {
   static final RegionError BUSY =
       new RegionError.ServerBusy("a restore and a client are writing the same key", 50);
 
+  /// A large table keeps the writing threads apart.
+  private static final int RUNNING_WRITES_EXPECTED = 4096;
+
   private final ReplicatedKv kv;
   private final List<RestoredRawPairs> latched = new CopyOnWriteArrayList<>();
-  private final Set<RunningWrite> running = ConcurrentHashMap.newKeySet();
+  private final Set<RunningWrite> running = ConcurrentHashMap.newKeySet(RUNNING_WRITES_EXPECTED);
 
   RestoreLatches(ReplicatedKv kv) {
     this.kv = kv;
