@@ -1,6 +1,5 @@
 package dev.cairn.operator;
 
-import dev.cairn.base.error.CairnException;
 import dev.cairn.cluster.control.Topology;
 import java.util.HashMap;
 import java.util.Map;
