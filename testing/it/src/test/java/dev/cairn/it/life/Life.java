@@ -21,7 +21,7 @@ final class Life {
   private Workload workload;
   private @Nullable Copy copy;
 
-  private record Copy(Servers.Copy disks, State state, Schedule.Storage storage) {}
+  private record Copy(long ts, Servers.Copy disks, State state, Schedule.Storage storage) {}
 
   /// Starts a cluster with some data and a schedule.
   Life(Sandbox sandbox) {
@@ -139,12 +139,18 @@ final class Life {
             .collect(Collectors.joining(" ")));
     keyspaces.values().removeIf(State.Keyspace::isEnabled);
     keyspaces.keySet().forEach(workload::archive);
+    workload.adoptPlaceholders();
     site.recoverPd("--resume");
     schedule.set(storage());
   }
 
   private void takeCopy() throws IOException {
-    copy = new Copy(site.maintain().copyTo(sandbox.newPath("copy")), model.current(), storage());
+    copy =
+        new Copy(
+            site.now(),
+            site.maintain().copyTo(sandbox.newPath("copy")),
+            model.current(),
+            storage());
   }
 
   /// The operator may forget `pd-recover`.
@@ -158,6 +164,7 @@ final class Life {
     model.changed(old.state(), Math.min(lastTs, now), now, /* isLogPaused= */ false);
     // The abandoned history stays recoverable, except for timestamps that PD now issues again.
     restores.forget(point -> point.source().model() == model && point.ts() >= now);
+    restores.abandon(point -> point.source().model() == model && point.ts() > old.ts());
     schedule = new Schedule(site, model, old.storage());
     workload = new Workload(sandbox, site, model, schedule);
     schedule.awaitProtection();

@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.Command;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -20,6 +24,11 @@ final class Restores {
 
   /// Times that a window has included, also that of an earlier log, location or cluster.
   private final List<Point> promised = new ArrayList<>();
+
+  private final Map<Point, String> historyIds = new HashMap<>();
+
+  /// The cluster's id no longer selects these if the cluster goes on in an earlier history.
+  private final Set<Point> abandoned = new HashSet<>();
 
   private int exactPoints;
 
@@ -43,7 +52,10 @@ final class Restores {
           pending.stream()
               .filter(point -> point.source().equals(schedule.source()))
               .filter(point -> window.from() <= point.ts() && point.ts() <= window.to())
-              .forEach(promised::add);
+              .forEach(point -> {
+                promised.add(point);
+                historyIds.put(point, schedule.historyId());
+              });
           pending.removeAll(promised);
         });
   }
@@ -51,6 +63,13 @@ final class Restores {
   /// Gives up the times that match.
   void forget(Predicate<Point> lost) {
     promised.removeIf(lost);
+  }
+
+  /// Records that a cluster went back to a copy from before these times. Those that were never
+  /// recoverable are lost, even if a later window includes their timestamps.
+  void abandon(Predicate<Point> undone) {
+    pending.removeIf(undone);
+    promised.stream().filter(undone).forEach(abandoned::add);
   }
 
   /// Loses the cluster. Then restores the latest time, an end of the window, and an earlier time.
@@ -70,17 +89,21 @@ final class Restores {
   /// Returns a new cluster with the latest state of `source`.
   Site latest(Schedule.Source source, int stores) {
     var target = new Site(sandbox, stores);
-    var result = restore(target, source, "latest");
+    var result = restore(target, source, Long.toString(source.clusterId()), "latest");
     target.check("the latest time", source.model().latest(restoredTs(result)));
     return target;
   }
 
   private void check(Point point) {
     try (var target = new Site(sandbox, 1)) {
-      var result = restore(target, point.source(), Long.toString(point.ts()));
+      var id =
+          abandoned.contains(point)
+              ? historyIds.get(point)
+              : Long.toString(point.source().clusterId());
+      var result = restore(target, point.source(), id, Long.toString(point.ts()));
       boolean isIncomplete = result.code() == 1 && result.output().contains(ALLOW_INCOMPLETE);
       if (isIncomplete) {
-        result = restore(target, point.source(), point.ts() + " " + ALLOW_INCOMPLETE);
+        result = restore(target, point.source(), id, point.ts() + " " + ALLOW_INCOMPLETE);
       }
       assertThat(restoredTs(result)).isEqualTo(point.ts());
       target.check("the time " + point.ts(), point.source().model().at(point.ts(), isIncomplete));
@@ -93,11 +116,11 @@ final class Restores {
     return exactPoints;
   }
 
-  private Command restore(Site target, Schedule.Source source, String to) {
+  private Command restore(Site target, Schedule.Source source, String id, String to) {
     var result =
         target.cairn(
-            "restore point --json %s --cluster-id %d --to %s"
-                .formatted(source.storage().flags(), source.clusterId(), to));
+            "restore point --json %s --cluster-id %s --to %s"
+                .formatted(source.storage().flags(), id, to));
     result
         .output()
         .lines()

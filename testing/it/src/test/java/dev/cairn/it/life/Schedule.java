@@ -3,10 +3,14 @@ package dev.cairn.it.life;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.MoreCollectors;
 import dev.cairn.base.tso.Timestamps;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Operates the backup schedule of one cluster, and tells its [Model] what has been saved.
@@ -125,6 +129,18 @@ final class Schedule {
           assertThat(status.at("/last_backup/ts").asLong()).as("%s", status).isGreaterThan(ts);
         });
     model.saved(site.now());
+  }
+
+  /// The id of the history whose catalog lists the last backup.
+  String historyId() {
+    var backup = status().requiredAt("/last_backup/path").asText();
+    var catalogs =
+        Objects.requireNonNull(
+            storage.directory().resolve("schedule").toFile().listFiles(File::isDirectory));
+    return Stream.of(catalogs)
+        .filter(catalog -> Stream.of(catalog.list()).anyMatch(entry -> entry.startsWith(backup)))
+        .map(File::getName)
+        .collect(MoreCollectors.onlyElement());
   }
 
   Optional<Window> window() {

@@ -119,6 +119,21 @@ record Workload(Sandbox sandbox, Site site, Model model, Schedule schedule) {
     });
   }
 
+  /// An unused id between two keyspaces has the Region bounds of an empty keyspace, so a recovery
+  /// from the stores may create one.
+  void adoptPlaceholders() {
+    var ids = model.current().keyspaces().values().stream().map(State.Keyspace::id).toList();
+    var names = site.keyspaces().keySet();
+    for (int before : ids) {
+      int id = before + 1;
+      var name = "recovered-" + id;
+      if (!ids.contains(id) && ids.contains(id + 1) && names.contains(name)) {
+        sandbox.note("  the recovery created " + name);
+        change(state -> state.with(name, new State.Keyspace(id, true)));
+      }
+    }
+  }
+
   void archiveKeyspace() {
     if (model.current().enabled().size() == 1) {
       createKeyspace();
