@@ -101,6 +101,11 @@ public interface Engine extends AutoCloseable, Reads {
   /// Sizes in bytes and counts, by name, for diagnostics and metrics. The names are stable.
   SortedMap<String, Long> statistics();
 
+  /// Those of the [#statistics] that are cheap enough to poll, however many files there are.
+  default SortedMap<String, Long> basicStatistics() {
+    return statistics();
+  }
+
   /// Flushes, unless a write has failed, and releases all resources. Close snapshots and cursors
   /// first. Idempotent.
   @Override

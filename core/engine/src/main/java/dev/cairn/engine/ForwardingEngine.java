@@ -121,6 +121,11 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
+  public SortedMap<String, Long> basicStatistics() {
+    return delegate.basicStatistics();
+  }
+
+  @Override
   public void close() {
     delegate.close();
   }

@@ -1,23 +1,31 @@
 package dev.cairn.server;
 
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.Engine;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /// Exports the engine's statistics, all by their own names and some also by TiKV's.
 final class EngineMetrics {
   /// TiKV's name for the RocksDB instance that holds the data.
   private static final String DB = "kv";
 
-  private final Supplier<Map<String, Long>> statistics;
+  private final Engine engine;
+  private final BooleanSupplier isDiskHung;
 
-  /// @param statistics empty while they cannot be read
-  EngineMetrics(Supplier<Map<String, Long>> statistics) {
-    this.statistics = statistics;
+  EngineMetrics(Engine engine, BooleanSupplier isDiskHung) {
+    this.engine = engine;
+    this.isDiskHung = isDiskHung;
+  }
+
+  /// Reading them takes RocksDB's mutex, and a scrape must not wait for a hung disk.
+  private Map<String, Long> read(Function<Engine, Map<String, Long>> statistics) {
+    return isDiskHung.getAsBoolean() ? Map.of() : statistics.apply(engine);
   }
 
   void register(PrometheusRegistry registry) {
@@ -25,8 +33,8 @@ final class EngineMetrics {
         .name("cairn_engine_statistics")
         .help("RocksDB statistics by name")
         .labelNames("name")
-        .callback(
-            gauge -> statistics.get().forEach((name, value) -> gauge.call((double) value, name)))
+        .callback(gauge ->
+            read(Engine::statistics).forEach((name, value) -> gauge.call((double) value, name)))
         .register(registry);
     GaugeWithCallback.builder()
         .name("tikv_engine_size_bytes")
@@ -56,7 +64,7 @@ final class EngineMetrics {
   }
 
   private void collectFlow(GaugeWithCallback.Callback gauge) {
-    var values = statistics.get();
+    var values = read(Engine::basicStatistics);
     for (var type : List.of("bytes_written", "keys_written")) {
       var total = values.get(type);
       if (total != null) {
@@ -66,7 +74,7 @@ final class EngineMetrics {
   }
 
   private void collectSizes(GaugeWithCallback.Callback gauge) {
-    var values = statistics.get();
+    var values = read(Engine::basicStatistics);
     if (values.isEmpty()) {
       return;
     }
@@ -83,14 +91,14 @@ final class EngineMetrics {
   }
 
   private void collectBlockCache(GaugeWithCallback.Callback gauge) {
-    var bytes = statistics.get().get("block_cache_bytes");
+    var bytes = read(Engine::basicStatistics).get("block_cache_bytes");
     if (bytes != null) {
       gauge.call((double) bytes, DB, "all");
     }
   }
 
   private void collectEvents(CounterWithCallback.Callback counter) {
-    var values = statistics.get();
+    var values = read(Engine::basicStatistics);
     if (values.isEmpty()) {
       return;
     }

@@ -21,7 +21,6 @@ import dev.cairn.store.lifecycle.Bootstrap;
 import dev.cairn.store.region.EngineProbe;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -170,16 +169,11 @@ final class ServingComponents {
     RuntimeMetrics.register(metrics);
     StoreMetrics.registerQuotas(metrics);
     new ThreadMetrics(store.id()).register(metrics);
-    new EngineMetrics(this::engineStatistics).register(metrics);
+    new EngineMetrics(storage.engine(), () -> store.health().dataDisk().hung()).register(metrics);
     store.metrics().register(metrics);
     StoreMetrics.register(metrics, store, storage.raftLog(), quota);
     StoreMetrics.register(metrics, context.env().disk());
     StoreMetrics.register(metrics, txn.transactions());
-  }
-
-  /// Reading them takes RocksDB's mutex, and a scrape must not wait for a hung disk.
-  private Map<String, Long> engineStatistics() {
-    return store.health().dataDisk().hung() ? Map.of() : storage.engine().statistics();
   }
 
   /// Bootstraps the store if it is new, registers it with PD and returns its id.

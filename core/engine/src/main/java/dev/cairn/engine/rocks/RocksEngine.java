@@ -72,6 +72,7 @@ public final class RocksEngine implements Engine {
   private final SlowScans slowScans = new SlowScans();
   private final BlobCatalog blobs;
   private final BlobPolicy blobPolicy;
+  private final RocksStatistics properties;
   private final RocksReader reader;
   private final RocksReader cachedReader;
   private volatile RocksOptions options;
@@ -91,6 +92,7 @@ public final class RocksEngine implements Engine {
     var values = families.of(ColumnFamily.DEFAULT);
     this.blobs = new BlobCatalog(fileAccess.disk(), directory, db, values, errors);
     this.blobPolicy = new BlobPolicy(db, values, blobs, slowScans, errors);
+    this.properties = new RocksStatistics(db, families, cache, errors);
     this.cache = cache;
     this.ownsCache = ownsCache;
     this.writeOptions =
@@ -486,8 +488,15 @@ public final class RocksEngine implements Engine {
 
   @Override
   public SortedMap<String, Long> statistics() {
+    var statistics = basicStatistics();
+    statistics.putAll(properties.expensive());
+    return statistics;
+  }
+
+  @Override
+  public SortedMap<String, Long> basicStatistics() {
     checkOpen();
-    var statistics = RocksStatistics.of(db, families, cache, errors);
+    var statistics = properties.basic();
     statistics.put("wasted_scan_comparisons", slowScans.wasted());
     statistics.putAll(flushListener.counts());
     return statistics;

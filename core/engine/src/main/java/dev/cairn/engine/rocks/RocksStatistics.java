@@ -5,15 +5,45 @@ import dev.cairn.engine.ColumnFamily;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/// Reads RocksDB properties for [dev.cairn.engine.Engine#statistics].
+/// Reads RocksDB properties for [dev.cairn.engine.Engine#statistics]. RocksDB computes most of them
+/// under its database mutex, which scans and batch gets need for their snapshots. Thread-safe.
 final class RocksStatistics {
-  private RocksStatistics() {}
+  private final RocksDB db;
+  private final ColumnFamilyHandles families;
+  private final BlockCache cache;
+  private final RocksErrorMapper failures;
+  private final Map<ColumnFamily, FileSizes> fileSizes = new ConcurrentHashMap<>();
 
-  static SortedMap<String, Long> of(
+  /// Sums over the files of a column family.
+  ///
+  /// @param version RocksDB's super version, which changes whenever the files do
+  private record FileSizes(long version, long sst, long blob, long blobGarbage) {}
+
+  RocksStatistics(
       RocksDB db, ColumnFamilyHandles families, BlockCache cache, RocksErrorMapper failures) {
+    this.db = db;
+    this.families = families;
+    this.cache = cache;
+    this.failures = failures;
+  }
+
+  /// The properties for which RocksDB looks up every file in a hash table.
+  Map<String, Long> expensive() {
+    try {
+      return Map.of(
+          "sst_bytes_with_obsolete", db.getAggregatedLongProperty("rocksdb.total-sst-files-size"),
+          "table_reader_bytes", db.getAggregatedLongProperty("rocksdb.estimate-table-readers-mem"));
+    } catch (RocksDBException e) {
+      throw failures.of("read statistics", e);
+    }
+  }
+
+  /// All other properties.
+  SortedMap<String, Long> basic() {
     var statistics = new TreeMap<String, Long>();
     statistics.put("block_cache_bytes", cache.usedBytes());
     try {
@@ -21,14 +51,7 @@ final class RocksStatistics {
           "block_cache_capacity_bytes", db.getLongProperty("rocksdb.block-cache-capacity"));
       statistics.put(
           "memtable_bytes", db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"));
-      statistics.put("sst_bytes", db.getAggregatedLongProperty("rocksdb.live-sst-files-size"));
-      statistics.put(
-          "sst_bytes_with_obsolete", db.getAggregatedLongProperty("rocksdb.total-sst-files-size"));
-      statistics.put("blob_bytes", db.getLongProperty("rocksdb.live-blob-file-size"));
-      statistics.put(
-          "blob_garbage_bytes", db.getLongProperty("rocksdb.live-blob-file-garbage-size"));
-      statistics.put(
-          "table_reader_bytes", db.getAggregatedLongProperty("rocksdb.estimate-table-readers-mem"));
+
       statistics.put(
           "pending_compaction_bytes",
           db.getAggregatedLongProperty("rocksdb.estimate-pending-compaction-bytes"));
@@ -47,9 +70,11 @@ final class RocksStatistics {
         statistics.put(
             "estimated_keys." + family.familyName(),
             db.getLongProperty(families.of(family), "rocksdb.estimate-num-keys"));
-        statistics.put(
-            "sst_bytes." + family.familyName(),
-            db.getLongProperty(families.of(family), "rocksdb.live-sst-files-size"));
+        var sizes = fileSizes(family);
+        statistics.put("sst_bytes." + family.familyName(), sizes.sst);
+        statistics.merge("sst_bytes", sizes.sst, Long::sum);
+        statistics.merge("blob_bytes", sizes.blob, Long::sum);
+        statistics.merge("blob_garbage_bytes", sizes.blobGarbage, Long::sum);
         statistics.put(
             "memtable_entries." + family.familyName(),
             db.getLongProperty(families.of(family), "rocksdb.num-entries-active-mem-table"));
@@ -64,6 +89,22 @@ final class RocksStatistics {
       throw failures.of("read statistics", e);
     }
     return statistics;
+  }
+
+  private FileSizes fileSizes(ColumnFamily family) throws RocksDBException {
+    var handle = families.of(family);
+    long version = db.getLongProperty(handle, "rocksdb.current-super-version-number");
+    var sizes = fileSizes.get(family);
+    if (sizes == null || sizes.version != version) {
+      sizes =
+          new FileSizes(
+              version,
+              db.getLongProperty(handle, "rocksdb.live-sst-files-size"),
+              db.getLongProperty(handle, "rocksdb.live-blob-file-size"),
+              db.getLongProperty(handle, "rocksdb.live-blob-file-garbage-size"));
+      fileSizes.put(family, sizes);
+    }
+    return sizes;
   }
 
   /// One of the sums that RocksDB keeps even without its optional statistics, which slow reads
