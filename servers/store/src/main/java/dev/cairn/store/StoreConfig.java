@@ -20,7 +20,8 @@ import java.util.function.Supplier;
 /// @param flush the longest interval between engine flushes, so that logs can be truncated and
 ///   deletions reach the disk even without further writes
 /// @param snapshotSendsMax how many snapshots are built and sent concurrently
-/// @param backlogBytesMax writes are rejected while more than this waits to be persisted or applied
+/// @param backlogBytesMax writes are rejected while more than this waits to be persisted or
+///   applied. The index of the Raft log may take as much heap.
 /// @param flow the thresholds of write flow control
 /// @param reserveBytes see [dev.cairn.store.disk.DiskUsageTracker]
 /// @param raftLogBytesMax above this Raft log size, the Regions with the oldest entries are

@@ -12,15 +12,17 @@ import dev.cairn.store.flow.FollowerFlowControl;
 import dev.cairn.store.heartbeat.StoreHeartbeatReporter;
 import dev.cairn.store.load.LoadSplitLimits;
 import dev.cairn.store.maintenance.RaftLogCollector;
+import dev.cairn.store.maintenance.RaftLogLimit;
 import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.pd.PeerReport;
 import dev.cairn.store.region.StoredReceipts;
 import dev.cairn.store.split.LoadSplitter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -34,7 +36,8 @@ final class StoreTicker implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(StoreTicker.class);
   private static final Duration DISK_CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration FLOW_CONTROL_INTERVAL = Duration.ofMillis(500);
-  private static final Duration RAFT_LOG_LIMIT_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration RAFT_LOG_SIZE_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration RAFT_LOG_COUNT_INTERVAL = Duration.ofSeconds(5);
   private static final Duration PEER_REPORT_DELAY = Duration.ofSeconds(1);
   private static final Duration CONF_CHANGE_FLUSH_INTERVAL = Duration.ofSeconds(8);
   private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(30);
@@ -44,6 +47,7 @@ final class StoreTicker implements AutoCloseable {
   private final StoreConfig config;
   private final Engine engine;
   private final RaftLog raftLog;
+  private final RaftLogLimit logLimit;
   private final PdGateway pd;
   private final Dependencies deps;
   private final Loop loop;
@@ -52,7 +56,7 @@ final class StoreTicker implements AutoCloseable {
   /// The components that the tasks update or call.
   ///
   /// @param reclaim compacts deleted data out of the engine
-  /// @param compactLogs compacts the Raft logs of the given Regions
+  /// @param compactLogs compacts each Region's Raft log through the given index
   record Dependencies(
       StoreHeartbeatReporter heartbeats,
       DiskUsageTracker disk,
@@ -62,13 +66,14 @@ final class StoreTicker implements AutoCloseable {
       Runnable reclaim,
       Runnable flushConfChanges,
       Consumer<Runnable> rotateReceipts,
-      Consumer<Set<Long>> compactLogs) {}
+      Consumer<Map<Long, Long>> compactLogs) {}
 
   StoreTicker(Store.Dependencies storeDeps, StoreConfig config, Dependencies deps, Loop loop) {
     this.store = storeDeps.id();
     this.env = storeDeps.env();
     this.engine = storeDeps.engine();
     this.raftLog = storeDeps.log();
+    this.logLimit = new RaftLogLimit(raftLog, config.raftLogBytesMax(), config.backlogBytesMax());
     this.pd = storeDeps.pd();
     this.config = config;
     this.deps = deps;
@@ -82,7 +87,8 @@ final class StoreTicker implements AutoCloseable {
       loop.execute(() -> runPeriodically(FLOW_CONTROL_INTERVAL, this::updateFlowControl));
     }
     new RaftLogCollector(raftLog, loop).start();
-    loop.execute(() -> runPeriodically(RAFT_LOG_LIMIT_INTERVAL, this::limitRaftLog));
+    loop.execute(() -> runPeriodically(RAFT_LOG_SIZE_INTERVAL, this::limitRaftLogSize));
+    loop.execute(() -> runPeriodically(RAFT_LOG_COUNT_INTERVAL, this::limitRaftLogEntries));
     loop.execute(() -> runPeriodically(RECLAIM_INTERVAL, this::reclaim));
     loop.execute(() -> runPeriodically(LoadSplitLimits.INTERVAL, deps.loadSplitter::check));
     loop.execute(() -> runPeriodically(CONF_CHANGE_FLUSH_INTERVAL, deps.flushConfChanges));
@@ -102,16 +108,22 @@ final class StoreTicker implements AutoCloseable {
   }
 
   private void updateFlowControl() {
-    deps.flow.update(engine.statistics());
+    deps.flow.update(engine.basicStatistics());
     deps.followerFlow.update();
   }
 
-  /// A rarely written Region keeps its few entries for long, which pins everything written to the
-  /// log after them.
-  private void limitRaftLog() {
-    if (raftLog.diskBytes() > config.raftLogBytesMax()) {
-      deps.compactLogs.accept(raftLog.heldBackBy());
-    }
+  private void limitRaftLogSize() {
+    var logDir = config.disks().logDir();
+    var space =
+        logDir.startsWith(config.dataDir())
+            ? new DiskSpace(space().available(), space().total())
+            : measureSpace(logDir);
+    long free = space.available() - deps.disk.reserveBytes(space.total());
+    deps.compactLogs.accept(logLimit.excessOnDisk(free));
+  }
+
+  private void limitRaftLogEntries() {
+    deps.compactLogs.accept(logLimit.excessInMemory());
   }
 
   /// A nearly full disk takes too few writes to trigger the engine's own compactions.
@@ -121,22 +133,21 @@ final class StoreTicker implements AutoCloseable {
     }
   }
 
-  private DiskSpace measureSpace() {
+  private DiskSpace measureSpace(Path dir) {
     try {
-      var dir = config.dataDir();
       return new DiskSpace(env.disk().usableBytes(dir), env.disk().totalBytes(dir));
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read the disk space of " + config.dataDir(), e);
+      throw new UncheckedIOException("cannot read the disk space of " + dir, e);
     }
   }
 
   private void checkDiskSpace() {
-    var statistics = engine.statistics();
+    var statistics = engine.basicStatistics();
     long used =
         statistics.getOrDefault("sst_bytes", 0L)
             + statistics.getOrDefault("blob_bytes", 0L)
             + raftLog.diskBytes();
-    var space = measureSpace().limitedTo(config.capacityBytes(), used);
+    var space = measureSpace(config.dataDir()).limitedTo(config.capacityBytes(), used);
     var before = deps.disk.localUsage();
     deps.disk.updateLocalSpace(space.available(), space.total());
     var now = deps.disk.localUsage();

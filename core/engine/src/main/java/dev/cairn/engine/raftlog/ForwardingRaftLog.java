@@ -1,6 +1,7 @@
 package dev.cairn.engine.raftlog;
 
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +25,13 @@ public abstract class ForwardingRaftLog implements RaftLog {
   }
 
   @Override
-  public SortedSet<Long> heldBackBy() {
-    return delegate.heldBackBy();
+  public SortedMap<Long, Long> entriesOlderThan(long bytes) {
+    return delegate.entriesOlderThan(bytes);
+  }
+
+  @Override
+  public long indexBeforeTail(long group, long last, long bytes) {
+    return delegate.indexBeforeTail(group, last, bytes);
   }
 
   @Override

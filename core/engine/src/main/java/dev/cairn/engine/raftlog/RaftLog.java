@@ -1,7 +1,9 @@
 package dev.cairn.engine.raftlog;
 
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -72,10 +74,16 @@ public interface RaftLog extends AutoCloseable {
   /// Bytes on disk.
   long diskBytes();
 
-  /// The groups that keep the oldest part of the log alive; truncating them frees space soonest.
-  /// Expensive.
-  default SortedSet<Long> heldBackBy() {
-    return groups();
+  /// For each group with entries that were written before the log's last `bytes`, the highest index
+  /// of those. Expensive.
+  default SortedMap<Long, Long> entriesOlderThan(long bytes) {
+    return new TreeMap<>();
+  }
+
+  /// The highest index such that the entries after it, through `last`, have more than `bytes` of
+  /// payload. The truncated index if there is none.
+  default long indexBeforeTail(long group, long last, long bytes) {
+    return truncatedIndex(group);
   }
 
   @Override

@@ -515,8 +515,8 @@ public record StoreServerConfig(
   /// @param dir Directory of the Raft log. Empty means `raft` in the data directory.
   /// @param targetFileSize Size of one log segment file.
   /// @param memoryLimit Memory for cached Raft entries. Capped at an eighth of the heap.
-  /// @param purgeThreshold Total Raft log size above which the Regions with the oldest entries are
-  ///   flushed and their logs truncated.
+  /// @param purgeThreshold Total Raft log size above which the oldest entries are truncated, even
+  ///   if a lagging store then needs snapshots.
   public record RaftEngine(
       @Default("") String dir,
       @Default("32MiB") ByteSize targetFileSize,

@@ -123,7 +123,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
             merge,
             mergeTarget);
     this.snapshot = new SnapshotHandler(peer, forSnapshot);
-    this.logCompactor = new RaftLogCompactor(peer, store.maintenance);
+    this.logCompactor = new RaftLogCompactor(peer, store.maintenance, snapshot::lowestPendingIndex);
     this.ingest = new IngestHandler(peer, store.ingestion.files(), writeQueue, logCompactor);
     this.forceLeader = new ForceLeader(peer);
     group.setPolicy(new PeerRaftPolicy(peer, zones));
@@ -407,6 +407,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
           LifecycleMessage.CheckStalled _,
           LifecycleMessage.DataReleased _,
           SplitMessage.Checked _,
+          LogMessage.OverLimit _,
           LogMessage.DurablyApplied _ ->
           false;
       default -> true;

@@ -6,7 +6,7 @@ import dev.cairn.store.message.LogMessage;
 import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.region.StoredReceipts;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -88,11 +88,11 @@ public final class EngineMaintenance {
     }
   }
 
-  /// Flushes the engine and compacts these Regions' logs. What the flush covers is dropped next
-  /// time.
-  public void compactLogs(Set<Long> regions) {
-    requestFlush();
-    regions.forEach(region -> services.multiRaft().send(region, new LogMessage.ForceCompact()));
+  /// Compacts each Region's log through the given index. Call it again until the entries are gone,
+  /// since that may take a proposal and a flush.
+  public void compactLogs(Map<Long, Long> indexes) {
+    indexes.forEach(
+        (region, index) -> services.multiRaft().trySend(region, new LogMessage.OverLimit(index)));
   }
 
   private static void runUnlessRunning(

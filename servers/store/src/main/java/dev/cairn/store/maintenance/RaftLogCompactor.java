@@ -14,6 +14,7 @@ import dev.cairn.store.peer.LocalPeer;
 import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.RegionApplier;
 import dev.cairn.store.region.LocalStateStorage;
+import java.util.function.LongSupplier;
 
 /// Compacts a Region's Raft log. The leader chooses the compact index and replicates it through the
 /// log, so that the next leader can still serve lagging peers. Each replica truncates only entries
@@ -24,6 +25,9 @@ public final class RaftLogCompactor {
   /// When disk space is low, a log of this size is worth compacting.
   private static final long LOW_SPACE_BYTES_MIN = 64 << 10;
 
+  /// A smaller log has little more than the last compact entry.
+  private static final long FORCED_BYTES_MIN = 64;
+
   private static final int TRUNCATIONS_PER_LIMIT = 16;
 
   private final PeerConfig config;
@@ -32,11 +36,14 @@ public final class RaftLogCompactor {
   private final LocalPeer local;
   private final Group group;
   private final EngineMaintenance maintenance;
+  private final LongSupplier snapshotIndex;
   private int ticks;
   private long compactIndex;
   private boolean readingDurableIndex;
 
-  public RaftLogCompactor(LocalPeer local, EngineMaintenance maintenance) {
+  /// @param snapshotIndex the index after which the receivers of snapshots will need the log
+  public RaftLogCompactor(
+      LocalPeer local, EngineMaintenance maintenance, LongSupplier snapshotIndex) {
     var services = local.services();
     this.config = services.config();
     this.engine = services.engine();
@@ -44,6 +51,7 @@ public final class RaftLogCompactor {
     this.local = local;
     this.group = local.group();
     this.maintenance = maintenance;
+    this.snapshotIndex = snapshotIndex;
   }
 
   /// Applies a compact entry. A merge source ignores it, since the target may need its log's tail.
@@ -71,12 +79,37 @@ public final class RaftLogCompactor {
 
   public void handle(LogMessage message) {
     switch (message) {
-      case LogMessage.ForceCompact _ -> {
-        if (canCompact()) {
-          compact(true);
-        }
-      }
+      case LogMessage.OverLimit(long index) -> onOverLimit(index);
+      case LogMessage.ForceCompact(long index) -> forceCompact(index);
       case LogMessage.DurablyApplied durable -> onDurablyApplied(durable);
+    }
+  }
+
+  private void onOverLimit(long index) {
+    if (!canCompact()) {
+      return;
+    }
+    if (!group.isLeader()) {
+      compactIndex = Math.max(compactIndex, Math.min(index, indexBeforeMergeTail()));
+    } else if (index > compactIndex && log.sizeBytes(group.id()) >= FORCED_BYTES_MIN) {
+      local.send(new LogMessage.ForceCompact(index));
+    }
+    truncate(true);
+  }
+
+  /// A follower may truncate this far without its leader, which expects every peer to have the tail
+  /// of a merge.
+  private long indexBeforeMergeTail() {
+    long applied = group.applied();
+    return Math.max(
+        applied - PeerConfig.MERGE_TAIL_ENTRIES_MAX,
+        log.indexBeforeTail(group.id(), applied, PeerConfig.MERGE_TAIL_BYTES_MAX));
+  }
+
+  private void forceCompact(long index) {
+    if (canCompact() && group.isLeader()) {
+      long forced = Math.min(index, snapshotIndex.getAsLong());
+      proposeCompact(Math.max(forced, replicatedIndex(group.status())), true);
     }
   }
 
@@ -94,28 +127,37 @@ public final class RaftLogCompactor {
   }
 
   private void compact(boolean force) {
+    boolean oversized = log.sizeBytes(group.id()) > config.logBytesMax();
+    truncate(oversized || force);
+    if (group.isLeader()) {
+      var status = group.status();
+      recordLag(status);
+      proposeCompact(oversized ? group.applied() : replicatedIndex(status), oversized || force);
+    }
+  }
+
+  private void truncate(boolean urgent) {
     long region = group.id();
-    boolean oversized = log.sizeBytes(region) > config.logBytesMax();
     if (compactIndex > log.truncatedIndex(region) && !readingDurableIndex) {
       readingDurableIndex = true;
       group.submitDiskRead(() -> {
         long durable = LocalStateStorage.appliedDurably(engine, region).index();
-        local.send(new LogMessage.DurablyApplied(durable, oversized || force));
+        local.send(new LogMessage.DurablyApplied(durable, urgent));
       });
     }
-    if (group.isLeader()) {
-      var status = group.status();
-      recordLag(status);
-      proposeCompact(status, oversized, force);
+  }
+
+  private static long replicatedIndex(Status status) {
+    long index = status.lastIndex();
+    for (var peer : status.peers()) {
+      index = Math.min(index, peer.match());
     }
+    return index;
   }
 
   /// A new leader or a new peer has a match index of 0, which says nothing about the lag.
   private void recordLag(Status status) {
-    long replicated = status.lastIndex();
-    for (var peer : status.peers()) {
-      replicated = Math.min(replicated, peer.match());
-    }
+    long replicated = replicatedIndex(status);
     if (replicated > 0) {
       local.services().multiRaft().metrics().onLogLag(status.lastIndex() - replicated);
     }
@@ -148,15 +190,10 @@ public final class RaftLogCompactor {
         && log.sizeBytes(region) / stored * entries >= config.logBytesMax() / TRUNCATIONS_PER_LIMIT;
   }
 
-  private void proposeCompact(Status status, boolean oversized, boolean force) {
-    long index = group.applied();
-    if (!oversized) {
-      for (var peer : status.peers()) {
-        index = Math.min(index, peer.match());
-      }
-    }
+  private void proposeCompact(long through, boolean force) {
+    long index = Math.min(through, group.applied());
     long first = Math.max(compactIndex, log.truncatedIndex(group.id()));
-    long threshold = oversized || force ? 1 : config.logCompactThreshold();
+    long threshold = force ? 1 : config.logCompactThreshold();
     if (index - first >= threshold || isLarge(index - first)) {
       group.propose(LogEntryCodec.compact(index, log.term(group.id(), index)));
     }

@@ -16,6 +16,7 @@ import dev.cairn.store.command.RollbackMerge;
 import dev.cairn.store.message.MergeMessage;
 import dev.cairn.store.pd.RegionScheduleCommand;
 import dev.cairn.store.peer.LocalPeer;
+import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.peer.ReadDelegate;
 import dev.cairn.store.region.LocalPeerState;
@@ -39,7 +40,6 @@ import org.slf4j.LoggerFactory;
 /// Thread: the peer's poller.
 final class MergeSource {
   private static final Logger log = LoggerFactory.getLogger(MergeSource.class);
-  private static final int TAIL_ENTRIES_MAX = 1024;
 
   private final LocalPeer local;
   private final Group group;
@@ -134,7 +134,7 @@ final class MergeSource {
         }
       }
       next = page.getLast().index() + 1;
-      if (bytes > tailBytesMax() || next - minIndex > TAIL_ENTRIES_MAX) {
+      if (bytes > tailBytesMax() || next - minIndex > PeerConfig.MERGE_TAIL_ENTRIES_MAX) {
         return "a peer lags by %d entries".formatted(next - minIndex);
       }
     }
@@ -146,7 +146,7 @@ final class MergeSource {
   }
 
   private long tailBytesMax() {
-    return services.entryBytesMax() / 2;
+    return Math.min(PeerConfig.MERGE_TAIL_BYTES_MAX, services.entryBytesMax() / 2);
   }
 
   void onPrepared(MergeState state) {

@@ -2,8 +2,11 @@ package dev.cairn.store.message;
 
 /// The messages of Raft log compaction.
 public sealed interface LogMessage extends PeerMessage {
-  /// The store's Raft log is too large, and this Region's entries are among the oldest.
-  record ForceCompact() implements LogMessage {}
+  /// The store's Raft log is too large, and the entries through `index` are among the oldest.
+  record OverLimit(long index) implements LogMessage {}
+
+  /// Wakes a leader to compact at least through `index`, even if a peer then needs a snapshot.
+  record ForceCompact(long index) implements LogMessage {}
 
   /// The engine has flushed the Region's entries up to `index`.
   ///

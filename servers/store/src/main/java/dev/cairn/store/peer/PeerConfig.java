@@ -40,6 +40,12 @@ public record PeerConfig(
   /// How long other stores may take to apply a split that the leader's store has applied.
   public static final int SPLIT_WAIT_TICKS = 8;
 
+  /// How many entries a peer may lack when its Region becomes the source of a merge.
+  public static final int MERGE_TAIL_ENTRIES_MAX = 1024;
+
+  /// The same in bytes. All stores must agree on both, because followers keep that much of the log.
+  public static final long MERGE_TAIL_BYTES_MAX = 4L << 20;
+
   /// Converts a duration to ticks, at least one.
   public int ticks(Duration duration) {
     return (int) Math.max(1, duration.toNanos() / tick.toNanos());

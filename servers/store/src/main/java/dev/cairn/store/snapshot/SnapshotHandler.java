@@ -38,6 +38,7 @@ public final class SnapshotHandler {
   private final PeerServices services;
   private final Dependencies deps;
   private final boolean createdBySplit;
+  private final SentSnapshots sent;
   private int ticks;
 
   /// Whether the peer has stopped for another's snapshot and still waits for apply.
@@ -58,6 +59,7 @@ public final class SnapshotHandler {
     this.group = peer.group();
     this.services = peer.services();
     this.deps = deps;
+    this.sent = new SentSnapshots(services.clock());
     this.createdBySplit =
         group.applied() == ApplyState.INITIAL.index()
             && peer.region().epoch().version() > FIRST_VERSION;
@@ -73,16 +75,27 @@ public final class SnapshotHandler {
       group.refuseSnapshot(to.id());
       return;
     }
-    deps.manager()
-        .send(
-            group,
-            group.term(),
-            to,
-            peer.stamp(),
-            delivered -> {
-              var status = delivered ? SnapshotStatus.DELIVERED : SnapshotStatus.FAILED;
-              services.multiRaft().post(group.id(), new GroupEvent.SnapshotSent(to.id(), status));
-            });
+    boolean started =
+        deps.manager()
+            .send(
+                group,
+                group.term(),
+                to,
+                peer.stamp(),
+                delivered -> {
+                  var status = delivered ? SnapshotStatus.DELIVERED : SnapshotStatus.FAILED;
+                  services
+                      .multiRaft()
+                      .post(group.id(), new GroupEvent.SnapshotSent(to.id(), status));
+                });
+    if (started) {
+      sent.add(to.id(), group.term(), group.applied());
+    }
+  }
+
+  /// See [SentSnapshots#lowestPendingIndex].
+  public long lowestPendingIndex() {
+    return sent.lowestPendingIndex(group.term(), group.status().peers());
   }
 
   /// Claims the snapshot's range. Fails while entries are being applied, since one may be a split,

@@ -102,16 +102,18 @@ public final class SnapshotManager implements AutoCloseable {
   }
 
   /// Builds a snapshot of the group's Region and sends it to `to`; `callback` receives whether it
-  /// was delivered.
+  /// was delivered. Returns false if it could not start.
   ///
   /// @param term the leader's term
-  public void send(
+  public boolean send(
       Group group, long term, PeerRef to, MessageEpoch stamp, Consumer<Boolean> callback) {
     if (sending.incrementAndGet() > sendingMax
         || !pool.tryExecute(() -> build(group, term, to, stamp, callback))) {
       sending.decrementAndGet();
       callback.accept(false);
+      return false;
     }
+    return true;
   }
 
   private void build(

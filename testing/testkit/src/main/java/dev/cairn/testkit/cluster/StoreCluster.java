@@ -58,7 +58,7 @@ import java.util.function.Predicate;
 /// until a test adds peers to them. Not thread-safe; for tests only.
 public final class StoreCluster implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(20);
-  private static final long RAFT_LOG_BYTES_MAX = 1L << 30;
+  private static final long RAFT_LOG_BYTES_DEFAULT = 1L << 30;
 
   /// A busy machine looks like a degraded disk, which would move leaders and wake up Regions.
   private static final DiskThresholds NEVER_DEGRADED =
@@ -71,6 +71,7 @@ public final class StoreCluster implements AutoCloseable {
   private final DirectNetwork network;
   private final InMemoryPdGateway pd = new InMemoryPdGateway();
   private final Map<Integer, Node> nodes = new TreeMap<>();
+  private long raftLogBytesMax = RAFT_LOG_BYTES_DEFAULT;
   private volatile PacingPolicy pacing = new PacingPolicy.Adaptive(TICK);
 
   private record Node(
@@ -142,7 +143,7 @@ public final class StoreCluster implements AutoCloseable {
         64 << 20,
         () -> flow,
         () -> 1 << 20,
-        RAFT_LOG_BYTES_MAX,
+        raftLogBytesMax,
         () -> LoadSplitLimits.DEFAULT,
         new DiskMonitorConfig(dir.resolve("raft"), dir.resolve("db"), () -> NEVER_DEGRADED),
         () -> SemiSyncConfig.OFF);
@@ -204,6 +205,11 @@ public final class StoreCluster implements AutoCloseable {
   /// Sets whether PD drops Region heartbeats. It still responds to lookups.
   public void dropRegionHeartbeats(boolean drop) {
     pd.dropHeartbeats(drop);
+  }
+
+  /// Sets the limit of the whole Raft log, for the stores that start from now on.
+  public void setRaftLogBytesMax(long bytes) {
+    raftLogBytesMax = bytes;
   }
 
   /// Sets when the stores pause their proposals.

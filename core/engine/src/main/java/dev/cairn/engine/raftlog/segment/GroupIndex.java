@@ -248,6 +248,25 @@ final class GroupIndex {
     return live;
   }
 
+  /// The highest index of the entries stored before `position`, or 0. Positions need not ascend
+  /// with the index, because entries are rewritten.
+  synchronized long lastIndexBefore(long position) {
+    for (long index = lastIndex(); index > truncatedIndex; index--) {
+      if (entries.position(index) < position) {
+        return index;
+      }
+    }
+    return 0;
+  }
+
+  synchronized long indexBeforeTail(long last, long bytes) {
+    long index = Math.clamp(last, truncatedIndex, lastIndex());
+    for (long tail = 0; tail <= bytes && index > truncatedIndex; index--) {
+      tail += entries.length(index);
+    }
+    return index;
+  }
+
   /// Whether the entry still exists at this position.
   synchronized boolean isLiveAt(long index, long position) {
     return entries.contains(index) && entries.position(index) == position;

@@ -10,8 +10,9 @@ import dev.cairn.engine.raftlog.RaftLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -271,15 +272,34 @@ public final class SegmentRaftLog implements RaftLog {
 
   /// Scans every entry of every group.
   @Override
-  public SortedSet<Long> heldBackBy() {
-    int oldest = segments.oldest().number();
-    var groups = new TreeSet<Long>();
+  public SortedMap<Long, Long> entriesOlderThan(long bytes) {
+    long position = positionBeforeEnd(bytes);
+    var found = new TreeMap<Long, Long>();
     for (GroupIndex group : index.byId().values()) {
-      if (group.liveRecordsIn(oldest).bytes() > 0) {
-        groups.add(group.id());
+      long last = group.lastIndexBefore(position);
+      if (last > 0) {
+        found.put(group.id(), last);
       }
     }
-    return groups;
+    return found;
+  }
+
+  private long positionBeforeEnd(long bytes) {
+    long remaining = bytes;
+    for (var segment : segments.all().reversed()) {
+      long end = segment.end();
+      if (remaining <= end) {
+        return LogPosition.of(segment.number(), end - remaining);
+      }
+      remaining -= end;
+    }
+    return LogPosition.NONE;
+  }
+
+  @Override
+  public long indexBeforeTail(long group, long last, long bytes) {
+    var found = index.find(group);
+    return found == null ? 0 : found.indexBeforeTail(last, bytes);
   }
 
   /// The memory used by cached entries, in bytes.

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -149,7 +150,13 @@ class SegmentRaftLogTest {
         }
         log.write(batch);
       }
-      assertThat(log.heldBackBy()).containsExactly(7L);
+      assertThat(log.entriesOlderThan(log.diskBytes() / 2)).isEqualTo(Map.of(7L, 3L));
+      assertThat(log.entriesOlderThan(0)).isEqualTo(Map.of(7L, 3L, 1L, log.lastIndex(1)));
+      assertThat(log.entriesOlderThan(log.diskBytes())).isEmpty();
+      int lastBytes = log.entries(7, 3, 4, 0).getFirst().data().length;
+      assertThat(log.indexBeforeTail(7, 3, lastBytes - 1)).isEqualTo(2);
+      assertThat(log.indexBeforeTail(7, 3, lastBytes)).isEqualTo(1);
+      assertThat(log.indexBeforeTail(7, 3, Long.MAX_VALUE)).isZero();
       while (log.collectGarbage()) {
         assertThat(texts(log.entries(7, 1, 4, Long.MAX_VALUE))).hasSize(3);
       }
