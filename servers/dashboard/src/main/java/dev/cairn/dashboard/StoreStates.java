@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kvproto.cairnpb.StoreActivity;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +85,8 @@ final class StoreStates {
   private static List<String> notes(long store, SchedulingCoordinator scheduling) {
     var health = scheduling.health();
     var effect = health.isTrusted(store) ? "" : ", so PD gives it no more leaders or replicas";
-    return health.cpuReasons(store).stream().map(reason -> reason + effect).toList();
+    var busy = health.cpuReasons(store).stream().map(reason -> reason + effect);
+    return Stream.concat(busy, health.leaderDelay(store).stream()).toList();
   }
 
   private List<String> reasons(long store, SchedulingCoordinator scheduling) {

@@ -78,6 +78,9 @@ final class StoreCtl extends CtlSubcommand {
   private static List<String> problems(JsonNode status) {
     var problems = new ArrayList<String>();
     status.path("health_reasons").forEach(reason -> problems.add(reason.asText()));
+    if (status.has("leaders_delayed")) {
+      problems.add(status.path("leaders_delayed").asText());
+    }
     if (status.has("format_mismatch")) {
       problems.add(status.path("format_mismatch").asText());
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /// | offline | healthy after `threshold` in a row | – |
 ///
 /// The delayed recovery keeps an overloaded store from immediately getting back the load that made
-/// it fail.
+/// it fail. A store that fails again and again waits longer still for leaders ([RepeatedOutages]).
 ///
 /// If at least half of several stores fail the same check, PD itself was probably partitioned or
 /// paused, and the failures are ignored. One of two stores is therefore never marked offline; the
@@ -37,6 +38,7 @@ public final class StoreHealthTracker {
 
   private final Map<Long, CheckState> states = new HashMap<>();
   private final OverloadDetector overloadDetector = new OverloadDetector();
+  private final RepeatedOutages outages = new RepeatedOutages();
   private Set<Long> checkedStores = Set.of();
   private Set<Long> overloaded = Set.of();
   private Set<Long> plannedStops = Set.of();
@@ -52,6 +54,11 @@ public final class StoreHealthTracker {
   /// Sets the stores that have announced their shutdown.
   public void setPlannedStops(Set<Long> stores) {
     plannedStops = Set.copyOf(stores);
+  }
+
+  /// Forgets the outages of a store that announces its shutdown, which may be the repair.
+  public void onStopping(long store) {
+    outages.forget(store);
   }
 
   /// Records one round of health checks.
@@ -76,6 +83,7 @@ public final class StoreHealthTracker {
             .filter(store -> !overloadDetector.reasons(store, config, nowMillis).isEmpty())
             .collect(Collectors.toUnmodifiableSet());
     states.keySet().retainAll(all);
+    outages.forgetStableStores(nowMillis);
     passed.forEach(this::onCheckPassed);
     var failed = all.stream().filter(store -> !passed.contains(store)).toList();
     if (all.size() == 1 || failed.size() * 2 < all.size()) {
@@ -98,6 +106,9 @@ public final class StoreHealthTracker {
 
   private void onCheckFailed(long store) {
     var before = states.getOrDefault(store, CheckState.HEALTHY);
+    if (!plannedStops.contains(store)) {
+      outages.onCheckFailed(store, before.health == StoreHealthStatus.HEALTHY, checkedMillis);
+    }
     if (before.health == StoreHealthStatus.OFFLINE) {
       states.put(store, new CheckState(StoreHealthStatus.OFFLINE, 0));
       return;
@@ -150,6 +161,18 @@ public final class StoreHealthTracker {
   /// Those of the [#reasons] that only say that the store's machine is busy.
   public List<String> cpuReasons(long store) {
     return overloadDetector.cpuReasons(store, config, checkedMillis);
+  }
+
+  /// Whether balancing must give the store no leaders, because it has failed repeatedly.
+  public boolean delaysLeaders(long store) {
+    return config.enableFailover() && outages.delaysLeaders(store, checkedMillis);
+  }
+
+  /// The explanation of [#delaysLeaders], if that holds.
+  public Optional<String> leaderDelay(long store) {
+    return delaysLeaders(store)
+        ? Optional.of(outages.describe(store, checkedMillis))
+        : Optional.empty();
   }
 
   /// Whether the store may receive leaders and replicas.

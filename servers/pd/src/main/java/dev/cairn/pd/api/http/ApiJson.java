@@ -236,6 +236,9 @@ public final class ApiJson {
       var reasons = out.putArray("health_reasons");
       driver.healthReasons(store.id()).forEach(reasons::add);
     }
+    driver
+        .inspect(scheduling -> scheduling.health().leaderDelay(store.id()))
+        .ifPresent(reason -> out.put("leaders_delayed", reason));
     var formatProblem = driver.formatProblem(store.id());
     if (formatProblem != null) {
       out.put("format_mismatch", formatProblem);

@@ -322,6 +322,9 @@ public final class PlacementDriver {
     if (previous != null) {
       coordinator.leaderRamp().onHeartbeat(id, previous.stats(), stats, requests);
     }
+    if (stats.stopping()) {
+      coordinator.health().onStopping(id);
+    }
     return cluster.stores().heartbeat(id, stats);
   }
 

@@ -158,11 +158,12 @@ sealed class SchedulerCluster implements SchedulerClusterView permits RangeClust
   }
 
   @Override
-  public boolean isWarmingUp(StoreInfo store) {
+  public boolean mustWaitForLeaders(StoreInfo store) {
     var totals = cluster.regions().storeTotals(store.id());
     int leaders = totals.leaders() + coordinator.operators().influence(store.id()).leaders();
     double expected = (double) totals.peers() / cluster.maxReplicas();
-    return !coordinator.leaderRamp().allowsAnother(store.id(), leaders, expected);
+    return coordinator.health().delaysLeaders(store.id())
+        || !coordinator.leaderRamp().allowsAnother(store.id(), leaders, expected);
   }
 
   @Override

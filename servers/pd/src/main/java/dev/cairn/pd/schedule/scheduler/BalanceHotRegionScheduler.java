@@ -206,7 +206,7 @@ final class BalanceHotRegionScheduler implements SchedulingStrategy {
           : targetPeer != null
               && from != null
               && store != null
-              && !view.isWarmingUp(store)
+              && !view.mustWaitForLeaders(store)
               && view.allowsLeaderTransferOut(from)
               && !view.recentMoves().undoesTransfer(region.id(), source, target, Goal.LOAD)
               && OperatorFactory.canLead(view, region, targetPeer);

@@ -49,7 +49,7 @@ final class BalanceLeaderScheduler implements SchedulingStrategy {
         break;
       }
       var operator =
-          view.allowsLeaderTransferIn(target) && !view.isWarmingUp(target)
+          view.allowsLeaderTransferIn(target) && !view.mustWaitForLeaders(target)
               ? transferLeaderIn(target, view, scorer)
               : null;
       if (operator != null) {
@@ -86,7 +86,7 @@ final class BalanceLeaderScheduler implements SchedulingStrategy {
       SchedulerClusterView view,
       LeaderScorer scorer) {
     return scorer.shouldBalance(source, target, region.balanceSize())
-        && !view.isWarmingUp(target)
+        && !view.mustWaitForLeaders(target)
         && !view.recentMoves().undoesTransfer(region.id(), source.id(), target.id(), Goal.AMOUNT);
   }
 

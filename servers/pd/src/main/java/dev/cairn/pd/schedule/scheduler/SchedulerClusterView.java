@@ -57,8 +57,8 @@ public interface SchedulerClusterView extends StoreSetInformer {
   /// Whether the store may receive leaders.
   boolean allowsLeaderTransferIn(StoreInfo store);
 
-  /// Whether a restarted store has as many leaders as balancing may give it so far.
-  boolean isWarmingUp(StoreInfo store);
+  /// Whether balancing may give the store no more leaders yet, after a restart or repeated outages.
+  boolean mustWaitForLeaders(StoreInfo store);
 
   /// Whether leaders are being evicted from the store, for example because it is stopping or slow.
   boolean isEvicted(StoreInfo store);
