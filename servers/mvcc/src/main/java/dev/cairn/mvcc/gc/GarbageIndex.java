@@ -45,6 +45,7 @@ public final class GarbageIndex {
   private final int spanRecords;
   private final long bytesMax;
   private final TreeMap<Key, Span> spans = new TreeMap<>();
+  private final FrequentKeys frequentKeys = new FrequentKeys();
   private long bytes;
 
   /// A completely scanned range.
@@ -89,6 +90,10 @@ public final class GarbageIndex {
   /// @param toVersion converts an engine key to a stored key with its timestamp
   public Supplier<PutListener> listeners(UnaryOperator<byte[]> toVersion) {
     return () -> new WritePutListener(toVersion);
+  }
+
+  FrequentKeys frequentKeys() {
+    return frequentKeys;
   }
 
   int spanRecords() {
@@ -246,6 +251,7 @@ public final class GarbageIndex {
       if (version.length < Long.BYTES) {
         return;
       }
+      frequentKeys.onWrite(version);
       var position = Key.of(version);
       long timestamp = StoredKeys.timestamp(version);
       if (written.isEmpty() || !written.getLast().range().contains(position)) {

@@ -20,6 +20,17 @@ record GcCursor(
     return new GcCursor(view, false, view.region().range(), null);
   }
 
+  /// Only the versions of one key of a Region.
+  static GcCursor ofKey(RegionView view, Key key) {
+    return new GcCursor(
+        view, false, throughKey(new KeyRange(key, view.region().range().end()), key), null);
+  }
+
+  /// False for the scan of one key.
+  boolean coversRestOfRegion() {
+    return remaining.end().equals(view.region().range().end());
+  }
+
   /// The same position in a view from a confirmed read.
   GcCursor withConfirmedView(RegionView confirmed) {
     return new GcCursor(confirmed, true, remaining, keyState);
@@ -34,14 +45,16 @@ record GcCursor(
 
   /// The range of the records that remain of the partly scanned key, or null if there is none.
   @Nullable KeyRange restOfKey() {
-    if (keyState == null) {
-      return null;
-    }
-    byte[] bytes = keyState.key().bytes().clone();
+    return keyState == null ? null : throughKey(remaining, keyState.key());
+  }
+
+  /// The part of `range` that ends with the versions of `key`.
+  private static KeyRange throughKey(KeyRange range, Key key) {
+    byte[] bytes = key.bytes().clone();
     // The last byte of a stored key is below 0xFF.
     bytes[bytes.length - 1]++;
     var end = Key.of(bytes);
-    return remaining.contains(end) ? new KeyRange(remaining.start(), end) : remaining;
+    return range.contains(end) ? new KeyRange(range.start(), end) : range;
   }
 
   /// The position after `last`.

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// A round scans the ranges that [GarbageIndex] reports in the Regions that this store leads, one
 /// [GcBatch] at a time, with pauses. A Region that is busy, has split or has moved is left to the
-/// next round.
+/// next round. A round of a large store can take hours, so it fetches new safe points on its way,
+/// and then visits the [FrequentKeys] before it goes on.
 ///
 /// **No latches are needed.** An obsolete record stays obsolete: either a newer record at or below
 /// the safe point hides it, or it changes nothing. And every transaction that could commit below
@@ -59,6 +60,8 @@ public final class GcRunner implements AutoCloseable {
   private final AtomicLong scanned = new AtomicLong();
   private final AtomicLong regionsVisited = new AtomicLong();
   private volatile GcSafePoints safePoints = GcSafePoints.NONE;
+  private GcSafePoints roundStartSafePoints = GcSafePoints.NONE;
+  private Duration pausedSinceFetch = Duration.ZERO;
   private int recordsSincePause;
   private int writesInFlight;
   private boolean waitsForWrite;
@@ -117,18 +120,28 @@ public final class GcRunner implements AutoCloseable {
             .whenComplete((fetched, failure) ->
                 dependencies
                     .loop()
-                    .execute(() -> beginRound(failure == null ? fetched : GcSafePoints.NONE)));
+                    .execute(() -> onSafePoints(failure == null ? fetched : GcSafePoints.NONE)));
   }
 
-  private void beginRound(GcSafePoints fetched) {
+  private void onSafePoints(GcSafePoints fetched) {
+    pausedSinceFetch = Duration.ZERO;
     var merged = safePoints.merge(fetched);
-    if (!merged.equals(safePoints)) {
-      safePoints = merged;
+    safePoints = merged;
+    if (!pending.isEmpty()) {
+      dependencies.leaderViews().get().forEach(this::visitFrequentKeysFirst);
+    } else if (!merged.equals(roundStartSafePoints)) {
+      roundStartSafePoints = merged;
       var views = dependencies.leaderViews().get();
       views.forEach(view -> pending.add(GcCursor.of(view)));
       regionsVisited.addAndGet(views.size());
     }
     runNextBatch();
+  }
+
+  private void visitFrequentKeysFirst(RegionView view) {
+    for (var key : dependencies.index().frequentKeys().in(view.region().range())) {
+      pending.addFirst(GcCursor.ofKey(view, key));
+    }
   }
 
   private void runNextBatch() {
@@ -139,7 +152,14 @@ public final class GcRunner implements AutoCloseable {
     } else if (next == null) {
       dependencies.loop().schedule(dependencies.interval(), this::fetchSafePoints);
     } else if (recordsSincePause >= GcBatch.RECORDS_MAX) {
+      // The time for frequent keys does not count, or they could keep the round from advancing.
+      if (next.coversRestOfRegion()) {
+        pausedSinceFetch = pausedSinceFetch.plus(PAUSE);
+      }
       pause();
+    } else if (next.keyState() == null
+        && pausedSinceFetch.compareTo(dependencies.interval()) >= 0) {
+      fetchSafePoints();
     } else {
       scanBatch(pending.remove());
     }
@@ -226,7 +246,9 @@ public final class GcRunner implements AutoCloseable {
     } else {
       dependencies.index().markDue(range, 0);
       long region = cursor.view().region().id();
-      pending.removeIf(rest -> rest.view().region().id() == region);
+      pending.removeIf(rest ->
+          rest.view().region().id() == region
+              && rest.coversRestOfRegion() == cursor.coversRestOfRegion());
       recordsSincePause = GcBatch.RECORDS_MAX;
     }
     if (waitsForWrite) {
