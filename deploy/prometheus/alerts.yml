@@ -137,11 +137,13 @@ groups:
           summary: "The p99 Raft commit latency of {{ $labels.instance }} is {{ $value }} s"
           action: "See \"Write path\" in the dashboard: a slow disk shows in append, a slow network only in commit."
       - alert: HeapAlmostFull
-        expr: jvm_memory_pool_collection_used_bytes{job=~"cairn.*", pool=~"Tenured Gen|.*Old Gen"} / jvm_memory_pool_collection_max_bytes{job=~"cairn.*", pool=~"Tenured Gen|.*Old Gen"} > 0.95
+        expr: >-
+          jvm_memory_pool_collection_used_bytes{job=~"cairn.*", pool=~"Tenured Gen|(G1|PS) Old Gen"} / jvm_memory_pool_collection_max_bytes{job=~"cairn.*"} > 0.95
+          or sum without (pool) (jvm_memory_pool_collection_used_bytes{job=~"cairn.*", pool=~"Shenandoah.*|ZGC.*"} / jvm_memory_pool_collection_max_bytes{job=~"cairn.*"}) > 0.85
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} {{ $labels.instance }} has an old generation over 95% full after JVM garbage collection"
+          summary: "{{ $labels.job }} {{ $labels.instance }} has an almost full heap after JVM garbage collection"
           action: "Give it more memory or reduce its Region count."
       - alert: GcSafePointStalled
         expr: >-

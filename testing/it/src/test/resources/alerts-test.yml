@@ -32,6 +32,21 @@ tests:
         eval_time: 35m
         exp_samples:
           - {labels: '{alertname="StoreClockSkewed"}', value: 1}
+  # A concurrent collector's generations share the heap.
+  - interval: 1m
+    input_series:
+      - {series: 'jvm_memory_pool_collection_used_bytes{job="cairn-store", pool="ZGC Old Generation"}', values: 50x10 70x10}
+      - {series: 'jvm_memory_pool_collection_used_bytes{job="cairn-store", pool="ZGC Young Generation"}', values: 20x20}
+      - {series: 'jvm_memory_pool_collection_max_bytes{job="cairn-store", pool="ZGC Old Generation"}', values: 100x20}
+      - {series: 'jvm_memory_pool_collection_max_bytes{job="cairn-store", pool="ZGC Young Generation"}', values: 100x20}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="HeapAlmostFull"})
+        eval_time: 9m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="HeapAlmostFull", alertstate="firing"})
+        eval_time: 19m
+        exp_samples:
+          - {labels: '{}', value: 1}
   # The GC safe point never moves.
   - interval: 1m
     input_series:

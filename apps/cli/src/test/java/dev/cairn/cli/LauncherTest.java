@@ -350,7 +350,9 @@ final class LauncherTest {
   @CsvSource({
     "512MiB, CAIRN_JAVA_OPTS, '', Serial",
     "2GiB, CAIRN_JAVA_OPTS, '', Serial",
-    "1TiB, CAIRN_JAVA_OPTS, -Dkey=value, Serial",
+    "1TiB, CAIRN_JAVA_OPTS, -Dkey=value, Shenandoah|The Z",
+    "3GiB, CAIRN_JAVA_OPTS, -Xmx500m -Xmn100m, Shenandoah|The Z",
+    "6GiB, CAIRN_JAVA_OPTS, @options.txt, Serial",
     "2GiB, CAIRN_JAVA_OPTS, @options.txt, Serial",
     "2GiB, CAIRN_JAVA_OPTS, -Xmx100m, Serial",
     "2GiB, _JAVA_OPTIONS, -XX:MaxHeapSize=100m, Serial",
@@ -367,7 +369,7 @@ final class LauncherTest {
         RUN_STORE_JVM_OPTIONS
             + """
             options=()
-            while [[ $1 != -cp ]]; do options+=("$1"); shift; done
+            while [[ $1 != -cp && $1 != -version ]]; do options+=("$1"); shift; done
             exec '%s/bin/java' "${options[@]}" -Xlog:gc --version 2>&1
             """
                 .formatted(System.getProperty("java.home")));
@@ -375,8 +377,28 @@ final class LauncherTest {
     box.set("CAIRN_AOT", "off");
     box.set(variable, options);
     assertThat(box.succeeds("cairn", "store", "--set", "memory-usage-limit=" + limit))
-        .contains("Using " + collector)
+        .containsPattern("Using (" + collector + ")")
         .doesNotContainPattern("\\[warning\\]\\[gc");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Epsilon, Shenandoah", "Shenandoah, Z", "Shenandoah|Z, Serial"})
+  void serversGetTheBestCollectorThatTheJdkHas(String missing, String chosen)
+      throws IOException, InterruptedException {
+    javaHome("25");
+    box.set("CAIRN_AOT", "off");
+    box.script(
+        "25/bin/java",
+        RUN_STORE_JVM_OPTIONS
+            + "[[ ! $* =~ Use(%s)GC ]] || exit 1\n".formatted(missing)
+            + PRINT_ARGUMENTS);
+    for (var command : List.of("./cairn pd", "./cairn store --set memory-usage-limit=8GiB")) {
+      var options = box.succeeds("-c", command).lines().toList();
+      assertThat(options)
+          .contains("-XX:+PerfDisableSharedMem")
+          .filteredOn(option -> option.matches("-XX:.Use\\w+GC"))
+          .containsExactly("-XX:+Use" + chosen + "GC");
+    }
   }
 
   @Test

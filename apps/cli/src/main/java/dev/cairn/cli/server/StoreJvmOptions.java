@@ -22,12 +22,16 @@ public final class StoreJvmOptions {
 
   private StoreJvmOptions() {}
 
-  /// Prints two lines for the arguments of `cairn store`: the memory limits, then the collector.
+  /// Prints two lines for the arguments of `cairn store`: the memory limits, then the serial
+  /// collector's options or `concurrent`.
   public static void main(String[] arguments) {
     var memory = of(List.of(arguments), Path.of("/"));
     var console = Console.system();
     console.say(String.join(" ", memory.options()));
-    console.say(String.join(" ", memory.collectorOptions()));
+    console.say(
+        memory.needsConcurrentCollector()
+            ? "concurrent"
+            : String.join(" ", memory.serialCollectorOptions()));
     console.checkOutput();
   }
 

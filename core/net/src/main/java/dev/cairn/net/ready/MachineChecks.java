@@ -11,6 +11,7 @@ import java.util.Map;
 /// CPU load is not checked: a busy server is still ready.
 public final class MachineChecks {
   private static final int FULL_PERCENT = 95;
+  private static final int CONCURRENT_USABLE_PERCENT = 90;
 
   private MachineChecks() {}
 
@@ -40,20 +41,28 @@ public final class MachineChecks {
   }
 
   /// Checks heap usage after GC. Surviving objects end up in the old generation, which may be much
-  /// smaller than the heap.
+  /// smaller than the heap. The generations of a concurrent collector share the whole heap, and it
+  /// needs a part of that to copy objects.
   private static Finding checkHeap() {
     long used = 0;
     long max = 0;
+    boolean isConcurrent = false;
     for (var pool : ManagementFactory.getMemoryPoolMXBeans()) {
       var afterGc = pool.getType() == MemoryType.HEAP ? pool.getCollectionUsage() : null;
       if (afterGc != null && afterGc.getMax() > max) {
         used = afterGc.getUsed();
         max = afterGc.getMax();
+        isConcurrent = pool.getName().startsWith("Shenandoah") || pool.getName().startsWith("ZGC");
+      } else if (afterGc != null && isConcurrent) {
+        used += afterGc.getUsed();
       }
+    }
+    if (isConcurrent) {
+      max = max / 100 * CONCURRENT_USABLE_PERCENT;
     }
     return Finding.unless(
         max > 0 && isFull(used, max)
-            ? "%d of %d MiB of the old generation are in use after GC; give the process more memory"
+            ? "%d of %d MiB for long-lived objects are in use after GC; give the process more memory"
                 .formatted(used >> 20, max >> 20)
             : "",
         Map.of("used_bytes", used, "max_bytes", max));

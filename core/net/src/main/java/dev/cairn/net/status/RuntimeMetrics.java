@@ -2,6 +2,7 @@ package dev.cairn.net.status;
 
 import dev.cairn.net.limit.ConnectionLimit;
 import dev.cairn.net.limit.ConnectionMetrics;
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmGarbageCollectorMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmMemoryMetrics;
@@ -14,7 +15,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 public final class RuntimeMetrics {
   private RuntimeMetrics() {}
 
-  /// Registers them in `registry`. Installs nothing in the JVM, so no cleanup is needed.
+  /// Registers them in `registry`. No cleanup is needed.
   public static void register(PrometheusRegistry registry) {
     ConnectionMetrics.register(registry, ConnectionLimit.ofProcess());
     ProcessMetrics.builder().register(registry);
@@ -23,5 +24,12 @@ public final class RuntimeMetrics {
     JvmBufferPoolMetrics.builder().register(registry);
     JvmGarbageCollectorMetrics.builder().register(registry);
     JvmThreadsMetrics.builder().register(registry);
+    var stalls = AllocationStalls.OF_PROCESS;
+    CounterWithCallback.builder()
+        .name("cairn_jvm_allocation_stalls_total")
+        .help(
+            "Collections that threads waited for because a concurrent JVM garbage collector fell behind")
+        .callback(counter -> counter.call((double) stalls.count()))
+        .register(registry);
   }
 }

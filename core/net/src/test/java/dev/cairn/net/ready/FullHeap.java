@@ -6,7 +6,8 @@ import java.util.List;
 /// A child process with a small heap. Fills the heap, frees it, and prints the heap check's result
 /// each time.
 final class FullHeap {
-  private static final int PIECE_BYTES = 256 << 10;
+  private static final int PIECE_BYTES = 4 << 10;
+  private static final int PIECES_PER_STEP = 128;
 
   private FullHeap() {}
 
@@ -22,7 +23,9 @@ final class FullHeap {
     System.out.println(check.look().isReady());
     List<byte[]> kept = new ArrayList<>();
     while (check.look().isReady()) {
-      kept.add(new byte[PIECE_BYTES]);
+      for (int i = 0; i < PIECES_PER_STEP; i++) {
+        kept.add(new byte[PIECE_BYTES]);
+      }
       System.gc();
     }
     System.out.println(check.look().message());

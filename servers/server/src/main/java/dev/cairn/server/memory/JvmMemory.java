@@ -13,8 +13,7 @@ public record JvmMemory(long heapMib, long directMib) {
   private static final long HEAP_MIB_MAX = 8192;
   private static final long DIRECT_MIB_MAX = 2048;
 
-  /// From this size on, the JVM sizes the generations itself.
-  private static final long LARGE_HEAP_MIB = 2048;
+  private static final long LARGE_HEAP_MIB = 1024;
 
   private static final long YOUNG_MIB_MIN = 32;
   private static final long YOUNG_MIB_MAX = 64;
@@ -40,14 +39,16 @@ public record JvmMemory(long heapMib, long directMib) {
         "-XX:MaxDirectMemorySize=" + directMib + "m");
   }
 
-  /// The garbage collector and its sizes, to follow [#options]. They hold only for this heap size.
+  /// Whether the serial collector would pause for too long with this heap.
+  public boolean needsConcurrentCollector() {
+    return heapMib >= LARGE_HEAP_MIB;
+  }
+
+  /// The serial collector and its sizes, to follow [#options]. They hold only for this heap size.
   ///
   /// The young generation of a small heap has a fixed size: large enough that requests end before
   /// they are promoted, and small enough that copying them is a short pause.
-  public List<String> collectorOptions() {
-    if (heapMib >= LARGE_HEAP_MIB) {
-      return List.of("-XX:+UseSerialGC");
-    }
+  public List<String> serialCollectorOptions() {
     long young = Math.clamp(heapMib / YOUNG_DIVISOR, YOUNG_MIB_MIN, YOUNG_MIB_MAX);
     return List.of(
         "-XX:+UseSerialGC",

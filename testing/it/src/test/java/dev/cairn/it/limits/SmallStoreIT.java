@@ -37,7 +37,7 @@ final class SmallStoreIT {
       // The JVM options that the launcher derives from this limit.
       var memory = JvmMemory.of(ByteSize.ofGib(1));
       var options = new ArrayList<>(memory.options());
-      options.addAll(memory.collectorOptions());
+      options.addAll(memory.serialCollectorOptions());
       options.add("-XX:+UseTransparentHugePages");
       var store =
           Member.store(home, "store", pd.address(), List.of("--set", "memory-usage-limit=1GiB"))
