@@ -25,7 +25,7 @@ final class BackupKeys {
   /// At most one file.
   private final Map<String, String> wanted;
 
-  /// Throws [CairnException] with CONFIG_INVALID if the key is missing or malformed.
+  /// Throws `CairnException` with CONFIG_INVALID if the key is missing or malformed.
   BackupKeys(ServerObjects objects) {
     this.objects = objects;
     var manifests = objects.manifests();
