@@ -136,10 +136,11 @@ groups:
         annotations:
           summary: "The p99 Raft commit latency of {{ $labels.instance }} is {{ $value }} s"
           action: "See \"Write path\" in the dashboard: a slow disk shows in append, a slow network only in commit."
+      # A concurrent collector needs more free heap than the others.
       - alert: HeapAlmostFull
         expr: >-
-          jvm_memory_pool_collection_used_bytes{job=~"cairn.*", pool=~"Tenured Gen|(G1|PS) Old Gen"} / jvm_memory_pool_collection_max_bytes{job=~"cairn.*"} > 0.95
-          or sum without (pool) (jvm_memory_pool_collection_used_bytes{job=~"cairn.*", pool=~"Shenandoah.*|ZGC.*"} / jvm_memory_pool_collection_max_bytes{job=~"cairn.*"}) > 0.85
+          sum without (pool) (jvm_memory_pool_collection_used_bytes{job=~"cairn.*", pool=~"Tenured Gen|.*Old Gen|Shenandoah.*|ZGC.*"} / jvm_memory_pool_collection_max_bytes{job=~"cairn.*"}) > 0.85
+          unless ignoring (pool) jvm_memory_pool_collection_used_bytes{job=~"cairn.*", pool=~"Tenured Gen|(G1|PS) Old Gen"} / jvm_memory_pool_collection_max_bytes{job=~"cairn.*"} <= 0.95
         for: 5m
         labels: {severity: warning}
         annotations:
