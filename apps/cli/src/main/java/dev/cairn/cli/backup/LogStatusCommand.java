@@ -75,7 +75,9 @@ final class LogStatusCommand extends CliCommand {
     lines.add(field("state", state));
     if (!task.getError().isEmpty()) {
       lines.add(field("error", task.getError()));
-      lines.add(field("action", "fix the cause, then run `cairn log resume`"));
+      if (!task.getEnded()) {
+        lines.add(field("action", "fix the cause, then run `cairn log resume`"));
+      }
     }
     lines.add(
         field(

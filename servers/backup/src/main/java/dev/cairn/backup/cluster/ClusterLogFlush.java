@@ -109,6 +109,9 @@ public final class ClusterLogFlush {
   }
 
   private void checkRunning() {
+    if (task.getEnded()) {
+      throw new CairnException(ErrorCode.REQUEST_FAILED, task.getError());
+    }
     if (task.getPaused()) {
       var cause = task.getError().isEmpty() ? "" : " after an error (" + task.getError() + ")";
       throw new CairnException(

@@ -94,8 +94,13 @@ final class PdRecoverIT {
       assertWritten(cluster, "shop", shop);
       assertWritten(cluster, "later", later);
       assertThat(cluster.run(0, "ctl config show")).containsPattern("leader-schedule-limit\\W+77");
+      assertThat(cluster.run(1, "log flush")).contains("PD was recovered").doesNotContain("resume");
+      assertThat(cluster.run(1, "log status"))
+          .contains(home.resolve("log").toString())
+          .doesNotContain("log resume");
+      cluster.run(0, "log stop");
+      cluster.run(0, "log start --storage " + home.resolve("new-log"));
       cluster.run(0, "log flush");
-      assertThat(cluster.run(0, "log status")).contains(home.resolve("log").toString());
       var range = RangeRequest.newBuilder().setKey(ETCD_KEY).build();
       assertThat(etcd(cluster, kv -> kv.range(range)).getCount()).isEqualTo(1);
       assertThat(cluster.run(0, "ctl gc")).contains("pd-recover");
