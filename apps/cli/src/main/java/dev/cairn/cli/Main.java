@@ -36,6 +36,7 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cli.terminal.HelpCommand;
 import dev.cairn.cli.terminal.InheritedOptionProvider;
+import dev.cairn.cli.terminal.Subcommand;
 import dev.cairn.cli.transfer.ExportCommand;
 import dev.cairn.cli.transfer.ImportCommand;
 import dev.cairn.cli.txn.TxnCommand;
@@ -113,9 +114,6 @@ public final class Main implements Runnable {
   /// The commands that describe the others, and so need their models.
   private static final List<String> DESCRIBING = List.of("help", "completion");
 
-  /// A subcommand with its name, repeated here because reading the annotation is slow.
-  private record Subcommand(String name, Class<?> type) {}
-
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Spec
   private CommandSpec spec = CommandSpec.create();
@@ -156,10 +154,9 @@ public final class Main implements Runnable {
   /// Runs the command line and returns its exit code.
   public static int run(Console console, String... args) {
     var first = args.length == 0 ? "" : args[0];
-    var matching = COMMANDS.stream().filter(command -> command.name.equals(first)).toList();
-    // Building the model of every command takes longer than most commands run.
-    var commands = matching.isEmpty() || DESCRIBING.contains(first) ? COMMANDS : matching;
-    int code = commandLine(console, commands).execute(args);
+    var second = args.length < 2 ? "" : args[1];
+    var commands = DESCRIBING.contains(first) ? COMMANDS : Subcommand.namedOrAll(COMMANDS, first);
+    int code = commandLine(console, commands, first.equals("ctl") ? second : "").execute(args);
     try {
       if (code == Exit.OK) {
         console.checkOutput();
@@ -173,14 +170,22 @@ public final class Main implements Runnable {
 
   /// The model of all commands.
   public static CommandLine commandLine(Console console) {
-    return commandLine(console, COMMANDS);
+    return commandLine(console, COMMANDS, "");
   }
 
-  private static CommandLine commandLine(Console console, List<Subcommand> commands) {
+  private static CommandLine commandLine(
+      Console console, List<Subcommand> commands, String ctlName) {
     var exit = new Exit(console);
     var factory = new CommandFactory(console);
     var line = new CommandLine(new Main(exit), factory);
-    commands.forEach(command -> line.addSubcommand(new CommandLine(command.type, factory)));
+    for (var command : commands) {
+      var model = new CommandLine(command.type(), factory);
+      if (command.type() == CtlCommand.class) {
+        Subcommand.namedOrAll(CtlCommand.SUBCOMMANDS, ctlName)
+            .forEach(sub -> model.addSubcommand(new CommandLine(sub.type(), factory)));
+      }
+      line.addSubcommand(model);
+    }
     line.getSubcommands()
         .values()
         .forEach(sub -> sub.getCommandSpec().versionProvider(new VersionProvider()));

@@ -2,6 +2,7 @@ package dev.cairn.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.cli.ctl.CtlCommand;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.port.FreePorts;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Command;
 
 final class MainTest {
   private final StringWriter out = new StringWriter();
@@ -189,5 +191,14 @@ final class MainTest {
       assertThat(cairn((line + " --timeout 1").split(" ", -1))).as(line).isEqualTo(Exit.FAILED);
     }
     assertThat(err.toString().lines()).hasSize(3).allMatch(line -> line.contains("127.0.0.1:1"));
+  }
+
+  @Test
+  void theRepeatedNamesOfCtlAreThoseOfItsCommands() {
+    assertThat(CtlCommand.SUBCOMMANDS)
+        .isNotEmpty()
+        .allSatisfy(command ->
+            assertThat(command.type().getAnnotation(Command.class).name())
+                .isEqualTo(command.name()));
   }
 }

@@ -1,6 +1,8 @@
 package dev.cairn.cli.ctl;
 
 import dev.cairn.cli.terminal.CommandGroup;
+import dev.cairn.cli.terminal.Subcommand;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -22,36 +24,38 @@ import picocli.CommandLine.Option;
       "  cairn ctl top",
       "  cairn ctl hot write",
       "  cairn ctl split --parts 100 --from user/ --to user0 --scatter"
-    },
-    subcommands = {
-      StoreCtl.class,
-      RegionCtl.class,
-      SplitCtl.class,
-      MemberCtl.class,
-      HealthCtl.class,
-      ClusterCtl.class,
-      FormatLevelCtl.class,
-      EncryptionCtl.class,
-      MetadataCtl.class,
-      HotCtl.class,
-      ConfigCtl.class,
-      TopCtl.class,
-      LogCtl.class,
-      KeyspaceCtl.class,
-      QuotaCtl.class,
-      FenceCtl.class,
-      GcCtl.class,
-      CompactCtl.class,
-      RuleCtl.class,
-      SchedulerCtl.class,
-      OperatorCtl.class,
-      TsoCtl.class,
-      MinResolvedCtl.class,
-      TransferCtl.class,
-      UnsafeRecoveryCtl.class,
-      UnsafeRecoveryCtl.Unsafe.class
     })
 public final class CtlCommand extends CommandGroup {
+  /// In the order of the help.
+  public static final List<Subcommand> SUBCOMMANDS =
+      List.of(
+          new Subcommand("store", StoreCtl.class),
+          new Subcommand("region", RegionCtl.class),
+          new Subcommand("split", SplitCtl.class),
+          new Subcommand("member", MemberCtl.class),
+          new Subcommand("health", HealthCtl.class),
+          new Subcommand("cluster", ClusterCtl.class),
+          new Subcommand("format-level", FormatLevelCtl.class),
+          new Subcommand("encryption", EncryptionCtl.class),
+          new Subcommand("metadata", MetadataCtl.class),
+          new Subcommand("hot", HotCtl.class),
+          new Subcommand("config", ConfigCtl.class),
+          new Subcommand("top", TopCtl.class),
+          new Subcommand("log", LogCtl.class),
+          new Subcommand("keyspace", KeyspaceCtl.class),
+          new Subcommand("quota", QuotaCtl.class),
+          new Subcommand("fence", FenceCtl.class),
+          new Subcommand("gc", GcCtl.class),
+          new Subcommand("compact", CompactCtl.class),
+          new Subcommand("rule", RuleCtl.class),
+          new Subcommand("scheduler", SchedulerCtl.class),
+          new Subcommand("operator", OperatorCtl.class),
+          new Subcommand("tso", TsoCtl.class),
+          new Subcommand("min-resolved-ts", MinResolvedCtl.class),
+          new Subcommand("transfer-region-leader", TransferCtl.class),
+          new Subcommand("unsafe-recovery", UnsafeRecoveryCtl.class),
+          new Subcommand("unsafe", UnsafeRecoveryCtl.Unsafe.class));
+
   @Option(
       names = "--host",
       paramLabel = "HOST:PORT",
