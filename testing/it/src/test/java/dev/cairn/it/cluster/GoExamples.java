@@ -1,10 +1,15 @@
 package dev.cairn.it.cluster;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.cairn.client.CairnClientBuilder;
 import dev.cairn.client.Range;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Pattern;
@@ -22,8 +27,18 @@ public final class GoExamples {
   private GoExamples() {}
 
   /// Builds a file, or the packages that match `pattern`, into `directory`, or skips the test.
-  public static void build(String pattern, Path directory) {
+  public static synchronized void build(String pattern, Path directory) {
     assumeTrue(ExternalProgram.isInstalled("go"), "Go is not installed");
+    // Concurrent builds would each compile client-go.
+    try (var lockFile = FileChannel.open(Path.of("target/go-build.lock"), CREATE, WRITE);
+        var _ = lockFile.lock()) {
+      compile(pattern, directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void compile(String pattern, Path directory) {
     try (var build =
         ExternalProgram.start(
             "go",
