@@ -475,8 +475,6 @@ final class LauncherTest {
   @ParameterizedTest
   @CsvSource({
     "linux-x86_64, so, linux64|amd64|x64|x86_64",
-    "linux-aarch64, so, aarch_?64|arm64",
-    "macos-x86_64, dylib|jnilib, x86_64",
     "macos-aarch64, dylib|jnilib, aarch_?64|arm64"
   })
   void aPlatformsReleaseHasAllClassesAndOnlyItsNativeLibraries(
@@ -495,6 +493,14 @@ final class LauncherTest {
         entriesOfJarsIn(LIB).stream()
             .filter(entry -> entry.endsWith(".class") && !entry.contains("brotli4j"));
     assertThat(kept).containsAll(classes.toList());
+  }
+
+  @Tag("soak")
+  @ParameterizedTest
+  @CsvSource({"linux-aarch64, so, aarch_?64|arm64", "macos-x86_64, dylib|jnilib, x86_64"})
+  void theOtherPlatformsAlsoGetOnlyTheirNativeLibraries(
+      String platform, String suffix, String processor) throws IOException, InterruptedException {
+    aPlatformsReleaseHasAllClassesAndOnlyItsNativeLibraries(platform, suffix, processor);
   }
 
   /// The Dockerfile adds every archive of a directory.

@@ -7,10 +7,12 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import kvproto.kvrpcpb.RawGetRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Tests the monitor on a real election. [PauseMonitorTest] covers the kinds of failure.
+@Tag("soak")
 final class PauseMonitorIT {
   @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.withStoreProcesses(3);
 

@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A simulator seed produces the same run in different JVMs.
+@Tag("soak")
 final class SimulatorIT {
   private static final List<String> JVM_OPTIONS =
       List.of("-Xmx1g", "--add-opens=java.base/java.lang=ALL-UNNAMED");
