@@ -52,6 +52,9 @@ final class ShortOperatorIT {
         load.verify();
         addAndRemoveAnHttpServer(cluster);
         listTokensWithANewCa(cluster);
+      } catch (AssertionError failure) {
+        failure.addSuppressed(new AssertionError(cluster.operatorLog(60) + cluster.describePods()));
+        throw failure;
       }
     }
   }

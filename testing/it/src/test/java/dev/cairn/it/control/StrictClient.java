@@ -7,6 +7,7 @@ import dev.cairn.client.error.UndeterminedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -58,6 +59,7 @@ final class StrictClient {
     try {
       write.run();
     } catch (UndeterminedException e) {
+      System.out.println("undetermined at " + Instant.now());
       if (!repeats) {
         throw e;
       }
