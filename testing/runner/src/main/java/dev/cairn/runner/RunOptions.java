@@ -51,7 +51,14 @@ record RunOptions(Map<String, String> properties) {
     return Boolean.parseBoolean(properties.get("skipITs"));
   }
 
-  /// How many classes run at once. Tests often wait, so the default exceeds the processors.
+  /// How many classes run at once even if the processors are busy.
+  int minimumJobs(Tier tier) {
+    return properties.containsKey("test.jobs")
+        ? jobs(tier)
+        : Runtime.getRuntime().availableProcessors();
+  }
+
+  /// How many classes may run at once. Tests often wait, so the default exceeds the processors.
   int jobs(Tier tier) {
     var given = properties.get("test.jobs");
     if (given == null && tier.loadsTheMachine()) {

@@ -1,5 +1,6 @@
 package dev.cairn.runner;
 
+import com.sun.management.OperatingSystemMXBean;
 import dev.cairn.runner.JobQueue.ModuleJobs;
 import dev.cairn.runner.Step.Phase;
 import dev.cairn.runner.lint.Lint;
@@ -10,13 +11,16 @@ import dev.cairn.runner.worker.TestJob;
 import dev.cairn.runner.worker.Worker;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -37,7 +41,9 @@ public final class TestRun {
   private final RunOptions options;
   private final PrintStream out;
   private final Report report;
+  private final ConcurrencyLimit limit;
   private final JobQueue queue = new JobQueue();
+  private final Set<String> integrationModules = new HashSet<>();
   private final AtomicInteger workersStarted = new AtomicInteger();
 
   TestRun(Path checkout, Tier tier, RunOptions options, PrintStream out) {
@@ -47,6 +53,7 @@ public final class TestRun {
     this.options = options;
     this.out = out;
     this.report = new Report(out);
+    this.limit = new ConcurrencyLimit(options.minimumJobs(tier));
   }
 
   /// Arguments: the checkout, the tier, the seconds that the build took, and those that Maven got.
@@ -77,7 +84,12 @@ public final class TestRun {
       boolean lints = slot == 0 && !options.skipsLint();
       slots.add(() -> work(lints));
     }
-    try (var threads = Executors.newFixedThreadPool(jobs)) {
+    var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    try (var sampler = Executors.newSingleThreadScheduledExecutor();
+        var threads = Executors.newFixedThreadPool(jobs)) {
+      var _ =
+          sampler.scheduleWithFixedDelay(
+              () -> limit.onLoad(system.getCpuLoad()), 0, 2, TimeUnit.SECONDS);
       for (var slot : threads.invokeAll(slots)) {
         slot.get();
       }
@@ -100,6 +112,7 @@ public final class TestRun {
     for (var module : BuiltModule.readAll(checkout).reversed()) {
       var selected = select(module);
       if (selected.stream().anyMatch(TestJob::isIntegrationTest)) {
+        integrationModules.add(module.name());
         // Even idle servers use the processor, so more clusters at once would add to the work.
         queue.add(module, selected, Math.max(1, jobs / 2), Math.max(1, jobs - 1));
       } else {
@@ -123,9 +136,14 @@ public final class TestRun {
     return selected;
   }
 
-  private boolean work(boolean lints) throws IOException {
+  private boolean work(boolean lints) throws IOException, InterruptedException {
     if (lints) {
-      lint();
+      limit.acquireAtOnce();
+      try {
+        lint();
+      } finally {
+        limit.release();
+      }
     }
     for (var jobs = queue.assign(); jobs.isPresent(); jobs = queue.assign()) {
       runInNewJvm(jobs.get());
@@ -135,7 +153,7 @@ public final class TestRun {
   }
 
   /// Runs classes of the module until none is left or the JVM exits.
-  private void runInNewJvm(ModuleJobs jobs) throws IOException {
+  private void runInNewJvm(ModuleJobs jobs) throws IOException, InterruptedException {
     var job = jobs.take();
     if (job.isEmpty()) {
       return;
@@ -145,15 +163,30 @@ public final class TestRun {
     var start = Instant.now();
     try (var worker = Worker.start(jobs.module(), options.properties(), log)) {
       for (; job.isPresent(); job = jobs.take()) {
-        var result = runAndReportIfSlow(worker, job.get(), log);
-        if (!result.isEmpty()) {
-          report.add(step(job.get(), start, result), worker.outputTail());
+        awaitTurn(jobs.module());
+        try {
+          start = Instant.now();
+          var result = runAndReportIfSlow(worker, job.get(), log);
+          if (!result.isEmpty()) {
+            report.add(step(job.get(), start, result), worker.outputTail());
+          }
+        } finally {
+          limit.release();
         }
-        start = Instant.now();
       }
     } catch (IOException e) {
       var failure = ClassResult.failure(String.valueOf(e.getMessage()));
       report.add(step(job.orElseThrow(() -> e), start, failure), "");
+    }
+  }
+
+  /// Integration tests take longest and have their own limit, so the others use the time they
+  /// leave.
+  private void awaitTurn(BuiltModule module) throws InterruptedException {
+    if (integrationModules.contains(module.name())) {
+      limit.acquireAtOnce();
+    } else {
+      limit.acquire();
     }
   }
 
