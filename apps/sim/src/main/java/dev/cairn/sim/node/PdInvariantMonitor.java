@@ -70,7 +70,7 @@ final class PdInvariantMonitor {
   }
 
   private void checkPromotion(ScheduleCommand order, Peer peer) {
-    if (!cluster.isLost(peer.store()) && !hasData(order.regionId(), peer)) {
+    if (!cluster.isLost(peer.store()) && !hasData(order.regionId(), peer) && !isObsolete(order)) {
       cluster.reportViolation(
           "PD promotes only peers that have data", "%s, but the peer has no data".formatted(order));
     }
@@ -78,11 +78,19 @@ final class PdInvariantMonitor {
 
   private void checkRemoval(ScheduleCommand order, List<Peer> remaining) {
     long withData = remaining.stream().filter(peer -> hasData(order.regionId(), peer)).count();
-    if (!RegionQuorum.isMajority((int) withData, remaining.size())) {
+    if (!RegionQuorum.isMajority((int) withData, remaining.size()) && !isObsolete(order)) {
       cluster.reportViolation(
           "PD preserves every Region's quorum",
           "%s leaves voters %s, of which %d have data".formatted(order, remaining, withData));
     }
+  }
+
+  /// Whether a store has applied a later conf change, so that the command can never take effect. A
+  /// deposed PD leader may send it to a deposed Region leader, while neither knows of that change.
+  private boolean isObsolete(ScheduleCommand order) {
+    return cluster.stores().stream()
+        .flatMap(node -> LocalStateStorage.peer(node.memory(), order.regionId()).stream())
+        .anyMatch(state -> state.region().epoch().confVer() > order.epoch().confVer());
   }
 
   private boolean hasData(long region, Peer peer) {
