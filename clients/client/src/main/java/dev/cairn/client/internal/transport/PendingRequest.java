@@ -3,6 +3,7 @@ package dev.cairn.client.internal.transport;
 import dev.cairn.client.internal.transport.SendOutcome.Outcome;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import kvproto.tikvpb.BatchCommandsRequest.Request;
 import kvproto.tikvpb.BatchCommandsResponse.Response;
@@ -32,6 +33,7 @@ final class PendingRequest<Q, R> {
 
   long id;
   boolean isSent;
+  private long unsentAtNanos;
 
   /// The RPC of its own, once started.
   @Nullable UnaryCall<Q, R> call;
@@ -43,10 +45,21 @@ final class PendingRequest<Q, R> {
     this.permit = permit;
     this.timeoutNanos = timeoutNanos;
     this.deadlineNanos = nowNanos + timeoutNanos;
+    this.unsentAtNanos = nowNanos;
     this.command = BatchCommand.of(method);
     var wrapped = command == null ? null : command.wrap(request);
     this.envelope =
         wrapped != null && wrapped.getSerializedSize() <= BATCHED_BYTES_MAX ? wrapped : null;
+  }
+
+  /// The part of its store's silence that this request can have waited through since it was sent. A
+  /// slow handshake is silence too, and the request is sent only when that has ended. Call it at
+  /// each check of a silent store.
+  Duration silenceSinceSent(Duration silence, long nowNanos) {
+    if (!isSent) {
+      unsentAtNanos = nowNanos;
+    }
+    return Duration.ofNanos(Math.min(silence.toNanos(), nowNanos - unsentAtNanos));
   }
 
   boolean isRaw() {

@@ -360,7 +360,9 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
     var abandoned = new HashSet<PendingRequest<?, ?>>();
     for (var request : pending.values()) {
       var route = MessageFields.context(request.request);
-      if (prober.search().shouldAbandon(route, request.isSent, silence)) {
+      if (prober
+          .search()
+          .shouldAbandon(route, request.isSent, request.silenceSinceSent(silence, now()))) {
         abandoned.add(request);
       } else {
         waitingByRegion.put(route.getRegionId(), route);
