@@ -81,6 +81,12 @@ public interface Engine extends AutoCloseable, Reads {
   /// Roughly how many bytes the range takes on disk and in memory.
   long approximateSize(ColumnFamily family, KeyRange range);
 
+  /// Roughly how many times larger the range's pairs are than its [#approximateSize]; at least 1.
+  /// Not a public API.
+  default double compressionRatio(ColumnFamily family, KeyRange range) {
+    return 1;
+  }
+
   /// Up to `parts - 1` ascending keys inside the range that split it into parts of similar size.
   List<byte[]> splitKeys(ColumnFamily family, KeyRange range, int parts);
 

@@ -90,6 +90,12 @@ public abstract class ForwardingEngine implements Engine {
     return delegate.approximateSize(family, range);
   }
 
+  /// Not a public API.
+  @Override
+  public double compressionRatio(ColumnFamily family, KeyRange range) {
+    return delegate.compressionRatio(family, range);
+  }
+
   @Override
   public List<byte[]> splitKeys(ColumnFamily family, KeyRange range, int parts) {
     return delegate.splitKeys(family, range, parts);

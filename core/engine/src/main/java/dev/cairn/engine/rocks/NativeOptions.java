@@ -14,6 +14,7 @@ import org.rocksdb.ChecksumType;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.MutableColumnFamilyOptionsInterface;
@@ -130,6 +131,8 @@ final class NativeOptions implements AutoCloseable {
             .setMaxOpenFiles(options.openFilesMax())
             .setWriteBufferManager(memtables)
             .setBytesPerSync(MEBIBYTE)
+            // A start replays the whole MANIFEST, which by default grows to 1 GiB.
+            .setMaxManifestFileSize(64 * MEBIBYTE)
             .setAvoidUnnecessaryBlockingIO(true)
             // The first write failure is permanent: the engine rejects all later writes.
             .setMaxBgErrorResumeCount(0)
@@ -163,6 +166,9 @@ final class NativeOptions implements AutoCloseable {
             .setIndexBlockRestartInterval(INDEX_RESTART_INTERVAL)
             .setFilterPolicy(bloom)
             .setOptimizeFiltersForMemory(true);
+    if (name == ColumnFamily.DEFAULT || name == ColumnFamily.WRITE) {
+      partition(table);
+    }
     // Only Options accepts a collector; ColumnFamilyOptions copies it from there.
     try (var withCollector = new Options()) {
       withCollector.setTablePropertiesCollectorFactory(List.of(deletions));
@@ -189,6 +195,12 @@ final class NativeOptions implements AutoCloseable {
         .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_RATIO)
         .setMemtableWholeKeyFiltering(true)
         .setForceConsistencyChecks(true);
+  }
+
+  /// Divides each file's index and filter into blocks. Those of a large store do not fit into the
+  /// cache, and a miss would otherwise read hundreds of KiB.
+  static BlockBasedTableConfig partition(BlockBasedTableConfig table) {
+    return table.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true);
   }
 
   /// Sets the options that an open database can change too.

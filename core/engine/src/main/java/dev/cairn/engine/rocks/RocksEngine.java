@@ -335,6 +335,11 @@ public final class RocksEngine implements Engine {
     }
   }
 
+  /// Not a public API.
+  public TableFiles tableFiles(ColumnFamily family) {
+    return new TableFiles(this, directory, family, families.of(family), flushListener);
+  }
+
   BlobCatalog blobs() {
     return blobs;
   }
@@ -364,6 +369,14 @@ public final class RocksEngine implements Engine {
     long inBlobs = family == ColumnFamily.DEFAULT ? blobs.bytesIn(range) : 0;
     // The keys of a deleted range stay in the blob files until those are collected.
     return inline == 0 && inBlobs > 0 && isEmpty(family, range) ? 0 : inline + inBlobs;
+  }
+
+  /// Not a public API.
+  @Override
+  public double compressionRatio(ColumnFamily family, KeyRange range) {
+    // The blob bytes of a short range are not known well enough for samples.
+    boolean hasBlobs = family == ColumnFamily.DEFAULT && blobs.bytesIn(range) > 0;
+    return hasBlobs ? 1 : CompressionSampler.ratio(this, family, range);
   }
 
   private boolean isEmpty(ColumnFamily family, KeyRange range) {
@@ -453,8 +466,8 @@ public final class RocksEngine implements Engine {
   /// Verifies the file and reports its keys. RocksDB would ingest a corrupt file and fail only on a
   /// later read.
   private void verifyAndReportKeys(String file, @Nullable PutListener listener) {
-    try (var defaultOptions = fileAccess.newOptions();
-        var reader = new SstFileReader(defaultOptions)) {
+    try (var verifying = SstVerifier.newOptions(fileAccess);
+        var reader = new SstFileReader(verifying)) {
       reader.open(file);
       reader.verifyChecksum();
       if (listener != null) {

@@ -21,7 +21,10 @@ final class RocksSstWriter implements SstWriter {
   private final Path file;
   private final RocksErrorMapper failures;
   private final BloomFilter bloom = new BloomFilter(NativeOptions.BLOOM_BITS_PER_KEY, false);
-  private final EnvOptions environment = new EnvOptions();
+
+  /// Writing a whole file out at its end would delay the fdatasync of the Raft log.
+  private final EnvOptions environment = new EnvOptions().setBytesPerSync(1 << 20);
+
   private final Options options;
   private final SstFileWriter writer;
 
@@ -33,7 +36,7 @@ final class RocksSstWriter implements SstWriter {
             .newOptions()
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
             .setTableFormatConfig(
-                new BlockBasedTableConfig()
+                NativeOptions.partition(new BlockBasedTableConfig())
                     .setNoBlockCache(true)
                     .setFormatVersion(FORMAT_VERSION)
                     .setChecksumType(ChecksumType.kXXH3)

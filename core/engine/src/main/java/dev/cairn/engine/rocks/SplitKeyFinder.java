@@ -23,6 +23,11 @@ final class SplitKeyFinder {
   /// The maximum bytes of keys and values to scan.
   private static final long SCANNED_BYTES_MAX = 4 << 20;
 
+  private static final int FIRST_PAIRS = 128;
+
+  /// A smaller estimate is too rough to rely on.
+  private static final long ESTIMATE_BYTES_MIN = 1 << 20;
+
   /// Each step halves the key space, so this resolves keys that differ within 12 bytes.
   private static final int STEPS_MAX = 96;
 
@@ -38,17 +43,19 @@ final class SplitKeyFinder {
       return List.of();
     }
     byte[] first = cursor.key();
-    List<byte[]> exact = scan(cursor, parts);
+    List<byte[]> exact = scan(cursor, parts, sizeOf.applyAsLong(range));
     return exact != null ? exact : bisect(cursor, first, range, parts, sizeOf);
   }
 
   /// The exact split keys, or null if the range is too large to scan.
-  private static @Nullable List<byte[]> scan(Cursor cursor, int parts) {
+  private static @Nullable List<byte[]> scan(Cursor cursor, int parts, long estimatedBytes) {
     var keys = new ArrayList<byte[]>();
     var ends = new ArrayList<Long>();
     long bytes = 0;
     do {
-      if (keys.size() == SCANNED_PAIRS_MAX || bytes > SCANNED_BYTES_MAX) {
+      if (keys.size() == SCANNED_PAIRS_MAX
+          || bytes > SCANNED_BYTES_MAX
+          || cannotFinish(keys.size(), bytes, estimatedBytes)) {
         return null;
       }
       byte[] key = cursor.key();
@@ -63,6 +70,12 @@ final class SplitKeyFinder {
       }
     }
     return splitKeys;
+  }
+
+  /// Whether the first pairs show that the range has too many for a scan.
+  private static boolean cannotFinish(int pairs, long bytes, long estimatedBytes) {
+    return pairs == FIRST_PAIRS
+        && estimatedBytes > Math.max(ESTIMATE_BYTES_MIN, bytes / pairs * SCANNED_PAIRS_MAX);
   }
 
   private static List<byte[]> bisect(

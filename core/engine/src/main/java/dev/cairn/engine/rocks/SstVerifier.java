@@ -2,12 +2,25 @@ package dev.cairn.engine.rocks;
 
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
 /// Checks all block checksums of an SST file.
 final class SstVerifier {
   private SstVerifier() {}
+
+  /// Options with which opening a file checks the partitions of its filter. RocksDB's verification
+  /// skips them, but a reader that has a filter policy loads them. The caller closes the result.
+  static Options newOptions(RocksFiles files) {
+    try (var bloom = new BloomFilter(NativeOptions.BLOOM_BITS_PER_KEY, false)) {
+      return files
+          .newOptions()
+          .setTableFormatConfig(new BlockBasedTableConfig().setFilterPolicy(bloom));
+    }
+  }
 
   /// Returns what is wrong with the file's content, or null if it is intact. Throws if the disk
   /// fails.
@@ -23,7 +36,7 @@ final class SstVerifier {
 
   private static @Nullable String findCorruption(RocksFiles files, Path file, boolean direct)
       throws RocksDBException {
-    try (var options = files.newOptions().setUseDirectReads(direct);
+    try (var options = newOptions(files).setUseDirectReads(direct);
         var reader = new SstFileReader(options)) {
       reader.open(file.toString());
       reader.verifyChecksum();
