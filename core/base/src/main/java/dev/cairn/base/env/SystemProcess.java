@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 
 /// What the operating system and the JVM know about this process.
 public final class SystemProcess {
@@ -35,6 +36,17 @@ public final class SystemProcess {
       return machine + "/" + Files.getAttribute(directory, "unix:dev");
     } catch (IOException | UnsupportedOperationException unknown) {
       return "";
+    }
+  }
+
+  /// The number of open file descriptors, if it can be had without listing them, as from Linux 6.2
+  /// on. Not a public API.
+  public static OptionalLong openDescriptors() {
+    try {
+      long count = Files.size(Path.of("/proc/self/fd"));
+      return count > 0 ? OptionalLong.of(count) : OptionalLong.empty();
+    } catch (IOException unknown) {
+      return OptionalLong.empty();
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.cairn.net.ready;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.cairn.base.env.SystemProcess;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class MachineChecks {
     if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix)) {
       return Finding.READY;
     }
-    long open = unix.getOpenFileDescriptorCount();
+    long open = SystemProcess.openDescriptors().orElseGet(unix::getOpenFileDescriptorCount);
     long max = unix.getMaxFileDescriptorCount();
     return Finding.unless(
         isFull(open, max)
