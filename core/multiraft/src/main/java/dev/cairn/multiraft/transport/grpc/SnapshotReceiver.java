@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
 final class SnapshotReceiver {
   private static final Logger log = LoggerFactory.getLogger(SnapshotReceiver.class);
 
+  /// Syncing a whole file at its end would delay the fdatasync of the Raft log.
+  private static final int SYNC_BYTES = 4 << 20;
+
   private final Disk disk;
   private final Path directory;
   private final TransportListener inbound;
@@ -83,6 +86,9 @@ final class SnapshotReceiver {
       int length = fileChunk.bytes().remaining();
       open.write(fileChunk.bytes(), position);
       position += length;
+      if (isSnapshot() && position % SYNC_BYTES < length) {
+        open.sync();
+      }
     }
     return null;
   }

@@ -45,6 +45,10 @@ final class SnapshotSender {
   /// limit.
   private static final int IDLE_TIMEOUT_MINUTES = 10;
 
+  /// Chunks that wait for the receiver fill their connection's flow-control window, so Raft
+  /// messages must use another.
+  private static final int LANE = 1;
+
   private final LongSupplier cluster;
   private final AddressBook addresses;
   private final ChannelPool channels;
@@ -126,7 +130,7 @@ final class SnapshotSender {
       OutgoingSnapshot snapshot,
       Consumer<SnapshotResult> done) {
     var call = new SnapshotCall(done);
-    var stub = TikvGrpc.newStub(channels.channel(address));
+    var stub = TikvGrpc.newStub(channels.channel(address, LANE));
     var _ = stub.snapshot(call);
     try {
       call.send(headerChunk(message, snapshot));
