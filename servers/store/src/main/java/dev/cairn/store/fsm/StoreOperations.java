@@ -27,7 +27,6 @@ import dev.cairn.store.split.SplitPeerCreator;
 import dev.cairn.store.write.WriteApplier;
 
 /// Wires the store-wide parts of the operations, which all peers share.
-
 public final class StoreOperations {
   final PeerServices services;
   final SnapshotManager snapshots;
@@ -73,7 +72,8 @@ public final class StoreOperations {
     this.absentPeers = new AbsentPeerHandler(services, registry, pendingPeers);
     this.destroyer = new PeerDestroyer(services, registry, pendingPeers, flusher);
     this.splitCheckWorker =
-        new SplitCheckWorker(services.engine(), services.config(), snapshots::tryRun);
+        new SplitCheckWorker(
+            services.engine(), services.config(), services.clock(), snapshots::tryRun);
     this.splitPeerCreator =
         new SplitPeerCreator(services, registry, pendingPeers, destroyer, flusher);
     this.mergedSourceCleaner = new MergedSourceCleaner(services, flusher);

@@ -11,7 +11,7 @@ import java.util.List;
 
 /// The approximate size of a Region.
 ///
-/// @param bytes the size on disk and in memory
+/// @param bytes the size before compression
 /// @param keys the number of key-value pairs
 /// @param versions the number of transactional write records. As in TiKV, the key limits of a
 ///   Region count only these, so raw data is split by size alone
@@ -24,12 +24,33 @@ public record RegionSize(long bytes, long keys, long versions) {
   /// divided by the mean size of sampled pairs.
   public static RegionSize measure(Engine engine, KeyRange range) {
     var data = DataKeys.encode(range);
-    long writeBytes = engine.approximateSize(ColumnFamily.WRITE, data);
-    long bytes = engine.approximateSize(ColumnFamily.DEFAULT, data) + writeBytes;
+    long writeBytes = uncompressedSize(engine, ColumnFamily.WRITE, data);
+    long valueBytes = uncompressedSize(engine, ColumnFamily.DEFAULT, data);
+    long bytes = valueBytes + writeBytes;
+    long versions = estimatePairs(engine, ColumnFamily.WRITE, data, writeBytes);
+    long keys =
+        writeBytes > valueBytes
+            ? Math.round((double) versions * bytes / writeBytes)
+            : estimatePairs(engine, ColumnFamily.DEFAULT, data, bytes);
+    return new RegionSize(bytes, keys, versions);
+  }
+
+  private static long uncompressedSize(Engine engine, ColumnFamily family, KeyRange data) {
+    return Math.round(engine.approximateSize(family, data) * engine.compressionRatio(family, data));
+  }
+
+  /// What the range takes after compression. It reads no pairs.
+  public static long storedBytes(Engine engine, KeyRange range) {
+    var data = DataKeys.encode(range);
+    return engine.approximateSize(ColumnFamily.DEFAULT, data)
+        + engine.approximateSize(ColumnFamily.WRITE, data);
+  }
+
+  /// This size, scaled down to the given [#storedBytes].
+  public RegionSize compressed(long stored) {
+    double share = stored >= bytes ? 1 : (double) stored / bytes;
     return new RegionSize(
-        bytes,
-        estimatePairs(engine, largestFamily(engine, data), data, bytes),
-        estimatePairs(engine, ColumnFamily.WRITE, data, writeBytes));
+        Math.min(stored, bytes), Math.round(keys * share), Math.round(versions * share));
   }
 
   private static long estimatePairs(Engine engine, ColumnFamily family, KeyRange data, long bytes) {

@@ -1,7 +1,7 @@
 package dev.cairn.store.split;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.Clock;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Engine;
@@ -22,10 +22,13 @@ public final class SplitCheckWorker {
   private final Engine engine;
   private final PeerConfig config;
   private final Predicate<Runnable> background;
+  private final SplitBudget budget;
   private final AtomicInteger queued = new AtomicInteger();
 
   /// @param background runs a task in the background, or returns false if its queue is full
-  public SplitCheckWorker(Engine engine, PeerConfig config, Predicate<Runnable> background) {
+  public SplitCheckWorker(
+      Engine engine, PeerConfig config, Clock clock, Predicate<Runnable> background) {
+    this.budget = new SplitBudget(clock);
     this.engine = engine;
     this.config = config;
     this.background = background;
@@ -35,7 +38,7 @@ public final class SplitCheckWorker {
   /// false if too many checks are queued.
   ///
   /// @param minParts the minimum number of parts to split into, whatever the size
-  boolean trySubmit(LocalPeer peer, int minParts) {
+  boolean trySubmit(LocalPeer peer, RegionMeasurer measurer, int minParts) {
     var region = peer.region();
     if (queued.incrementAndGet() > QUEUED_MAX) {
       queued.decrementAndGet();
@@ -44,7 +47,7 @@ public final class SplitCheckWorker {
     boolean accepted =
         background.test(() -> {
           queued.decrementAndGet();
-          peer.send(check(region, minParts, peer.services().multiRaft().metrics()));
+          peer.send(check(region, measurer, minParts, peer.services().multiRaft().metrics()));
         });
     if (!accepted) {
       queued.decrementAndGet();
@@ -52,22 +55,28 @@ public final class SplitCheckWorker {
     return accepted;
   }
 
-  private SplitMessage check(Region region, int minParts, RaftstoreMetrics metrics) {
+  private SplitMessage check(
+      Region region, RegionMeasurer measurer, int minParts, RaftstoreMetrics metrics) {
     try {
-      var size = RegionSize.measure(engine, region.range());
-      metrics.onRegionMeasured(size.bytes());
-      var splitKeys = splitKeys(region.range(), size, minParts);
-      var buckets = RegionSize.buckets(engine, region.range(), size, config.bucketBytes());
-      return new SplitMessage.Checked(region.epoch().version(), size, splitKeys, buckets);
+      var measured = measurer.measure(engine, region.range(), config.bucketBytes());
+      metrics.onRegionMeasured(measured.size().bytes());
+      return new SplitMessage.Checked(
+          region.epoch().version(),
+          measured.size(),
+          splitKeys(measured, minParts),
+          measured.buckets());
     } catch (CorruptDataException _) {
       return new SplitMessage.CheckFailed();
     }
   }
 
-  private List<Key> splitKeys(KeyRange range, RegionSize size, int minParts) {
+  private List<Key> splitKeys(RegionMeasurer.Measurement measured, int minParts) {
+    var range = measured.range();
+    var size = measured.size();
     var limits = config.split().get();
     int parts = Math.max(minParts, limits.parts(size));
-    if (parts == 1) {
+    if (parts == 1
+        || (minParts == 1 && !budget.allows(limits, size.compressed(measured.storedBytes())))) {
       return List.of();
     }
     return limits.isSplitByVersions(size)

@@ -8,7 +8,6 @@ import java.util.List;
 /// Schedules the split checks of a leader, which estimate its Region's size and choose split keys.
 ///
 /// Thread: the peer's poller.
-
 public final class SplitChecker {
   private static final int WHOLE = 1;
   private static final int HALVES = 2;
@@ -19,6 +18,9 @@ public final class SplitChecker {
   private final SplitCheckTrigger trigger;
   private long ticks;
 
+  /// Replaced whenever the data may have changed.
+  private RegionMeasurer measurer = new RegionMeasurer();
+
   public SplitChecker(LocalPeer peer, SplitCheckWorker worker) {
     this.peer = peer;
     this.config = peer.services().config();
@@ -28,11 +30,13 @@ public final class SplitChecker {
 
   public void onCommitted(List<Entry> entries) {
     trigger.onCommitted(entries);
+    measurer = new RegionMeasurer();
   }
 
   /// Marks the size as unknown, because the range or its data has changed.
   public void invalidate() {
     trigger.invalidate();
+    measurer = new RegionMeasurer();
   }
 
   public boolean isSizeKnown() {
@@ -48,14 +52,14 @@ public final class SplitChecker {
   }
 
   public void checkIfDue() {
-    if (trigger.tryBegin() && !worker.trySubmit(peer, WHOLE)) {
+    if (trigger.tryBegin() && !worker.trySubmit(peer, measurer, WHOLE)) {
       trigger.onFailed();
     }
   }
 
   /// Looks for the middle key, whatever the size. If the worker is busy, PD repeats its command.
   void checkForHalves() {
-    var _ = worker.trySubmit(peer, HALVES);
+    var _ = worker.trySubmit(peer, measurer, HALVES);
   }
 
   void onChecked() {

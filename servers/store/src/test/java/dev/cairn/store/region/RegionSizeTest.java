@@ -11,16 +11,23 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
+import dev.cairn.engine.rocks.RocksEngine;
+import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.store.peer.SplitLimits;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class RegionSizeTest {
   private static final int VERSIONS = 50;
@@ -149,6 +156,28 @@ final class RegionSizeTest {
           .allMatch(RegionSizeTest::decodes);
       var rawOnly = new KeyRange(Key.of("user/00100"), Key.of("user/00199"));
       assertThat(RegionSize.buckets(engine, rawOnly, size, 1_000)).hasSize(5);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {100, 400})
+  void sizesAndKeysAreThoseBeforeCompression(int randomBytes, @TempDir Path directory) {
+    try (var engine = RocksEngine.open(directory.resolve("db"), RocksOptions.withoutWal())) {
+      var file = directory.resolve("pairs.sst");
+      var random = new Random(1);
+      try (var writer = engine.sstWriter(file)) {
+        byte[] value = new byte[randomBytes];
+        for (int i = 100_000; i < 130_000; i++) {
+          random.nextBytes(value);
+          writer.put(DataKeys.encode(encoded("k" + i)), Arrays.copyOf(value, 400));
+        }
+        writer.finish();
+      }
+      engine.ingest(ColumnFamily.WRITE, List.of(file));
+
+      var size = RegionSize.measure(engine, KeyRange.ALL);
+      assertThat(size.bytes()).isBetween(30_000 * 350L, 30_000 * 470L);
+      assertThat(size.versions()).isBetween(26_000L, 34_000L);
     }
   }
 }
