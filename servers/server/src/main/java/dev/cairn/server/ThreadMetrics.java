@@ -29,7 +29,7 @@ final class ThreadMetrics {
             new Rename(own + "apply-(\\d+)", "apply_$1"),
             new Rename(own + "log", "store_writer_0"),
             new Rename(own + "gc", "gc_worker_0"),
-            new Rename(own + "snap-\\d+", "snapshot_worker"),
+            new Rename(own + "(?:snap-gen|snap-apply|background)-\\d+", "snapshot_worker"),
             new Rename("grpc-\\d+-(\\d+)", "grpc_server_$1"),
             new Rename("txn-(\\d+)", "sched_worker_$1"),
             new Rename("raw-read-(\\d+)", "unified_read_pool_$1"));

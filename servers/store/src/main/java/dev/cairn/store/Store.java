@@ -83,7 +83,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Store.class);
   private static final String SNAPSHOT_DIR = "snap";
   private static final String INGEST_DIR = "ingest";
-  private static final int SNAPSHOT_THREADS = 2;
+  private static final int BACKGROUND_THREADS = 2;
   private static final int SNAPSHOT_QUEUE_MAX = 4096;
   private static final int ABSENT_PEER_QUEUE_MAX = 4096;
 
@@ -216,9 +216,16 @@ public final class Store implements ReplicatedKv, AutoCloseable {
         disk,
         root,
         config.snapshotSendsMax(),
-        deps.env()
-            .loops()
-            .pool("store-" + id + "-snap", SNAPSHOT_THREADS, SNAPSHOT_QUEUE_MAX, this::fail));
+        new SnapshotManager.Pools(
+            openPool(deps, "snap-gen", Math.max(1, config.readThreads() / 2)),
+            openPool(deps, "snap-apply", 1),
+            openPool(deps, "background", BACKGROUND_THREADS)));
+  }
+
+  private Loops.Pool openPool(Dependencies deps, String job, int threads) {
+    return deps.env()
+        .loops()
+        .pool("store-" + id + "-" + job, threads, SNAPSHOT_QUEUE_MAX, this::fail);
   }
 
   private PeerServices createServices(Dependencies deps, StoreConfig config) {

@@ -13,6 +13,7 @@ import dev.cairn.store.heartbeat.StoreHeartbeatReporter;
 import dev.cairn.store.load.LoadSplitLimits;
 import dev.cairn.store.maintenance.RaftLogCollector;
 import dev.cairn.store.maintenance.RaftLogLimit;
+import dev.cairn.store.message.LogMessage;
 import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.pd.PeerReport;
 import dev.cairn.store.region.StoredReceipts;
@@ -23,7 +24,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +69,7 @@ final class StoreTicker implements AutoCloseable {
       Runnable reclaim,
       Runnable flushConfChanges,
       Consumer<Runnable> rotateReceipts,
-      Consumer<Map<Long, Long>> compactLogs) {}
+      BiConsumer<Map<Long, Long>, LongFunction<LogMessage>> compactLogs) {}
 
   StoreTicker(Store.Dependencies storeDeps, StoreConfig config, Dependencies deps, Loop loop) {
     this.store = storeDeps.id();
@@ -119,11 +122,12 @@ final class StoreTicker implements AutoCloseable {
             ? new DiskSpace(space().available(), space().total())
             : measureSpace(logDir);
     long free = space.available() - deps.disk.reserveBytes(space.total());
-    deps.compactLogs.accept(logLimit.excessOnDisk(free));
+    deps.compactLogs.accept(logLimit.excessOnDisk(free), LogMessage.OverLimit::new);
   }
 
   private void limitRaftLogEntries() {
-    deps.compactLogs.accept(logLimit.excessInMemory());
+    deps.compactLogs.accept(logLimit.excessInMemory(), LogMessage.OverLimit::new);
+    deps.compactLogs.accept(logLimit.aged(), LogMessage.Aged::new);
   }
 
   /// A nearly full disk takes too few writes to trigger the engine's own compactions.

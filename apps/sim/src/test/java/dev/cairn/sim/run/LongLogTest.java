@@ -18,8 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Tests many Regions whose Raft logs are each below the compaction threshold, but together exceed
-/// the store's limit of 256 KiB.
+/// Tests many Regions whose Raft logs are each below the compaction threshold, but are large
+/// together.
 @ExtendWith(QuietLogsExtension.class)
 final class LongLogTest {
   private static final long SECOND = 1_000_000_000L;
@@ -29,14 +29,7 @@ final class LongLogTest {
   private static final long WRITTEN = (long) REGIONS * WRITES * VALUE_CHARS;
 
   private final World world = new World();
-  private final SimulatedCluster cluster =
-      new SimulatedCluster(
-          world,
-          new Trace(world::now, null),
-          new SeededRandom(7),
-          ClusterTopology.withDefaults(3, REGIONS).withRaftLogBytesMax(256 << 10),
-          Mutant.NONE,
-          1);
+  private SimulatedCluster cluster;
 
   @AfterEach
   void assertNoViolation() {
@@ -47,23 +40,45 @@ final class LongLogTest {
 
   @Test
   void logsAreCompactedOnceTheStoreLimitIsExceeded() {
-    cluster.start();
-    var machine = cluster.clients().getFirst();
-    var process = machine.start(cluster::reportException);
-    var client = new SimRawClient(cluster, machine, new SeededRandom(8));
-    for (int region = 0; region < REGIONS; region++) {
-      for (int i = 0; i < WRITES; i++) {
-        var key = (char) ('a' + region) + "key";
-        write(client, process, new RegisterCall.Put(key, "v".repeat(VALUE_CHARS)));
-      }
-    }
-    world.runUntil(world.now() + 120 * SECOND);
+    fill(256 << 10, WRITES);
     for (var store : cluster.stores()) {
       var log = Objects.requireNonNull(store.log());
       assertThat(log.diskBytes())
           .as("%s of %d", store.machine().name(), WRITTEN)
           .isLessThan(WRITTEN / 2);
     }
+  }
+
+  @Test
+  void entriesThatNoPeerNeedsGoLongBeforeTheStoreLimit() {
+    fill(512 << 10, 4);
+    for (var store : cluster.stores()) {
+      var log = Objects.requireNonNull(store.log());
+      assertThat(log.groups().stream().mapToLong(log::sizeBytes).sum())
+          .isLessThan(REGIONS * 2 * VALUE_CHARS);
+    }
+  }
+
+  private void fill(int limit, int writes) {
+    cluster =
+        new SimulatedCluster(
+            world,
+            new Trace(world::now, null),
+            new SeededRandom(7),
+            ClusterTopology.withDefaults(3, REGIONS).withRaftLogBytesMax(limit),
+            Mutant.NONE,
+            1);
+    cluster.start();
+    var machine = cluster.clients().getFirst();
+    var process = machine.start(cluster::reportException);
+    var client = new SimRawClient(cluster, machine, new SeededRandom(8));
+    for (int region = 0; region < REGIONS; region++) {
+      for (int i = 0; i < writes; i++) {
+        var key = (char) ('a' + region) + "key";
+        write(client, process, new RegisterCall.Put(key, "v".repeat(VALUE_CHARS)));
+      }
+    }
+    world.runUntil(world.now() + 120 * SECOND);
   }
 
   private void write(SimRawClient client, SimProcess process, RegisterCall call) {

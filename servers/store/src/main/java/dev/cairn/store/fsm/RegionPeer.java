@@ -408,6 +408,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
           LifecycleMessage.DataReleased _,
           SplitMessage.Checked _,
           LogMessage.OverLimit _,
+          LogMessage.Aged _,
           LogMessage.DurablyApplied _ ->
           false;
       default -> true;

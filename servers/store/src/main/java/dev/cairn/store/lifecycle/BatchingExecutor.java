@@ -34,16 +34,21 @@ public final class BatchingExecutor<T> {
 
   public void add(T item) {
     queue.add(item);
-    schedule();
+    Invariant.check(trySchedule(), "pool rejected a batch that must run");
   }
 
-  private void schedule() {
-    if (scheduled.compareAndSet(false, true)) {
-      Invariant.check(pool.tryExecute(this::run), "pool rejected a batch that must run");
-    }
+  private boolean trySchedule() {
+    return !scheduled.compareAndSet(false, true) || pool.tryExecute(this::run);
   }
 
+  /// A pool that is closing takes no new task, so this one then does the rest.
   private void run() {
+    do {
+      runBatch();
+    } while (!queue.isEmpty() && !trySchedule());
+  }
+
+  private void runBatch() {
     scheduled.set(false);
     var batch = new ArrayList<T>();
     for (var item = queue.poll(); item != null; item = queue.poll()) {
@@ -54,9 +59,6 @@ public final class BatchingExecutor<T> {
     }
     if (!batch.isEmpty()) {
       work.accept(batch);
-    }
-    if (!queue.isEmpty()) {
-      schedule();
     }
   }
 }

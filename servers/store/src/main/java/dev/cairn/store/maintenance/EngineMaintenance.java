@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /// Runs flushes, compactions and range destruction in the background. Thread-safe; never blocks.
-
 public final class EngineMaintenance {
 
   private final PeerServices services;
@@ -90,9 +90,10 @@ public final class EngineMaintenance {
 
   /// Compacts each Region's log through the given index. Call it again until the entries are gone,
   /// since that may take a proposal and a flush.
-  public void compactLogs(Map<Long, Long> indexes) {
-    indexes.forEach(
-        (region, index) -> services.multiRaft().trySend(region, new LogMessage.OverLimit(index)));
+  ///
+  /// @param reason makes the message for an index
+  public void compactLogs(Map<Long, Long> indexes, LongFunction<LogMessage> reason) {
+    indexes.forEach((region, index) -> services.multiRaft().trySend(region, reason.apply(index)));
   }
 
   private static void runUnlessRunning(

@@ -80,6 +80,7 @@ public final class RaftLogCompactor {
   public void handle(LogMessage message) {
     switch (message) {
       case LogMessage.OverLimit(long index) -> onOverLimit(index);
+      case LogMessage.Aged(long index) -> onAged(index);
       case LogMessage.ForceCompact(long index) -> forceCompact(index);
       case LogMessage.DurablyApplied durable -> onDurablyApplied(durable);
     }
@@ -91,10 +92,25 @@ public final class RaftLogCompactor {
     }
     if (!group.isLeader()) {
       compactIndex = Math.max(compactIndex, Math.min(index, indexBeforeMergeTail()));
-    } else if (index > compactIndex && log.sizeBytes(group.id()) >= FORCED_BYTES_MIN) {
-      local.send(new LogMessage.ForceCompact(index));
+    } else {
+      requestCompact(index);
     }
     truncate(true);
+  }
+
+  private void onAged(long index) {
+    if (canCompact()) {
+      if (group.isLeader() && replicatedIndex(group.status()) >= index) {
+        requestCompact(index);
+      }
+      truncate(false);
+    }
+  }
+
+  private void requestCompact(long index) {
+    if (index > compactIndex && log.sizeBytes(group.id()) >= FORCED_BYTES_MIN) {
+      local.send(new LogMessage.ForceCompact(index));
+    }
   }
 
   /// A follower may truncate this far without its leader, which expects every peer to have the tail

@@ -19,6 +19,16 @@ public record RaftLogLimit(RaftLog log, long bytesMax, long indexBytesMax) {
   /// The log is cut to this part of its limit, so that it is not cut again at once.
   private static final double KEPT_FRACTION = 7.0 / 8;
 
+  private static final int AGED_DIVISOR = 10;
+
+  /// For each Region, the index through which it should truncate if no peer needs the entries. A
+  /// start reads the whole log, and writes to many Regions fill it before any reaches its
+  /// threshold.
+  public SortedMap<Long, Long> aged() {
+    long limit = bytesMax / AGED_DIVISOR;
+    return log.diskBytes() > limit ? log.entriesOlderThan(limit / 2) : new TreeMap<>();
+  }
+
   /// For each Region, the index through which it should truncate to free disk space.
   ///
   /// @param freeBytes the disk space above the reserve. The log leaves as much free as it takes.

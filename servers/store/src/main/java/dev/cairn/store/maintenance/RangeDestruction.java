@@ -8,7 +8,7 @@ import dev.cairn.store.region.DataKeys;
 import java.util.List;
 
 /// Deletes a key range across Regions, for a caller that guarantees that it is never used again.
-/// Blocks on the disk, so it runs on the snapshot pool.
+/// Blocks on the disk, so it runs on the background pool.
 ///
 /// Files entirely inside the range are dropped, and a range deletion covers the rest. The engine is
 /// then flushed, since the Raft log cannot replay the deletion after a crash.

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 /// probe         = 0x01 0x04
 /// GC safe point = 0x01 0x05
 /// receipt slot  = 0x01 0x06
+/// write summary = 0x01 0x07
 /// region state  = 0x01 0x03 region(8, big-endian) 0x01
 /// apply state   = 0x01 0x03 region(8, big-endian) 0x02
 /// restored at   = 0x01 0x03 region(8, big-endian) 0x03
@@ -35,6 +36,9 @@ public final class LocalKeys {
 
   /// See [StoredReceipts].
   static final byte[] RECEIPT_SLOT = {LOCAL, 0x06};
+
+  /// What is known about the `write` column family without reading it.
+  public static final Key WRITE_SUMMARY = Key.of(new byte[] {LOCAL, 0x07});
 
   /// The range of all per-Region keys.
   public static final KeyRange REGIONS =

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// Builds Region snapshots. Blocks on the disk, so it runs on the snapshot pool.
+/// Builds Region snapshots. Blocks on the disk, so it runs on a pool.
 ///
 /// The data, the Region state and the applied index are written in one batch and read from one
 /// engine snapshot, so they are consistent without coordination with the apply worker.

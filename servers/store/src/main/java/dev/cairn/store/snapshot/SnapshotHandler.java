@@ -28,7 +28,6 @@ import org.slf4j.LoggerFactory;
 /// data.
 ///
 /// Thread: the peer's poller.
-
 public final class SnapshotHandler {
   private static final Logger log = LoggerFactory.getLogger(SnapshotHandler.class);
   private static final long FIRST_VERSION = 1;
@@ -152,7 +151,7 @@ public final class SnapshotHandler {
     };
   }
 
-  /// Thread: the snapshot pool.
+  /// Thread: the one that installs snapshots.
   private void onDurable(SnapshotMeta meta, List<LocalPeerState> replacedSources) {
     group.reportInstalled(meta);
     for (var source : replacedSources) {

@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Installs a snapshot's data. Blocks on the disk, so it runs on the snapshot pool.
+/// Installs a snapshot's data. Blocks on the disk, so it runs on a pool.
 ///
 /// Each step is durable before the next: (1) the files are stored with a plan file that describes
 /// them, and the peer is marked as applying; (2) the old data is deleted; (3) the files are
@@ -54,8 +54,35 @@ public final class SnapshotInstaller {
   /// @param absorbed the stopped local peers of Regions that were merged into it
   public record Replaced(@Nullable Region old, List<LocalPeerState> absorbed) {}
 
+  /// A snapshot to install.
+  ///
+  /// @param received the directory of its files, of which the installer takes ownership
+  record Installation(
+      SnapshotHeader header, ApplyState position, long peerId, Replaced replaced, Path received) {}
+
   /// Installs the files in `received`, and takes ownership of that directory.
   public void install(
+      SnapshotHeader header, ApplyState position, long peerId, Replaced replaced, Path received)
+      throws IOException {
+    install(List.of(new Installation(header, position, peerId, replaced, received)));
+  }
+
+  /// Installs the snapshots of different Regions, which share the flushes of the engine.
+  void install(List<Installation> batch) throws IOException {
+    for (var one : batch) {
+      begin(one.header, one.position, one.peerId, one.replaced, one.received);
+    }
+    engine.flush();
+    for (var one : batch) {
+      replaceData(one.header, one.position, one.peerId);
+    }
+    engine.flush();
+    for (var one : batch) {
+      deleteFiles(one.header.region().id());
+    }
+  }
+
+  private void begin(
       SnapshotHeader header, ApplyState position, long peerId, Replaced replaced, Path received)
       throws IOException {
     verify(header, received);
@@ -82,8 +109,6 @@ public final class SnapshotInstaller {
       LocalStateStorage.deleteApplied(batch, header.region().id());
       engine.write(batch);
     }
-    engine.flush();
-    finish(header, position, peerId, regionDir);
   }
 
   /// Finishes all interrupted installations and deletes leftover files.
@@ -117,7 +142,9 @@ public final class SnapshotInstaller {
     content.get(header);
     var decoded = SnapshotHeader.decode(header);
     verify(decoded, regionDir);
-    finish(decoded, position, applying.peerId(), regionDir);
+    replaceData(decoded, position, applying.peerId());
+    engine.flush();
+    deleteFiles(applying.region().id());
   }
 
   /// Deletes the files of installations that never began or have finished. Call it at startup,
@@ -126,9 +153,10 @@ public final class SnapshotInstaller {
     disk.deleteRecursively(root);
   }
 
-  private void finish(SnapshotHeader header, ApplyState position, long peerId, Path regionDir)
+  private void replaceData(SnapshotHeader header, ApplyState position, long peerId)
       throws IOException {
     var region = header.region();
+    var regionDir = regionDir(region.id());
     try (var batch = engine.batch()) {
       var range = DataKeys.encode(region.range());
       for (var family : FAMILIES) {
@@ -141,7 +169,7 @@ public final class SnapshotInstaller {
       engine.write(batch);
     }
     // Ingesting moves files: links are ingested, so that a crash finds the originals.
-    var ingestDir = root.resolve("ingest-" + region.id());
+    var ingestDir = ingestDir(region.id());
     disk.deleteRecursively(ingestDir);
     disk.createDirectories(ingestDir);
     for (var family : FAMILIES) {
@@ -169,9 +197,15 @@ public final class SnapshotInstaller {
       LocalStateStorage.putRestored(batch, region.id(), position);
       engine.write(batch);
     }
-    engine.flush();
-    disk.deleteRecursively(ingestDir);
-    disk.deleteRecursively(regionDir);
+  }
+
+  private void deleteFiles(long region) throws IOException {
+    disk.deleteRecursively(ingestDir(region));
+    disk.deleteRecursively(regionDir(region));
+  }
+
+  private Path ingestDir(long region) {
+    return root.resolve("ingest-" + region);
   }
 
   private boolean isEmpty(ColumnFamily family, KeyRange range) {

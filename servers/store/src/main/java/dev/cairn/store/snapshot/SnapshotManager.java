@@ -12,23 +12,26 @@ import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.raft.Message;
 import dev.cairn.raft.log.SnapshotMeta;
+import dev.cairn.store.lifecycle.BatchingExecutor;
 import dev.cairn.store.region.ApplyState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends and installs a store's snapshots on one small pool. Concurrent sends are limited; one
-/// beyond the limit fails, and Raft retries it.
+/// Sends and installs a store's snapshots. Concurrent sends are limited; one beyond the limit
+/// fails, and Raft retries it.
 ///
 /// Thread-safe.
 public final class SnapshotManager implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SnapshotManager.class);
   private static final int BACKGROUND_TASKS_MAX = 1_024;
+  private static final int INSTALL_BATCH_MAX = 16;
 
   private final SnapshotBuilder builder;
   private final SnapshotInstaller installer;
@@ -36,11 +39,17 @@ public final class SnapshotManager implements AutoCloseable {
   private final Disk disk;
   private final Path sendRoot;
   private final int sendingMax;
-  private final Loops.Pool pool;
+  private final Pools pools;
+  private final BatchingExecutor<Received> installations;
   private final AtomicLong sent = new AtomicLong();
   private final AtomicInteger sending = new AtomicInteger();
   private final AtomicInteger installing = new AtomicInteger();
   private final AtomicInteger backgroundTasks = new AtomicInteger();
+
+  /// Separate threads, so that a repair delays no split check, and sending delays no installation.
+  public record Pools(Loops.Pool build, Loops.Pool install, Loops.Pool background) {}
+
+  private record Received(SnapshotInstaller.Installation installation, Runnable callback) {}
 
   /// Keeps the files of up to `sendingMax` outgoing snapshots under `root`, and deletes any that a
   /// crash left there.
@@ -51,7 +60,7 @@ public final class SnapshotManager implements AutoCloseable {
       Disk disk,
       Path root,
       int sendingMax,
-      Loops.Pool pool)
+      Pools pools)
       throws IOException {
     this.builder = builder;
     this.installer = installer;
@@ -59,7 +68,8 @@ public final class SnapshotManager implements AutoCloseable {
     this.disk = disk;
     this.sendRoot = root.resolve("send");
     this.sendingMax = sendingMax;
-    this.pool = pool;
+    this.pools = pools;
+    this.installations = new BatchingExecutor<>(pools.install, INSTALL_BATCH_MAX, this::installAll);
     disk.deleteRecursively(sendRoot);
     disk.createDirectories(sendRoot);
     // The installer's files are under the same root, so its directory entry must be durable.
@@ -82,8 +92,7 @@ public final class SnapshotManager implements AutoCloseable {
     return installing.get();
   }
 
-  /// Runs other slow work on the same pool; returns false if too much is queued. It never uses the
-  /// queue capacity that received snapshots need.
+  /// Runs other slow work; returns false if too much is queued.
   public boolean tryRun(Runnable work) {
     return tryRun(work, BACKGROUND_TASKS_MAX);
   }
@@ -91,7 +100,7 @@ public final class SnapshotManager implements AutoCloseable {
   private boolean tryRun(Runnable work, int waitingMax) {
     boolean queued =
         backgroundTasks.incrementAndGet() <= waitingMax
-            && pool.tryExecute(() -> {
+            && pools.background.tryExecute(() -> {
               backgroundTasks.decrementAndGet();
               work.run();
             });
@@ -108,7 +117,7 @@ public final class SnapshotManager implements AutoCloseable {
   public boolean send(
       Group group, long term, PeerRef to, MessageEpoch stamp, Consumer<Boolean> callback) {
     if (sending.incrementAndGet() > sendingMax
-        || !pool.tryExecute(() -> build(group, term, to, stamp, callback))) {
+        || !pools.build.tryExecute(() -> build(group, term, to, stamp, callback))) {
       sending.decrementAndGet();
       callback.accept(false);
       return false;
@@ -169,25 +178,23 @@ public final class SnapshotManager implements AutoCloseable {
       ReceivedSnapshot files,
       Runnable callback) {
     installing.incrementAndGet();
-    Runnable work =
-        () -> {
-          try {
-            installer.install(
-                header,
-                new ApplyState(meta.index(), meta.term()),
-                peerId,
-                replaced,
-                files.directory());
-          } catch (IOException e) {
-            throw new UncheckedIOException("cannot install snapshot " + files.directory(), e);
-          }
-          installing.decrementAndGet();
-          callback.run();
-        };
-    if (!pool.tryExecute(work)) {
-      throw new IllegalStateException(
-          "cannot install a snapshot: the snapshot pool is full or closed");
+    var position = new ApplyState(meta.index(), meta.term());
+    installations.add(
+        new Received(
+            new SnapshotInstaller.Installation(
+                header, position, peerId, replaced, files.directory()),
+            callback));
+  }
+
+  private void installAll(List<Received> batch) {
+    try {
+      installer.install(batch.stream().map(Received::installation).toList());
+    } catch (IOException e) {
+      var directories = batch.stream().map(one -> one.installation.received()).toList();
+      throw new UncheckedIOException("cannot install the snapshots in " + directories, e);
     }
+    installing.addAndGet(-batch.size());
+    batch.forEach(one -> one.callback.run());
   }
 
   /// Deletes a snapshot's files in the background. If the pool is full, the next start deletes
@@ -206,6 +213,8 @@ public final class SnapshotManager implements AutoCloseable {
 
   @Override
   public void close() {
-    pool.close();
+    pools.build.close();
+    pools.install.close();
+    pools.background.close();
   }
 }

@@ -53,4 +53,27 @@ final class BatchingExecutorTest {
     @Override
     public void close() {}
   }
+
+  @Test
+  void aPoolThatIsClosingStillRunsAllBatches() {
+    var accepted = new ArrayList<Runnable>();
+    var closing =
+        new Loops.Pool() {
+          @Override
+          public boolean tryExecute(Runnable task) {
+            return accepted.isEmpty() && accepted.add(task);
+          }
+
+          @Override
+          public void close() {
+            accepted.getFirst().run();
+          }
+        };
+    var done = new ArrayList<Integer>();
+    List.of(1, 2, 3, 4, 5).forEach(new BatchingExecutor<Integer>(closing, 2, done::addAll)::add);
+
+    closing.close();
+
+    assertThat(done).containsExactly(1, 2, 3, 4, 5);
+  }
 }

@@ -9,6 +9,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
+import dev.cairn.engine.ForwardingEngine;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
 import dev.cairn.engine.replicated.Epoch;
@@ -32,9 +33,12 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import kvproto.raft_serverpb.RaftSnapshotData;
 import kvproto.raft_serverpb.SnapshotCFFile;
 import kvproto.raft_serverpb.SnapshotMeta;
@@ -406,6 +410,43 @@ final class SnapshotTest {
       assertThat(Receipt.find(data, inside)).containsExactly(7);
       StoredReceipts.rotate(target);
       assertThat(Receipt.find(data, inside)).isNull();
+    }
+  }
+
+  @Test
+  void snapshotsThatAreInstalledTogetherShareTwoFlushes() throws IOException {
+    try (var source = open(Kind.MEMORY, "source");
+        var target = open(Kind.MEMORY, "target")) {
+      var batch = new ArrayList<SnapshotInstaller.Installation>();
+      for (var region : List.of(SnapshotFixture.NEW, SnapshotFixture.NEIGHBOUR)) {
+        var pair = Map.of("write/" + region.range().start(), "value");
+        SnapshotFixture.put(source, new TreeMap<>(pair), Phase.NORMAL, region);
+        var received = directory.resolve("received" + region.id());
+        var built = new SnapshotBuilder(source, disk).build(region.id(), received).orElseThrow();
+        batch.add(
+            new SnapshotInstaller.Installation(
+                SnapshotHeader.decode(built.files().header()),
+                SnapshotFixture.AFTER,
+                SnapshotFixture.PEER,
+                replaced(null),
+                received));
+      }
+      var flushes = new AtomicInteger();
+      var counting =
+          new ForwardingEngine(target) {
+            @Override
+            public void flush() {
+              flushes.incrementAndGet();
+              super.flush();
+            }
+          };
+
+      new SnapshotInstaller(counting, disk, directory.resolve("apply")).install(batch);
+
+      assertThat(flushes).hasValue(2);
+      assertThat(SnapshotFixture.of(target)).containsOnlyKeys("write/d", "write/q");
+      assertThat(LocalStateStorage.appliedDurably(target, 1)).isEqualTo(SnapshotFixture.AFTER);
+      assertThat(LocalStateStorage.appliedDurably(target, 2)).isEqualTo(SnapshotFixture.AFTER);
     }
   }
 }
