@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps pessimistic locks in the leader's memory, which saves a Raft write per lock.
@@ -29,15 +32,22 @@ public final class PessimisticLockTable {
   /// How long new locks go to the Raft log after a Region change is announced.
   private static final Duration SUSPEND_DURATION = Duration.ofSeconds(1);
 
+  /// A prime, because Region ids grow in regular steps.
+  private static final int STRIPES = 61;
+
   private final Clock clock;
   private final Limits limits;
-  private final Map<Long, RegionLocks> tables = new HashMap<>();
-  private long bytes;
+
+  /// A Region's entry is guarded by [#lockOf].
+  private final Map<Long, RegionLocks> tables = new ConcurrentHashMap<>();
+
+  private final Object[] stripes = Stream.generate(Object::new).limit(STRIPES).toArray();
+  private final AtomicLong bytes = new AtomicLong();
 
   /// Memory limits, and the write mode of locks that exceed them.
   ///
   /// @param regionBytes per Region; 0 disables in-memory locks
-  /// @param storeBytes for the whole store
+  /// @param storeBytes for the whole store; concurrent requests may each take the last of it
   /// @param pipelined whether a lock counts as acquired once it is proposed
   public record Limits(long regionBytes, long storeBytes, boolean pipelined) {
     /// TiKV's defaults.
@@ -63,9 +73,11 @@ public final class PessimisticLockTable {
 
   /// Whether a lock that does not fit in memory is acknowledged before a quorum has it. False
   /// during a pending Region change, which could drop the proposal.
-  public synchronized boolean isPipelined(RegionView view) {
-    var table = table(view);
-    return limits.pipelined && (table == null || !isSuspended(table));
+  public boolean isPipelined(RegionView view) {
+    synchronized (lockOf(view.region().id())) {
+      var table = table(view);
+      return limits.pipelined && (table == null || !isSuspended(table));
+    }
   }
 
   private @Nullable RegionLocks table(RegionView view) {
@@ -74,49 +86,54 @@ public final class PessimisticLockTable {
   }
 
   /// The lock on `key`, or null.
-  public synchronized @Nullable Lock get(RegionView view, Key key) {
-    var table = table(view);
-    return table == null ? null : table.locks.get(key);
+  public @Nullable Lock get(RegionView view, Key key) {
+    synchronized (lockOf(view.region().id())) {
+      var table = table(view);
+      return table == null ? null : table.locks.get(key);
+    }
   }
 
   /// The locks in a range. Call this before reading the engine: a lock is removed from memory once
   /// it is visible there.
-  public synchronized NavigableMap<Key, Lock> scan(RegionView view, KeyRange range) {
-    var table = table(view);
-    if (table == null) {
-      return new TreeMap<>();
+  public NavigableMap<Key, Lock> scan(RegionView view, KeyRange range) {
+    synchronized (lockOf(view.region().id())) {
+      var table = table(view);
+      if (table == null) {
+        return new TreeMap<>();
+      }
+      var from = table.locks.tailMap(range.start(), true);
+      return new TreeMap<>(range.end().isEmpty() ? from : from.headMap(range.end(), false));
     }
-    var from = table.locks.tailMap(range.start(), true);
-    return new TreeMap<>(range.end().isEmpty() ? from : from.headMap(range.end(), false));
   }
 
   /// Sets the locks of the `changed` keys to `locks`, removing those not in the map. Returns false
   /// and changes nothing if the table cannot accept them.
-  public synchronized boolean tryUpdate(
-      RegionView view, Collection<Key> changed, Map<Key, Lock> locks) {
-    var table = table(view);
-    if (!locks.isEmpty()) {
-      table = table == null ? createTable(view) : table;
-      long addedBytes =
-          locks.entrySet().stream()
-              .mapToLong(entry -> size(entry.getKey(), entry.getValue()))
-              .sum();
-      if (table == null
-          || isSuspended(table)
-          || table.bytes + addedBytes > limits.regionBytes
-          || bytes + addedBytes > limits.storeBytes) {
-        return false;
+  public boolean tryUpdate(RegionView view, Collection<Key> changed, Map<Key, Lock> locks) {
+    synchronized (lockOf(view.region().id())) {
+      var table = table(view);
+      if (!locks.isEmpty()) {
+        table = table == null ? createTable(view) : table;
+        long addedBytes =
+            locks.entrySet().stream()
+                .mapToLong(entry -> size(entry.getKey(), entry.getValue()))
+                .sum();
+        if (table == null
+            || isSuspended(table)
+            || table.bytes + addedBytes > limits.regionBytes
+            || bytes.get() + addedBytes > limits.storeBytes) {
+          return false;
+        }
       }
-    }
-    if (table != null) {
-      for (Key key : changed) {
-        var lock = locks.get(key);
-        adjustBytes(
-            table, key, lock == null ? table.locks.remove(key) : table.locks.put(key, lock), -1);
-        adjustBytes(table, key, lock, 1);
+      if (table != null) {
+        for (Key key : changed) {
+          var lock = locks.get(key);
+          adjustBytes(
+              table, key, lock == null ? table.locks.remove(key) : table.locks.put(key, lock), -1);
+          adjustBytes(table, key, lock, 1);
+        }
       }
+      return true;
     }
-    return true;
   }
 
   /// Returns null if in-memory locks are disabled or the view's term or range is stale.
@@ -139,7 +156,7 @@ public final class PessimisticLockTable {
   private void adjustBytes(RegionLocks table, Key key, @Nullable Lock lock, int sign) {
     if (lock != null) {
       table.bytes += sign * size(key, lock);
-      bytes += sign * size(key, lock);
+      bytes.addAndGet(sign * size(key, lock));
     }
   }
 
@@ -149,7 +166,7 @@ public final class PessimisticLockTable {
 
   private void releaseBytes(@Nullable RegionLocks table) {
     if (table != null) {
-      bytes -= table.bytes;
+      bytes.addAndGet(-table.bytes);
     }
   }
 
@@ -160,38 +177,43 @@ public final class PessimisticLockTable {
 
   /// Suspends in-memory locking for a Region that is about to change leader or range. Returns the
   /// keys locked in memory, or null if there are none.
-  public synchronized @Nullable LocksToPersist suspend(long region) {
-    var table = tables.get(region);
-    if (table == null) {
-      return null;
+  public @Nullable LocksToPersist suspend(long region) {
+    synchronized (lockOf(region)) {
+      var table = tables.get(region);
+      if (table == null) {
+        return null;
+      }
+      table.suspendedAtNanos = clock.monotonicNanos();
+      return table.locks.isEmpty()
+          ? null
+          : new LocksToPersist(table.epoch.version(), List.copyOf(table.locks.keySet()));
     }
-    table.suspendedAtNanos = clock.monotonicNanos();
-    return table.locks.isEmpty()
-        ? null
-        : new LocksToPersist(table.epoch.version(), List.copyOf(table.locks.keySet()));
   }
 
   /// Drops the locks of Regions not in `leaderViews`, and locks from an earlier term or range.
-  public synchronized void retainRegions(List<RegionView> leaderViews) {
+  public void retainRegions(List<RegionView> leaderViews) {
     if (tables.isEmpty()) {
       return;
     }
     var epochs = new HashMap<Long, LeaderEpoch>();
     leaderViews.forEach(view -> epochs.put(view.region().id(), LeaderEpoch.of(view)));
-    tables
-        .entrySet()
-        .removeIf(entry -> {
-          var epoch = epochs.get(entry.getKey());
-          boolean isStale = epoch == null || entry.getValue().epoch.isBefore(epoch);
-          if (isStale) {
-            releaseBytes(entry.getValue());
-          }
-          return isStale;
-        });
+    for (long region : List.copyOf(tables.keySet())) {
+      var epoch = epochs.get(region);
+      synchronized (lockOf(region)) {
+        var table = tables.get(region);
+        if (table != null && (epoch == null || table.epoch.isBefore(epoch))) {
+          releaseBytes(tables.remove(region));
+        }
+      }
+    }
+  }
+
+  private Object lockOf(long region) {
+    return stripes[Math.floorMod(region, STRIPES)];
   }
 
   /// Approximate memory use.
-  public synchronized long bytes() {
-    return bytes;
+  public long bytes() {
+    return bytes.get();
   }
 }
