@@ -401,6 +401,19 @@ final class LauncherTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"32, 1GiB, 2", "32, 64GiB, 32", "4, 64GiB, 4"})
+  void mallocArenasGrowWithCoresAndMemory(int cores, String limit, int arenas)
+      throws IOException, InterruptedException {
+    javaHome("25");
+    box.set("CAIRN_AOT", "off");
+    box.script("machine/nproc", "echo " + cores);
+    box.script("25/bin/java", RUN_STORE_JVM_OPTIONS + "echo arenas=$MALLOC_ARENA_MAX.");
+    var command =
+        "MALLOC_ARENA_MAX= PATH=$PWD/machine:$PATH ./cairn store --set memory-usage-limit=";
+    assertThat(box.succeeds("-c", command + limit)).contains("arenas=" + arenas + ".");
+  }
+
   @Test
   void aReleaseRunsWithoutACompiler() throws IOException, InterruptedException {
     unpackRelease();

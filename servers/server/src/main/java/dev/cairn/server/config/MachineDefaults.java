@@ -3,6 +3,7 @@ package dev.cairn.server.config;
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.server.memory.MemoryPlan;
+import java.util.List;
 import java.util.TreeMap;
 
 /// The defaults that grow with the machine, for a store that has its process to itself.
@@ -25,6 +26,14 @@ public record MachineDefaults(int cores, MemoryPlan memory, long descriptorsMax)
   private static final long MEMTABLES_MIB_MIN = 64;
   private static final long MEMTABLES_MIB_MAX = 256;
   private static final int MEMTABLES_CACHE_DIVISOR = 4;
+  private static final long LARGE_MEMTABLES_MIB_MAX = 1024;
+  private static final int LARGE_MEMTABLES_CACHE_DIVISOR = 32;
+
+  /// A store with this much memory is expected to hold terabytes.
+  private static final long LARGE_STORE_BYTES = 16L << 30;
+
+  /// With fewer, zstd's compactions would take the CPU from requests.
+  private static final int ZSTD_CORES_MIN = 8;
 
   /// Returns `base` with these defaults.
   public StoreServerConfig applyTo(StoreServerConfig base) {
@@ -42,6 +51,14 @@ public record MachineDefaults(int cores, MemoryPlan memory, long descriptorsMax)
       // Scans step over every deleted lock in this memtable, so it does not grow.
       values.put("rocksdb.lockcf.write-buffer-size", MEMTABLES_MIB_MIN / 2 + "MiB");
     }
+    if (memory.limit() >= LARGE_STORE_BYTES) {
+      for (var family : List.of("rocksdb.defaultcf.", "rocksdb.writecf.")) {
+        values.put(family + "target-file-size-base", "64MiB");
+        if (cores >= ZSTD_CORES_MIN) {
+          values.put(family + "bottommost-level-compression", "zstd");
+        }
+      }
+    }
     var flags =
         values.entrySet().stream()
             .map(each -> new ConfigSource.Flag("default", each.getKey(), each.getValue()))
@@ -57,8 +74,11 @@ public record MachineDefaults(int cores, MemoryPlan memory, long descriptorsMax)
   /// Larger memtables reduce write amplification. But snapshots and some splits wait until they are
   /// flushed, which limits their size.
   private long memtableMib() {
-    long affordable = (memory.blockCache() >> 20) / MEMTABLES_CACHE_DIVISOR;
-    return Math.clamp(affordable, MEMTABLES_MIB_MIN, MEMTABLES_MIB_MAX);
+    long cacheMib = memory.blockCache() >> 20;
+    long limit =
+        Math.clamp(
+            cacheMib / LARGE_MEMTABLES_CACHE_DIVISOR, MEMTABLES_MIB_MAX, LARGE_MEMTABLES_MIB_MAX);
+    return Math.clamp(cacheMib / MEMTABLES_CACHE_DIVISOR, MEMTABLES_MIB_MIN, limit);
   }
 
   /// Half of the descriptors remain for connections, the Raft log and snapshots.

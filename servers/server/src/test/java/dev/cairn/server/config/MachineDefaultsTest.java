@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.env.SystemMemory;
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.rocks.Compression;
 import dev.cairn.server.memory.MemoryPlan;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,10 +39,10 @@ final class MachineDefaultsTest {
       textBlock =
           """
           8   | 16384  | [4, 2, 2, 4, 4, 2]     | 256
-          32  | 65536  | [16, 4, 8, 16, 12, 4]  | 256
-          256 | 262144 | [16, 4, 8, 16, 12, 4]  | 256
+          32  | 65536  | [16, 4, 8, 16, 12, 4]  | 1024
+          256 | 262144 | [16, 4, 8, 16, 12, 4]  | 1024
           4   | 16384  | [2, 1, 1, 2, 2, 1]     | 256
-          2   | 262144 | [2, 1, 1, 2, 2, 1]     | 256
+          2   | 262144 | [2, 1, 1, 2, 2, 1]     | 1024
           2   | 2048   | [2, 1, 1, 2, 2, 1]     | 160
           64  | 2048   | [4, 2, 2, 4, 4, 2]     | 160
           64  | 600    | [2, 1, 1, 2, 2, 1]     | 64
@@ -81,5 +83,15 @@ final class MachineDefaultsTest {
         assertThat(2 * engine.memtableBytes()).isLessThanOrEqualTo(plan(limitMib).blockCache());
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"32, 8192, 32,", "4, 65536, 64,", "32, 65536, 64, ZSTD"})
+  void aLargeStoreGetsLargerFilesAndStrongerCompression(
+      int cores, long limitMib, long fileMib, Compression bottommost) {
+    var engine = ComponentConfigs.engine(config(cores, limitMib, MANY_DESCRIPTORS), plan(limitMib));
+    var write = engine.tuning().families().get(ColumnFamily.WRITE);
+    assertThat(write.fileBytes()).isEqualTo(fileMib << 20);
+    assertThat(write.bottommostCompression()).isEqualTo(bottommost);
   }
 }
