@@ -1,13 +1,14 @@
 package dev.cairn.server;
 
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.SystemProcess;
 import dev.cairn.base.format.FormatGate;
-import dev.cairn.engine.Engine;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.gc.GcRunner;
 import dev.cairn.mvcc.resolved.ResolvedTsAdvancer;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.server.extension.Teardown;
+import dev.cairn.server.index.ScanSpeed;
 import dev.cairn.server.pd.GcSafePointSource;
 import dev.cairn.server.ttl.TtlChecker;
 import dev.cairn.store.Store;
@@ -22,8 +23,7 @@ final class BackgroundWorkers implements AutoCloseable {
   private final Teardown teardown;
 
   /// What the workers use from other components.
-  record Dependencies(
-      Store store, Engine engine, PdClient pd, TransactionComponent txn, FormatGate formatGate) {}
+  record Dependencies(Store store, PdClient pd, TransactionComponent txn, FormatGate formatGate) {}
 
   BackgroundWorkers(ServerContext context, Dependencies dependencies) {
     store = dependencies.store();
@@ -82,10 +82,15 @@ final class BackgroundWorkers implements AutoCloseable {
     return worker;
   }
 
-  /// Starts GC and, on the same thread, the indexing of existing write records.
+  /// Starts GC and the indexing of existing write records.
   private static void startGc(ServerContext context, Dependencies dependencies, Teardown opened) {
     var store = dependencies.store();
     var loop = openLoop(context, store, "gc");
+    var speed =
+        new ScanSpeed(
+            context.env().clock(),
+            Runtime.getRuntime().availableProcessors(),
+            SystemProcess::cpuNanos);
     var worker =
         new GcRunner(
             new GcRunner.Dependencies(
@@ -95,10 +100,13 @@ final class BackgroundWorkers implements AutoCloseable {
                 SAFE_POINT_POLL_INTERVAL,
                 () -> new GcSafePointSource(dependencies.pd()).advance(store),
                 loop,
-                dependencies.formatGate()));
+                dependencies.formatGate()),
+            speed::batchesPerPause);
     opened.push("GC worker", worker::close);
     worker.start();
-    dependencies.txn().newIndexLoader(dependencies.engine(), loop).start();
+    var indexLoop = context.unwatchedEnv().loops().open("write-index", context.onFatal());
+    opened.push("write index loop", indexLoop::close);
+    dependencies.txn().writeIndexes().start(indexLoop, speed::batchesPerPause, worker::scanned);
     StoreMetrics.register(context.metrics(), worker);
   }
 

@@ -3,11 +3,14 @@ package dev.cairn.server;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.multiraft.transport.AddressBook;
+import dev.cairn.multiraft.transport.ByteRateLimiter;
 import dev.cairn.multiraft.transport.grpc.GrpcTransport;
 import dev.cairn.multiraft.transport.grpc.RaftReceiver;
 import dev.cairn.multiraft.transport.grpc.Recipient;
+import dev.cairn.multiraft.transport.grpc.SnapshotLimits;
 import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
 import dev.cairn.net.placement.PdClient;
+import dev.cairn.server.admission.SnapshotRate;
 import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.corruption.CorruptFileRepair;
 import dev.cairn.server.corruption.Scrubber;
@@ -15,6 +18,7 @@ import dev.cairn.server.extension.Teardown;
 import dev.cairn.server.grpc.InFlightRequests;
 import dev.cairn.server.pd.GcSafePointSource;
 import dev.cairn.server.pd.PdAddressBook;
+import dev.cairn.server.pd.RequestCounts;
 import dev.cairn.store.Store;
 import dev.cairn.store.pd.PdGateway;
 import java.io.IOException;
@@ -38,7 +42,8 @@ final class RaftstoreComponent implements AutoCloseable {
       TransactionComponent txn,
       PdGateway placement,
       AddressBook addresses,
-      InFlightRequests inFlight) {}
+      InFlightRequests inFlight,
+      Supplier<RequestCounts> requests) {}
 
   /// Starts the store and lets requests through to it.
   RaftstoreComponent(ServerContext context, long clusterId, long storeId, Dependencies dependencies)
@@ -48,7 +53,7 @@ final class RaftstoreComponent implements AutoCloseable {
     var pd = dependencies.cluster().pd();
     var storage = dependencies.storage();
     try (var opened = new Teardown()) {
-      var snapshots = ComponentConfigs.snapshots(settings::get);
+      var snapshots = snapshotLimits(context, dependencies, opened);
       var transport =
           new GrpcTransport(
               () -> clusterId,
@@ -102,6 +107,18 @@ final class RaftstoreComponent implements AutoCloseable {
   static AddressBook addressBook(ServerContext context, PdClient pd, TransactionComponent txn) {
     return new PdAddressBook(
         pd, context.env().clock(), () -> txn.maxTsLimit().isOlderThan(PD_SILENCE));
+  }
+
+  private static SnapshotLimits snapshotLimits(
+      ServerContext context, Dependencies dependencies, Teardown opened) {
+    var rate =
+        new SnapshotRate(() -> context.settings().get().server().snapIoMaxBytesPerSec().bytes());
+    var loop = context.env().loops().open("snapshot-rate", context.onFatal());
+    opened.push("snapshot rate", loop::close);
+    rate.start(loop, dependencies.requests());
+    return new SnapshotLimits(
+        new ByteRateLimiter(rate::bytesPerSecond),
+        context.config().server().concurrentRecvSnapLimit());
   }
 
   private static void startBlobFiles(

@@ -78,11 +78,11 @@ final class ScratchStore {
             handles.clusterId(),
             peer.store(),
             new RaftstoreComponent.Dependencies(
-                handles.cluster(), storage, txn, placement, peers, inFlight));
+                handles.cluster(), storage, txn, placement, peers, inFlight, grpc::requestCounts));
     teardown.push("raftstore", raftstore::close);
     var loop = context.env().loops().open("index", context.onFatal());
     teardown.push("index loader", loop::close);
-    txn.newIndexLoader(storage.engine(), loop).start();
+    txn.writeIndexes().start(loop, () -> 1, () -> 0);
     teardown.push("gRPC port", () -> grpc.closePort(Duration.ZERO));
   }
 }

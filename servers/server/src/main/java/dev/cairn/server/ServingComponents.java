@@ -93,11 +93,12 @@ final class ServingComponents {
             context,
             handles.clusterId(),
             storeId,
-            new RaftstoreComponent.Dependencies(cluster, storage, txn, placement, peers, inFlight));
+            new RaftstoreComponent.Dependencies(
+                cluster, storage, txn, placement, peers, inFlight, grpc::requestCounts));
     teardown.push("raftstore", raftstore::close);
     store = raftstore.store();
 
-    startWorkers(new BackgroundWorkers.Dependencies(store, storage.engine(), pd, txn, formatLevel));
+    startWorkers(new BackgroundWorkers.Dependencies(store, pd, txn, formatLevel));
     extensions.start(new RunningStore(store, pd, grpc.server(), cluster.tls()));
     watchForPdRecovery(placement);
     registerMetrics(quota);

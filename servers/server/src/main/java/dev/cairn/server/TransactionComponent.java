@@ -1,13 +1,11 @@
 package dev.cairn.server;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
-import dev.cairn.engine.Engine;
-import dev.cairn.engine.PutListener;
+import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.concurrency.MaxTsLimit;
 import dev.cairn.mvcc.concurrency.TxnValueLatch;
@@ -15,7 +13,6 @@ import dev.cairn.mvcc.concurrency.ValueLatchingKv;
 import dev.cairn.mvcc.gc.GarbageIndex;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.read.LatestWriteCache;
-import dev.cairn.mvcc.read.LatestWriteCacheLoader;
 import dev.cairn.mvcc.read.LockedKeyFilter;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.server.config.ComponentConfigs;
@@ -23,6 +20,7 @@ import dev.cairn.server.extension.Teardown;
 import dev.cairn.server.grpc.DeadlockDetector;
 import dev.cairn.server.grpc.DeadlockDetectorClient;
 import dev.cairn.server.grpc.StartupGate;
+import dev.cairn.server.index.WriteIndexes;
 import dev.cairn.server.pd.DetectorLeaderResolver;
 import dev.cairn.server.pd.PdAddressBook;
 import dev.cairn.server.txn.TxnRpcs;
@@ -34,7 +32,8 @@ import dev.cairn.store.region.DataKeys;
 final class TransactionComponent implements AutoCloseable {
   private final ConcurrencyManager locks;
   private final LatestWriteCache newest;
-  private final GarbageIndex garbage = new GarbageIndex();
+  private final GarbageIndex garbage;
+  private final WriteIndexes writeIndexes;
   private final TxnValueLatch valueLatch = new TxnValueLatch();
   private final DeadlockDetector detector;
   private final TxnRpcs.Dependencies dependencies;
@@ -46,7 +45,7 @@ final class TransactionComponent implements AutoCloseable {
   TransactionComponent(
       ServerContext context,
       ClusterConnections cluster,
-      Engine engine,
+      RocksEngine engine,
       Loops.Pool diskPool,
       FormatGate formatGate) {
     var env = context.env();
@@ -55,17 +54,16 @@ final class TransactionComponent implements AutoCloseable {
     var gate = context.gate();
     var pd = cluster.pd();
     locks = new ConcurrencyManager(new LockedKeyFilter(memory.lockedKeys()));
-    newest =
-        new LatestWriteCache(
-            Timestamps.ofMillis(context.clusterClock().wallMillis()), memory.newestRecords());
-    var writeListener = writeRecordListener(newest);
-    engine.onPut(ColumnFamily.WRITE, () -> writeListener);
-    engine.onPut(ColumnFamily.WRITE, garbage.listeners(DataKeys::decode));
+    long now = Timestamps.ofMillis(context.clusterClock().wallMillis());
+    newest = new LatestWriteCache(now, memory.newestRecords());
+    garbage = new GarbageIndex(memory.changedKeys());
+    writeIndexes = new WriteIndexes(engine, newest, garbage, now);
     engine.onPut(
         ColumnFamily.LOCK, locks.lockedKeyFilter().listeners(key -> Key.of(DataKeys.decode(key))));
     detector = new DeadlockDetector(() -> termOfFirstRegion(gate), env.clock());
 
     try (var opened = new Teardown()) {
+      opened.push("write indexes", writeIndexes::close);
       var pool =
           env.loops()
               .pool(
@@ -99,10 +97,6 @@ final class TransactionComponent implements AutoCloseable {
     }
   }
 
-  private static PutListener writeRecordListener(LatestWriteCache newest) {
-    return key -> newest.onWrite(DataKeys.decode(key));
-  }
-
   private static long termOfFirstRegion(StartupGate gate) {
     var store = gate.store();
     return store == null ? 0 : store.termOfFirstRegion();
@@ -114,9 +108,8 @@ final class TransactionComponent implements AutoCloseable {
     newest.onWrite(StoredKeys.version(Key.EMPTY, 1));
   }
 
-  /// Creates the task that indexes the write records already in `engine` at start.
-  LatestWriteCacheLoader newIndexLoader(Engine engine, Loop loop) {
-    return new LatestWriteCacheLoader(engine, writeRecordListener(newest), newest, loop);
+  WriteIndexes writeIndexes() {
+    return writeIndexes;
   }
 
   TxnScheduler transactions() {

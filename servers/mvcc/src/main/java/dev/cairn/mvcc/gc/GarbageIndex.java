@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// A record is counted after it has become readable, and a scan clears only what was counted before
 /// it began. So the scan sees the record, or the span stays due.
 ///
+/// Spans grow with the data, but a round must cost only what has changed. So a span's first few
+/// writes go to [ChangedKeys], and a large span is scanned only once many records are new.
+///
 /// No span ends between the versions of one key, because [GcFilter] must see them all.
 ///
 /// One per store; thread-safe, except that only one scan may run at a time.
@@ -42,37 +45,37 @@ public final class GarbageIndex {
   /// The number of adjacent spans that one scan may take.
   private static final int SCAN_SPANS_MAX = 64;
 
+  /// Visiting this many single keys costs about as much as scanning a span that was never joined.
+  private static final int KEYS_PER_SPAN = 8;
+
+  /// No span has this many records, so from this limit on any two may be joined.
+  private static final long JOIN_ALL_RECORDS = 1L << 36;
+
   private final int spanRecords;
   private final long bytesMax;
-  private final TreeMap<Key, Span> spans = new TreeMap<>();
+  private final TreeMap<Key, GarbageSpan> spans = new TreeMap<>();
   private final FrequentKeys frequentKeys = new FrequentKeys();
+  private final ChangedKeys changedKeys;
   private long bytes;
 
   /// A completely scanned range.
   ///
   /// @param dueTs the due ts of the records that remain
   /// @param records their number
-  record Scanned(KeyRange range, long dueTs, long records) {}
+  /// @param newRecords how many of them are newer than the safe point
+  record Scanned(KeyRange range, long dueTs, long records, long newRecords) {}
 
-  private static final class Span {
-    final KeyRange range;
-    final long records;
-    long dueTs;
-
-    /// The lowest ts written since a scan last began here.
-    long writtenTs;
-
-    Span(KeyRange range, long records, long dueTs, long writtenTs) {
-      this.range = range;
-      this.records = records;
-      this.dueTs = dueTs;
-      this.writtenTs = writtenTs;
-    }
-  }
+  /// A span as it is stored. It ends where the next one starts.
+  public record SavedSpan(Key start, long dueTs, long records, long writes) {}
 
   /// Creates an index in which everything is due.
   public GarbageIndex() {
-    this(SPAN_RECORDS, BYTES_MAX);
+    this(BYTES_MAX);
+  }
+
+  /// The same with this much memory for single keys.
+  public GarbageIndex(long keyBytesMax) {
+    this(SPAN_RECORDS, BYTES_MAX, keyBytesMax);
   }
 
   /// The same with other limits.
@@ -80,9 +83,52 @@ public final class GarbageIndex {
   /// @param spanRecords a scan ends a span after this many records
   /// @param bytesMax spans are joined when they need more memory than this
   public GarbageIndex(int spanRecords, long bytesMax) {
+    this(spanRecords, bytesMax, bytesMax);
+  }
+
+  private GarbageIndex(int spanRecords, long bytesMax, long keyBytesMax) {
     this.spanRecords = spanRecords;
     this.bytesMax = bytesMax;
-    add(new Span(KeyRange.ALL, 0, 0, NEVER));
+    this.changedKeys = new ChangedKeys(keyBytesMax);
+    add(new GarbageSpan(KeyRange.ALL, 0, 0, 0, NEVER));
+  }
+
+  /// All spans in key order.
+  public synchronized List<SavedSpan> save() {
+    var saved = new ArrayList<SavedSpan>(spans.size());
+    for (var span : spans.values()) {
+      long dueTs = earlier(span.lowestTs(), changedKeys.lowestTsIn(span.range));
+      saved.add(new SavedSpan(span.range.start(), dueTs, span.records, span.writes));
+    }
+    return saved;
+  }
+
+  /// Takes over the result of [#save], before any other use. The records that were written since
+  /// then must be passed to the [#listeners].
+  public synchronized void restore(List<SavedSpan> saved) {
+    remove(spanAt(Key.EMPTY));
+    var end = Key.EMPTY;
+    for (var span : saved.reversed()) {
+      add(
+          new GarbageSpan(
+              new KeyRange(span.start, end), span.records, span.writes, span.dueTs, NEVER));
+      end = span.start;
+    }
+  }
+
+  /// Gives frequent keys spans of their own, so that they do not wait with a large span.
+  synchronized void separateFrequentKeys() {
+    for (var key : frequentKeys.in(KeyRange.ALL)) {
+      var span = spanAt(key);
+      if (span.isDeferred() && span.lowestTs() != NEVER) {
+        replace(new Scanned(GcCursor.versionsOf(key), span.dueTs, 0, 0));
+      }
+    }
+  }
+
+  /// Makes everything due, because records may not have been reported.
+  public void markAllDue() {
+    markDue(KeyRange.ALL, 0);
   }
 
   /// Returns listeners for every put to the `write` column family. Register them before any write.
@@ -107,50 +153,42 @@ public final class GarbageIndex {
 
   /// Returns the first part of `within` that may hold garbage, or null. Call it before reading.
   synchronized @Nullable KeyRange beginScan(KeyRange within, GcSafePoints safePoints) {
-    long highest = safePoints.max();
     var due = new ArrayList<KeyRange>();
     for (var span : overlapping(within)) {
-      long dueTs = earlier(span.dueTs, span.writtenTs);
-      if (!Timestamps.isAfter(dueTs, highest) && isDue(span.range, dueTs, safePoints)) {
-        span.dueTs = dueTs;
-        span.writtenTs = NEVER;
+      if (span.isDue(safePoints)) {
+        changedKeys.moveTo(span);
+        span.beginScan();
         due.add(span.range);
         if (due.size() == SCAN_SPANS_MAX) {
           break;
         }
       } else if (!due.isEmpty()) {
         break;
+      } else {
+        var versions =
+            changedKeys.beginScan(clip(span.range.start(), span.range.end(), within), safePoints);
+        if (versions != null) {
+          return versions;
+        }
       }
     }
-    if (due.isEmpty()) {
-      return null;
-    }
-    var start = due.getFirst().start();
-    var end = due.getLast().end();
+    return due.isEmpty() ? null : clip(due.getFirst().start(), due.getLast().end(), within);
+  }
+
+  private static KeyRange clip(Key start, Key end, KeyRange within) {
     return new KeyRange(
         within.contains(start) ? start : within.start(),
         !end.isEmpty() && within.contains(end) ? end : within.end());
-  }
-
-  private static boolean isDue(KeyRange range, long dueTs, GcSafePoints safePoints) {
-    byte[] start = MemComparable.firstKeyFrom(range.start().bytes());
-    byte[] end = MemComparable.firstKeyFrom(range.end().bytes());
-    return !Timestamps.isAfter(dueTs, safePoints.maxIn(start, end));
   }
 
   /// Records the results for parts of the range that [#beginScan] returned last.
   synchronized void finishScan(List<Scanned> results) {
     for (var result : results) {
       var range = result.range();
-      if (isBoundary(range.start()) && isBoundary(range.end())) {
-        cutAt(range.start());
-        cutAt(range.end());
-        long writtenTs = NEVER;
-        for (var span : List.copyOf(overlapping(range))) {
-          writtenTs = earlier(writtenTs, span.writtenTs);
-          remove(span);
-        }
-        add(new Span(range, result.records(), result.dueTs(), writtenTs));
+      if (!changedKeys.finishScan(result, spanAt(range.start()))
+          && isBoundary(range.start())
+          && isBoundary(range.end())) {
+        replace(result);
       }
     }
     if (bytes > bytesMax) {
@@ -162,14 +200,45 @@ public final class GarbageIndex {
     }
   }
 
-  /// Notes that `range` may hold garbage from the safe point `timestamp` on.
-  synchronized void markDue(KeyRange range, long timestamp) {
-    for (var span : overlapping(range)) {
-      span.writtenTs = earlier(span.writtenTs, timestamp);
+  private void replace(Scanned result) {
+    var range = result.range();
+    cutAt(range.start());
+    cutAt(range.end());
+    long writtenTs = NEVER;
+    for (var span : List.copyOf(overlapping(range))) {
+      writtenTs = earlier(writtenTs, span.writtenTs);
+      remove(span);
+    }
+    add(new GarbageSpan(range, result.records(), result.newRecords(), result.dueTs(), writtenTs));
+  }
+
+  private synchronized void onWritten(Written written) {
+    for (var span : overlapping(written.range)) {
+      boolean hasKeys = span.writtenTs == NEVER || span.isDeferred();
+      span.writes += written.count;
+      if (!hasKeys || !tryAddKeys(span, written)) {
+        span.onWrite(written.lowestTs);
+        if (hasKeys && !span.isDeferred()) {
+          changedKeys.moveTo(span);
+        }
+      }
     }
   }
 
-  /// The estimated memory use.
+  private boolean tryAddKeys(GarbageSpan span, Written written) {
+    return written.count == written.firstVersions.size()
+        && span.writes * spanRecords < span.records * KEYS_PER_SPAN
+        && written.firstVersions.stream().allMatch(changedKeys::tryAdd);
+  }
+
+  /// Notes that `range` may hold garbage from the safe point `timestamp` on.
+  synchronized void markDue(KeyRange range, long timestamp) {
+    for (var span : overlapping(range)) {
+      span.onWrite(timestamp);
+    }
+  }
+
+  /// The estimated memory use of the spans.
   synchronized long bytes() {
     return bytes;
   }
@@ -178,11 +247,11 @@ public final class GarbageIndex {
     return spanAt(key).range;
   }
 
-  private Span spanAt(Key key) {
+  private GarbageSpan spanAt(Key key) {
     return Objects.requireNonNull(spans.floorEntry(key)).getValue();
   }
 
-  private Collection<Span> overlapping(KeyRange range) {
+  private Collection<GarbageSpan> overlapping(KeyRange range) {
     var first = spanAt(range.start());
     if (first.range.contains(range)) {
       return List.of(first);
@@ -197,37 +266,35 @@ public final class GarbageIndex {
       remove(span);
       var left = new KeyRange(span.range.start(), key);
       var right = new KeyRange(key, span.range.end());
-      add(new Span(left, span.records / 2, span.dueTs, span.writtenTs));
-      add(new Span(right, span.records / 2, span.dueTs, span.writtenTs));
+      add(span.half(left));
+      add(span.half(right));
     }
   }
 
-  /// Joins neighbors that have at most `recordsMax` records together.
+  /// Joins neighbors that have at most `recordsMax` records together. Spans that another store
+  /// collects stay due here, and would have their neighbors scanned in every round.
   private void joinUpTo(long recordsMax) {
-    Span left = null;
+    GarbageSpan left = null;
     for (var right : List.copyOf(spans.values())) {
-      if (left == null || left.records + right.records > recordsMax) {
+      if (left == null
+          || left.records + right.records > recordsMax
+          || (left.isSparse() != right.isSparse() && recordsMax < JOIN_ALL_RECORDS)) {
         left = right;
       } else {
         remove(left);
         remove(right);
-        left =
-            new Span(
-                new KeyRange(left.range.start(), right.range.end()),
-                left.records + right.records,
-                earlier(left.dueTs, right.dueTs),
-                earlier(left.writtenTs, right.writtenTs));
+        left = left.joinedWith(right);
         add(left);
       }
     }
   }
 
-  private void add(Span span) {
+  private void add(GarbageSpan span) {
     spans.put(span.range.start(), span);
     bytes += SPAN_BYTES + span.range.start().length();
   }
 
-  private void remove(Span span) {
+  private void remove(GarbageSpan span) {
     spans.remove(span.range.start());
     bytes -= SPAN_BYTES + span.range.start().length();
   }
@@ -253,19 +320,34 @@ public final class GarbageIndex {
       }
       frequentKeys.onWrite(version);
       var position = Key.of(version);
-      long timestamp = StoredKeys.timestamp(version);
-      if (written.isEmpty() || !written.getLast().range().contains(position)) {
-        written.add(new Written(rangeAround(position), timestamp));
-      } else if (Timestamps.isBefore(timestamp, written.getLast().lowestTs())) {
-        written.add(new Written(written.removeLast().range(), timestamp));
+      if (written.isEmpty() || !written.getLast().range.contains(position)) {
+        written.add(new Written(rangeAround(position)));
       }
+      written.getLast().add(version);
     }
 
     @Override
     public void over() {
-      written.forEach(one -> markDue(one.range(), one.lowestTs()));
+      written.forEach(GarbageIndex.this::onWritten);
     }
   }
 
-  private record Written(KeyRange range, long lowestTs) {}
+  /// Consecutive records of one batch or file that fall into one span.
+  private static final class Written {
+    final KeyRange range;
+    final List<byte[]> firstVersions = new ArrayList<>(1);
+    long lowestTs = NEVER;
+    long count;
+
+    Written(KeyRange range) {
+      this.range = range;
+    }
+
+    void add(byte[] version) {
+      lowestTs = earlier(lowestTs, StoredKeys.timestamp(version));
+      if (++count <= KEYS_PER_SPAN) {
+        firstVersions.add(version);
+      }
+    }
+  }
 }

@@ -3,6 +3,7 @@ package dev.cairn.mvcc.gc;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.Mutation;
 import java.util.ArrayList;
@@ -27,7 +28,10 @@ record GcBatch(
 
   /// Scans `range`, a part of what remains at `position`, until its end or a batch limit.
   static GcBatch scan(GcCursor position, KeyRange range, GcSafePoints safePoints, int spanRecords) {
-    return new Scan(position, range, safePoints, spanRecords).run();
+    try (var snapshot = position.view().snapshot()) {
+      snapshot.prepareBulkScan();
+      return new Scan(position, range, safePoints, spanRecords).run(snapshot);
+    }
   }
 
   private static final class Scan {
@@ -47,8 +51,8 @@ record GcBatch(
       this.spanRecords = spanRecords;
     }
 
-    GcBatch run() {
-      try (var cursor = position.view().reads().cursor(ColumnFamily.WRITE, range)) {
+    GcBatch run(Reads reads) {
+      try (var cursor = reads.cursor(ColumnFamily.WRITE, range)) {
         byte[] previous = null;
         for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
           byte[] version = cursor.key();
@@ -88,6 +92,7 @@ record GcBatch(
       filter.finishKey();
       var start = spans.isEmpty() ? range.start() : spans.getLast().range().end();
       long dueTs = filter.takeDueTs();
+      long newRecords = filter.takeNewRecords();
       long count = (long) kept - keptBeforeSpan;
       keptBeforeSpan = kept;
       if (!spans.isEmpty() && count < spanRecords / 2) {
@@ -96,8 +101,9 @@ record GcBatch(
         start = last.range().start();
         dueTs = GarbageIndex.earlier(dueTs, last.dueTs());
         count += last.records();
+        newRecords += last.newRecords();
       }
-      spans.add(new GarbageIndex.Scanned(new KeyRange(start, end), dueTs, count));
+      spans.add(new GarbageIndex.Scanned(new KeyRange(start, end), dueTs, count, newRecords));
     }
 
     private GcBatch result(@Nullable GcCursor next) {

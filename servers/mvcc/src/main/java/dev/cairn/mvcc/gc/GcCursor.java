@@ -48,12 +48,17 @@ record GcCursor(
     return keyState == null ? null : throughKey(remaining, keyState.key());
   }
 
-  /// The part of `range` that ends with the versions of `key`.
-  private static KeyRange throughKey(KeyRange range, Key key) {
+  /// The range of the versions of a stored key.
+  static KeyRange versionsOf(Key key) {
     byte[] bytes = key.bytes().clone();
     // The last byte of a stored key is below 0xFF.
     bytes[bytes.length - 1]++;
-    var end = Key.of(bytes);
+    return new KeyRange(key, Key.of(bytes));
+  }
+
+  /// The part of `range` that ends with the versions of `key`.
+  private static KeyRange throughKey(KeyRange range, Key key) {
+    var end = versionsOf(key).end();
     return range.contains(end) ? new KeyRange(range.start(), end) : range;
   }
 

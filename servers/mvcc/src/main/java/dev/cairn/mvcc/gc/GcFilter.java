@@ -37,6 +37,7 @@ final class GcFilter {
   private boolean removeOlder;
   private List<Mutation> deferred = List.of();
   private long dueTs = GarbageIndex.NEVER;
+  private long newRecords;
 
   /// The state of a partly scanned key.
   ///
@@ -63,6 +64,13 @@ final class GcFilter {
   long takeDueTs() {
     long taken = dueTs;
     dueTs = GarbageIndex.NEVER;
+    return taken;
+  }
+
+  /// The number of records since the last call that are newer than the safe point.
+  long takeNewRecords() {
+    long taken = newRecords;
+    newRecords = 0;
     return taken;
   }
 
@@ -97,6 +105,7 @@ final class GcFilter {
     long timestamp = StoredKeys.timestamp(version);
     if (Timestamps.isAfter(timestamp, safePoint)) {
       dueTs = GarbageIndex.earlier(dueTs, timestamp);
+      newRecords++;
       return true;
     }
     var record = WriteRecord.tryDecode(version, value.get());

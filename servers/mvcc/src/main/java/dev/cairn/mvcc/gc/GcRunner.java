@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,7 @@ public final class GcRunner implements AutoCloseable {
   static final int WRITES_IN_FLIGHT_MAX = 4;
 
   private final Dependencies dependencies;
+  private final IntSupplier batchesPerPause;
   private final ArrayDeque<GcCursor> pending = new ArrayDeque<>();
   private final AtomicLong reclaimed = new AtomicLong();
   private final AtomicLong scanned = new AtomicLong();
@@ -62,7 +64,7 @@ public final class GcRunner implements AutoCloseable {
   private volatile GcSafePoints safePoints = GcSafePoints.NONE;
   private GcSafePoints roundStartSafePoints = GcSafePoints.NONE;
   private Duration pausedSinceFetch = Duration.ZERO;
-  private int recordsSincePause;
+  private int recordsUntilPause = GcBatch.RECORDS_MAX;
   private int writesInFlight;
   private boolean waitsForWrite;
 
@@ -84,6 +86,12 @@ public final class GcRunner implements AutoCloseable {
       FormatGate format) {}
 
   public GcRunner(Dependencies dependencies) {
+    this(dependencies, () -> 1);
+  }
+
+  /// @param batchesPerPause how fast to scan at the moment; at least 1
+  public GcRunner(Dependencies dependencies, IntSupplier batchesPerPause) {
+    this.batchesPerPause = batchesPerPause;
     this.dependencies = dependencies;
   }
 
@@ -127,6 +135,7 @@ public final class GcRunner implements AutoCloseable {
     pausedSinceFetch = Duration.ZERO;
     var merged = safePoints.merge(fetched);
     safePoints = merged;
+    dependencies.index().separateFrequentKeys();
     if (!pending.isEmpty()) {
       dependencies.leaderViews().get().forEach(this::visitFrequentKeysFirst);
     } else if (!merged.equals(roundStartSafePoints)) {
@@ -151,7 +160,7 @@ public final class GcRunner implements AutoCloseable {
       waitsForWrite = true;
     } else if (next == null) {
       dependencies.loop().schedule(dependencies.interval(), this::fetchSafePoints);
-    } else if (recordsSincePause >= GcBatch.RECORDS_MAX) {
+    } else if (recordsUntilPause <= 0) {
       // The time for frequent keys does not count, or they could keep the round from advancing.
       if (next.coversRestOfRegion()) {
         pausedSinceFetch = pausedSinceFetch.plus(PAUSE);
@@ -188,7 +197,7 @@ public final class GcRunner implements AutoCloseable {
     }
     scanned.addAndGet(batch.records());
     int deleted = batch.records() - batch.kept();
-    recordsSincePause += BATCH_COST_RECORDS + batch.kept() + deleted / DELETED_COST_DIVISOR;
+    recordsUntilPause -= BATCH_COST_RECORDS + batch.kept() + deleted / DELETED_COST_DIVISOR;
     if (batch.deletions().isEmpty()) {
       finishBatch(batch);
     } else if (cursor.isConfirmed()) {
@@ -249,7 +258,7 @@ public final class GcRunner implements AutoCloseable {
       pending.removeIf(rest ->
           rest.view().region().id() == region
               && rest.coversRestOfRegion() == cursor.coversRestOfRegion());
-      recordsSincePause = GcBatch.RECORDS_MAX;
+      recordsUntilPause = 0;
     }
     if (waitsForWrite) {
       waitsForWrite = false;
@@ -269,7 +278,7 @@ public final class GcRunner implements AutoCloseable {
   }
 
   private void pause() {
-    recordsSincePause = 0;
+    recordsUntilPause = GcBatch.RECORDS_MAX * batchesPerPause.getAsInt();
     dependencies.loop().schedule(PAUSE, this::runNextBatch);
   }
 

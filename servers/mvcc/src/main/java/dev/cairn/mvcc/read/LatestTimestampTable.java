@@ -3,6 +3,7 @@ package dev.cairn.mvcc.read;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.tso.Timestamps;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Stream;
 
 /// A fixed-size table of the latest timestamp of each key. When full it evicts the oldest entries,
 /// and returns an upper bound for their keys.
@@ -15,8 +16,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /// entry   := hash(8) timestamp(56)    0 is free; keys with equal hashes share one
 /// ```
 ///
-/// It represents timestamps within four years either side of its creation. Thread-safe: writers are
-/// serialized, and readers need no lock because `evicted` is raised before an entry is replaced.
+/// It represents timestamps within four years either side of its creation. Thread-safe: the writers
+/// of a row are serialized, and readers need no lock because `evicted` is raised before an entry is
+/// replaced.
 final class LatestTimestampTable {
   private static final int ROW_WORDS = 8;
   private static final int ROW_BYTES = 64;
@@ -28,6 +30,9 @@ final class LatestTimestampTable {
   /// 2 to the 64th, divided by the golden ratio (Knuth, The Art of Computer Programming, 6.4).
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
+  private static final int LOCKS = 64;
+
+  private final Object[] locks = Stream.generate(Object::new).limit(LOCKS).toArray();
   private final AtomicLongArray words;
   private final int rows;
   private final long baseTs;
@@ -42,10 +47,15 @@ final class LatestTimestampTable {
   }
 
   /// Records `timestamp` for the key.
-  synchronized void add(Key key, long timestamp) {
+  void add(Key key, long timestamp) {
     long hash = hash(key);
     int row = row(hash);
-    long time = toOffset(timestamp);
+    synchronized (locks[row / ROW_WORDS % LOCKS]) {
+      add(row, hash, toOffset(timestamp));
+    }
+  }
+
+  private void add(int row, long hash, long time) {
     int oldest = row + 1;
     for (int slot = row + 1; slot < row + ROW_WORDS; slot++) {
       long entry = words.get(slot);

@@ -1,8 +1,11 @@
 package dev.cairn.mvcc.read;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.record.StoredKeys;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Caches the ts of each key's latest write record. Reads use it for a point lookup instead of a
@@ -22,6 +25,11 @@ public final class LatestWriteCache {
 
   private volatile boolean isLoaded;
 
+  /// An upper bound on the records that were not loaded.
+  private volatile long unloadedTs;
+
+  private final AtomicLong highestTs = new AtomicLong();
+
   /// Creates an empty cache.
   ///
   /// @param now PD's timestamp to within a year; the local clock is good enough
@@ -38,13 +46,35 @@ public final class LatestWriteCache {
       long timestamp = StoredKeys.timestamp(version);
       var current = latest;
       var table = current == null ? newTable() : current;
-      table.add(StoredKeys.key(version), timestamp);
+      var key = StoredKeys.key(version);
+      table.add(key, timestamp);
+      if (Timestamps.isAfter(timestamp, highestTs.get()) && MemComparable.isEncoded(key.bytes())) {
+        highestTs.accumulateAndGet(timestamp, Timestamps::max);
+      }
     }
+  }
+
+  /// About how many keys fit with few evictions.
+  public long capacity() {
+    return bytesMax / Long.BYTES * 3 / 4;
+  }
+
+  /// An upper bound on the ts of all transactional records; empty until the cache is loaded.
+  public OptionalLong highestTs() {
+    return isLoaded
+        ? OptionalLong.of(Timestamps.max(unloadedTs, highestTs.get()))
+        : OptionalLong.empty();
+  }
+
+  /// Marks the records from before startup as loaded, except for some at or below `timestamp`.
+  public void markLoadedAbove(long timestamp) {
+    unloadedTs = timestamp;
+    isLoaded = true;
   }
 
   /// Marks the records from before startup as loaded.
   void markLoaded() {
-    isLoaded = true;
+    markLoadedAbove(0);
   }
 
   private synchronized LatestTimestampTable newTable() {
@@ -63,13 +93,18 @@ public final class LatestWriteCache {
 
   /// An upper bound on the ts of the key's records readable before this call, or 0 if unknown.
   public long latestWriteTs(Key key) {
-    // Read the flag first: the table is complete only once it is set.
-    return isLoaded ? lookUp(key) : 0;
+    // Read the flag and the bound first: they say how complete the table is.
+    if (!isLoaded) {
+      return 0;
+    }
+    long bound = unloadedTs;
+    long found = lookUp(key);
+    return Timestamps.isBefore(found, bound) ? 0 : found;
   }
 
   /// Whether all records of the key readable before this call are older than `timestamp`; false if
   /// unknown.
   public boolean hasNoWriteSince(Key key, long timestamp) {
-    return isLoaded && Timestamps.isAfter(timestamp, lookUp(key));
+    return isLoaded && Timestamps.isAfter(timestamp, Timestamps.max(unloadedTs, lookUp(key)));
   }
 }

@@ -161,7 +161,7 @@ final class GcCostTest {
     var safePoints = GcSafePoints.of(100);
     assertThat(index.beginScan(KeyRange.ALL, safePoints)).isEqualTo(KeyRange.ALL);
     data.put("k", 20, "v");
-    index.finishScan(List.of(new GarbageIndex.Scanned(KeyRange.ALL, GarbageIndex.NEVER, 0)));
+    index.finishScan(List.of(new GarbageIndex.Scanned(KeyRange.ALL, GarbageIndex.NEVER, 0, 0)));
     assertThat(index.beginScan(KeyRange.ALL, safePoints)).isEqualTo(KeyRange.ALL);
   }
 
@@ -255,5 +255,19 @@ final class GcCostTest {
         assertThat(skipped.versions()).isEqualTo(scanned.versions());
       }
     }
+  }
+
+  @Test
+  void aRestoredIndexReadsOnlyWhatWasDue() {
+    var index = data.follow(new GarbageIndex(SPAN, 1 << 20));
+    fill(10);
+    new GcTestStore(data, index).round(100);
+    data.put(key(777), 150, "new");
+
+    var restored = new GarbageIndex(SPAN, 1 << 20);
+    restored.restore(index.save());
+
+    assertThat(new GcTestStore(data, restored).round(200)).isBetween(2L, ONE_SPAN_MAX);
+    assertThat(data.versions()).hasSize(KEYS);
   }
 }

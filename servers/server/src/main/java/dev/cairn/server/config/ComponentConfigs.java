@@ -13,9 +13,7 @@ import dev.cairn.engine.rocks.RocksTuning;
 import dev.cairn.engine.rocks.StallTriggers;
 import dev.cairn.multiraft.MultiRaftConfig;
 import dev.cairn.multiraft.group.PacingPolicy;
-import dev.cairn.multiraft.transport.ByteRateLimiter;
 import dev.cairn.multiraft.transport.grpc.LinkConfig;
-import dev.cairn.multiraft.transport.grpc.SnapshotLimits;
 import dev.cairn.mvcc.concurrency.PessimisticLockTable;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.server.admission.MemoryQuota;
@@ -62,7 +60,7 @@ public final class ComponentConfigs {
       var _ = store.peer().split().get();
       var _ = engine(config, memory);
       var _ = raftLog(config, memory);
-      var _ = snapshots(() -> config);
+
       var _ = pessimisticLocks(config, memory);
     } catch (IllegalArgumentException | CairnException invalid) {
       throw new CairnException(
@@ -179,12 +177,6 @@ public final class ComponentConfigs {
         store -> settings.get().replication().bandwidthTo(store),
         replication.retryInterval(),
         replication.maxRetryInterval());
-  }
-
-  public static SnapshotLimits snapshots(Supplier<StoreServerConfig> settings) {
-    return new SnapshotLimits(
-        new ByteRateLimiter(() -> settings.get().server().snapIoMaxBytesPerSec().bytes()),
-        settings.get().server().concurrentRecvSnapLimit());
   }
 
   public static RawRules rawRules(StoreServerConfig config, MemoryPlan memory, Clock clock) {

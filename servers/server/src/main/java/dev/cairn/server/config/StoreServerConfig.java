@@ -166,8 +166,8 @@ public record StoreServerConfig(
   /// @param grpcConcurrentStream Maximum number of concurrent calls on one connection. At least 1.
   /// @param inFlightMax Memory for all requests in flight, above which new ones get ServerIsBusy.
   ///   Capped at 40% of the heap; not 0.
-  /// @param snapIoMaxBytesPerSec Bytes per second for all snapshots sent and received. 0 means no
-  ///   limit.
+  /// @param snapIoMaxBytesPerSec Most bytes per second for all snapshots sent and received. Below
+  ///   it, the rate follows the latency of requests. 0 means no limit.
   /// @param concurrentSendSnapLimit Maximum number of snapshots generated and sent at once. At
   ///   least 1.
   /// @param concurrentRecvSnapLimit Maximum number of snapshots received at once. At least 1.
@@ -181,7 +181,7 @@ public record StoreServerConfig(
       @Default("2") int grpcConcurrency,
       @Default("1024") int grpcConcurrentStream,
       @Default("256MiB") ByteSize inFlightMax,
-      @Default("100MiB") ByteSize snapIoMaxBytesPerSec,
+      @Default("1GiB") ByteSize snapIoMaxBytesPerSec,
       @Default("32") int concurrentSendSnapLimit,
       @Default("32") int concurrentRecvSnapLimit,
       @Default("5s") Duration shutdownWait) {

@@ -10,7 +10,7 @@ import dev.cairn.base.error.ErrorCode;
 /// ```
 /// limit = heap + direct + overhead + data
 /// heap  : requests and responses | Raft entry cache | entry backlog | in-memory locks
-///         | latest-write cache | locked-key filter | everything else
+///         | latest-write cache | locked-key filter | keys for GC | everything else
 /// direct: Netty buffers, including responses that clients have not read yet
 /// data  : RocksDB block cache, with memtables charged to it | other RocksDB memory
 /// ```
@@ -110,6 +110,11 @@ public record MemoryPlan(long limit, long heap, long direct, long data) {
   /// For the cache of each key's latest write timestamp.
   public long newestRecords() {
     return Math.clamp((heap - HEAP_MIN) / RECORDS_SHARES, RECORDS_MIN, RECORDS_MAX);
+  }
+
+  /// For the keys that GC visits one by one.
+  public long changedKeys() {
+    return newestRecords() / 2;
   }
 
   /// For the filter of recently locked keys.
