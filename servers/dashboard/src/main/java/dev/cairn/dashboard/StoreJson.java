@@ -105,10 +105,11 @@ record StoreJson(
       return List.of("it announced its shutdown, and is not back yet");
     }
     if (store.isDead()) {
-      return List.of(
+      var silence =
           "it has sent no heartbeat for "
               + (info.heartbeatSeen() ? "" : "at least ")
-              + Wording.duration(info.millisSinceHeartbeat()));
+              + Wording.duration(info.millisSinceHeartbeat());
+      return store.repair() == null ? List.of(silence) : List.of(silence, store.repair());
     }
     var reasons = new ArrayList<>(store.checkReasons());
     var stats = info.stats();

@@ -34,6 +34,7 @@ final class StoreStates {
   ///   this also holds when most stores fail at once.
   /// @param checks the result of PD's health checks
   /// @param evicted why the store's leaders are evicted; null if they are not
+  /// @param repair how far its replicas are rebuilt; null unless PD is replacing them
   record StoreState(
       StoreInfo info,
       boolean isDead,
@@ -42,6 +43,7 @@ final class StoreStates {
       RegionsInfo.StoreTotals totals,
       @Nullable String evicted,
       List<String> notes,
+      @Nullable String repair,
       StoreActivity activity) {}
 
   StoreStates(PlacementDriver driver, HealthConfig health, StoreActivities activities) {
@@ -78,6 +80,7 @@ final class StoreStates {
         driver.storeTotals(store.id()),
         eviction(store.id(), scheduling),
         notes(store.id(), scheduling),
+        scheduling.repairs().describe(store.id()).orElse(null),
         activities.latest(store.id()));
   }
 

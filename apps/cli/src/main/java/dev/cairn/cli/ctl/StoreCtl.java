@@ -84,6 +84,9 @@ final class StoreCtl extends CtlSubcommand {
     if (status.has("format_mismatch")) {
       problems.add(status.path("format_mismatch").asText());
     }
+    if (status.has("repair")) {
+      problems.add(status.path("repair").asText());
+    }
     if (status.has("removal_blocked")) {
       problems.add("its removal cannot finish: " + status.path("removal_blocked").asText());
     }

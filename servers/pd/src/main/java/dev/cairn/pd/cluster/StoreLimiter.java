@@ -19,11 +19,16 @@ public final class StoreLimiter {
   /// The pseudo store id for the default that applies to stores without their own setting.
   public static final long ALL = 0;
 
+  /// Enough to keep a store receiving while other snapshots are built and installed.
+  private static final int REBUILDS_MAX = 4;
+
   private final MetaStore meta;
   private final Clock clock;
   private final TtlConfig ttlConfig;
   private final TreeMap<Long, StoreTuning> tunings = new TreeMap<>();
   private final Map<Long, EnumMap<StoreLimitType, StoreLimit>> limits = new HashMap<>();
+
+  private final Map<Long, Integer> rebuilds = new HashMap<>();
 
   StoreLimiter(MetaStore meta, Clock clock) {
     this.meta = meta;
@@ -95,7 +100,35 @@ public final class StoreLimiter {
 
   /// Whether the limit allows adding a replica of any size.
   boolean allowsAnyAdd(long store) {
-    return allows(store, StoreLimitType.ADD, StoreLimit.LARGE_COST);
+    return allowsRebuild(store) && allows(store, StoreLimitType.ADD, StoreLimit.LARGE_COST);
+  }
+
+  /// Whether a user may have chosen the store's limit. A stored record does not say which of its
+  /// fields were set.
+  public boolean isSetByUser(long store, StoreLimitType type) {
+    var overrides = ttlConfig.active();
+    return tunings.containsKey(store)
+        || tunings.containsKey(ALL)
+        || overrides.containsKey(ttlKey(store, type))
+        || overrides.containsKey(ttlKey(ALL, type));
+  }
+
+  /// Whether another replica of a dead store may be rebuilt on this store.
+  public boolean allowsRebuild(long store) {
+    return rebuilds.getOrDefault(store, 0) < REBUILDS_MAX;
+  }
+
+  public void onRebuildStarted(long store) {
+    rebuilds.merge(store, 1, Integer::sum);
+  }
+
+  public void onRebuildEnded(long store) {
+    rebuilds.computeIfPresent(store, (_, count) -> count > 1 ? count - 1 : null);
+  }
+
+  /// Whether a replica of this size counts towards no limit.
+  public static boolean isFree(long bytes) {
+    return StoreLimit.cost(bytes) == 0;
   }
 
   /// Drops the store's settings and adds their deletion to `batch`.

@@ -239,6 +239,9 @@ public final class ApiJson {
     driver
         .inspect(scheduling -> scheduling.health().leaderDelay(store.id()))
         .ifPresent(reason -> out.put("leaders_delayed", reason));
+    driver
+        .inspect(scheduling -> scheduling.repairs().describe(store.id()))
+        .ifPresent(progress -> out.put("repair", progress));
     var formatProblem = driver.formatProblem(store.id());
     if (formatProblem != null) {
       out.put("format_mismatch", formatProblem);

@@ -245,19 +245,21 @@ public final class RuleChecker implements PlacementChecker {
   }
 
   /// The store for a new peer of the rule, optionally replacing a peer: best isolation first, then
-  /// fewest peers.
+  /// fewest peers. Null while all best isolated stores are at their limits.
   private @Nullable StoreInfo selectStoreToAdd(
       RegionInfo region, RegionFit.RuleFit ruleFit, @Nullable Peer replaced) {
     return informer.stores().stream()
-        .filter(store -> store.acceptsReplicas() && store.withinLimit())
+        .filter(StoreInfo::acceptsReplicas)
         .filter(store -> region.region().peerOn(store.id()) == null)
         .filter(store -> ruleFit.rule().matches(store.meta()))
         .filter(store -> isIsolated(ruleFit, replaced, store))
         .min(
             Comparator.comparing((StoreInfo store) -> informer.isSlow(store.id()))
                 .thenComparingDouble(store -> -isolation(ruleFit, replaced, store))
+                .thenComparing(store -> !store.withinLimit())
                 .thenComparingInt(store -> informer.peerCount(store.id()))
                 .thenComparingLong(StoreInfo::id))
+        .filter(StoreInfo::withinLimit)
         .orElse(null);
   }
 

@@ -52,6 +52,8 @@ import org.jspecify.annotations.Nullable;
 /// Not thread-safe: [PlacementDriver] holds its lock.
 public final class SchedulingCoordinator {
   private static final int PATROL_BATCH = 1024;
+  private static final int RETRIES_PER_HEARTBEAT = 4;
+  private static final int RETRIES_PER_TICK = 64;
   private static final long PREPARING_NANOS = Duration.ofMinutes(5).toNanos();
 
   /// A merge blocks writes to both Regions, and takes longer the more merges run at once.
@@ -79,6 +81,7 @@ public final class SchedulingCoordinator {
   private final RecentMoves recentMoves;
   private final LeaderRamp leaderRamp;
   private final StoreRemovals removals;
+  private final RepairProgress repairs;
   private final StoreHealthTracker health = new StoreHealthTracker();
   private final LeaderEvictionPlanner offlineStoreEvictor =
       new LeaderEvictionPlanner("evict-offline-store");
@@ -125,6 +128,7 @@ public final class SchedulingCoordinator {
     this.recentMoves = new RecentMoves(clock);
     this.leaderRamp = new LeaderRamp(clock);
     this.removals = new StoreRemovals(this, cluster, clock);
+    this.repairs = new RepairProgress(cluster, clock);
     this.hotCache = new HotRegionCache(clock);
   }
 
@@ -181,6 +185,11 @@ public final class SchedulingCoordinator {
     return removals;
   }
 
+  /// How far the replicas of dead stores are rebuilt.
+  public RepairProgress repairs() {
+    return repairs;
+  }
+
   LeaderRamp leaderRamp() {
     return leaderRamp;
   }
@@ -232,10 +241,13 @@ public final class SchedulingCoordinator {
   /// Checks a Region after its heartbeat. Returns the command for its leader, or null.
   @Nullable ScheduleCommand onRegionHeartbeat(RegionInfo info) {
     hotCache.report(info);
+    boolean hadOperator = operators.hasOperator(info.id());
     var command = operators.dispatch(info);
     if (command == null) {
       checkRegion(info);
-      repairRegions();
+      if (hadOperator || !repairQueue.isEmpty()) {
+        repairRegions(RETRIES_PER_HEARTBEAT);
+      }
       command = operators.dispatch(info);
     }
     return command;
@@ -253,6 +265,7 @@ public final class SchedulingCoordinator {
     recentMoves.expire(view.stores());
     patrolRegions();
     removals.tick();
+    repairs.tick();
     hotRates = hotCache.hotRates(settings.schedule().hotRegionCacheHitsThreshold());
     runSchedulers();
     return operators.pushOperators();
@@ -299,7 +312,7 @@ public final class SchedulingCoordinator {
     var batch = cluster.regions().scanAfter(patrolCursor, PATROL_BATCH);
     batch.forEach(this::checkRegion);
     patrolCursor = batch.size() < PATROL_BATCH ? null : batch.getLast().region().range().start();
-    repairRegions();
+    repairRegions(RETRIES_PER_TICK);
   }
 
   private void checkRegion(RegionInfo info) {
@@ -361,20 +374,37 @@ public final class SchedulingCoordinator {
     return RegionQuorum.liveVoters(info, 0, view::store) - info.voters().size() / 2 - 1;
   }
 
-  private void repairRegions() {
-    for (int i = 0; i < PATROL_BATCH && operators.hasCapacity(Operator.Kind.REPLICA); i++) {
+  private void repairRegions(int retries) {
+    repairQueue.retryDelayed(retries);
+    for (int i = 0;
+        i < PATROL_BATCH + retries && operators.hasCapacity(Operator.Kind.REPLICA);
+        i++) {
       var id = repairQueue.poll();
       if (id == null) {
         return;
       }
       var info = cluster.regions().byId(id);
       // A Region without a quorum cannot be repaired and must not block the others.
-      var operator =
-          info == null || quorumMargin(info) < 0 ? null : unlessPaused(placement.check(info));
-      if (operator != null) {
-        operators.start(operator);
+      if (info != null && quorumMargin(info) >= 0) {
+        repair(info);
       }
     }
+  }
+
+  private void repair(RegionInfo info) {
+    var operator = unlessPaused(placement.check(info));
+    boolean mustWait = operator == null ? mayAwaitStoreLimit(info) : !operators.start(operator);
+    if (mustWait && !operators.hasOperator(info.id())) {
+      repairQueue.delay(info.id(), quorumMargin(info));
+    }
+  }
+
+  private boolean mayAwaitStoreLimit(RegionInfo info) {
+    return view.stores().stream()
+        .anyMatch(store ->
+            store.acceptsReplicas()
+                && !store.withinLimit()
+                && info.region().peerOn(store.id()) == null);
   }
 
   private boolean startMerge(MergeChecker.MergeOperators pair) {

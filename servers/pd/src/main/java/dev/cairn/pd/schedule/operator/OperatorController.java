@@ -347,6 +347,7 @@ public final class OperatorController {
   private void end(RunningOperator active, OperatorStatus.State state, String reason) {
     long id = active.operator.regionId();
     running.remove(id);
+    storeLimits.release(active.operator);
     counts.merge(active.operator.kind(), -1, Integer::sum);
     eventCounts.recordEnd(active.operator, state);
     updateInfluence(active, Map.of());
