@@ -17,6 +17,8 @@ import dev.cairn.benchmarks.ready.ReadyBenchmark;
 import dev.cairn.benchmarks.regions.ManyRegionsBenchmark;
 import dev.cairn.benchmarks.regions.MergeBenchmark;
 import dev.cairn.benchmarks.regions.SplitBenchmark;
+import dev.cairn.benchmarks.size.RepairBenchmark;
+import dev.cairn.benchmarks.size.StoreSizeBenchmark;
 import dev.cairn.benchmarks.sql.SqlBenchmark;
 import dev.cairn.benchmarks.throughput.BrBenchmark;
 import dev.cairn.benchmarks.throughput.BulkBenchmark;
@@ -48,6 +50,8 @@ import picocli.CommandLine.Option;
       BulkBenchmark.class,
       BrBenchmark.class,
       PauseBenchmark.class,
+      RepairBenchmark.class,
+      StoreSizeBenchmark.class,
       ScanBenchmark.class,
       LargeBenchmark.class,
       OverloadBenchmark.class,

@@ -1,6 +1,7 @@
 package dev.cairn.benchmarks.client;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.benchmarks.harness.Load;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.internal.ClusterConnection;
 import java.io.IOException;

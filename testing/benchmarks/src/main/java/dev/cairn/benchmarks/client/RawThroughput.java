@@ -1,5 +1,6 @@
 package dev.cairn.benchmarks.client;
 
+import dev.cairn.benchmarks.harness.Load;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.KeyValue;
 import java.nio.file.Files;

@@ -106,7 +106,8 @@ public final class CairnCluster {
 
   /// Starts `store1` and so on, with their data in `data/NAME`.
   public void startStores(int count, String flags, Map<String, String> environment) {
-    for (int i = 1; i <= count; i++) {
+    int last = stores.size() + count;
+    for (int i = stores.size() + 1; i <= last; i++) {
       var address = Endpoint.free();
       var status = Endpoint.free();
       var arguments =

@@ -30,7 +30,8 @@ final class LibraryBoundaryTest {
                   "tools",
                   "cli",
                   "benchmarks.br",
-                  "benchmarks.limits")),
+                  "benchmarks.limits",
+                  "benchmarks.size")),
           new Library(
               resideInAnyPackage("kvproto..", "com.google.protobuf.."),
               Exemptions.of(

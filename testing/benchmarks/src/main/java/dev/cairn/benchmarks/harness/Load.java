@@ -1,4 +1,4 @@
-package dev.cairn.benchmarks.client;
+package dev.cairn.benchmarks.harness;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import org.HdrHistogram.Recorder;
 
 /// Threads that each repeat a blocking call, and record its latency.
-final class Load implements AutoCloseable {
-  static final int KEYS = 100_000;
+public final class Load implements AutoCloseable {
+  public static final int KEYS = 100_000;
 
   private final Recorder latencies = new Recorder(3);
   private final AtomicLong errors = new AtomicLong();
@@ -21,20 +21,20 @@ final class Load implements AutoCloseable {
   private long sinceNanos = System.nanoTime();
 
   /// Each call gets a random one of `keys`.
-  Load(int callers, List<byte[]> keys, Consumer<byte[]> call) {
+  public Load(int callers, List<byte[]> keys, Consumer<byte[]> call) {
     for (int i = 0; i < callers; i++) {
       threads.add(Thread.ofPlatform().start(() -> repeat(keys, call)));
     }
   }
 
-  static List<byte[]> keys() {
+  public static List<byte[]> keys() {
     return IntStream.range(0, KEYS)
         .mapToObj(i -> "%06d".formatted(i).getBytes(StandardCharsets.UTF_8))
         .toList();
   }
 
   /// Makes a get that found nothing count as an error.
-  static void expectValue(Optional<?> value) {
+  public static void expectValue(Optional<?> value) {
     if (value.isEmpty()) {
       throw new IllegalStateException("a loaded key is missing");
     }
@@ -54,7 +54,7 @@ final class Load implements AutoCloseable {
   }
 
   /// Describes the calls that have ended since the last report.
-  String report() {
+  public String report() {
     var histogram = latencies.getIntervalHistogram();
     double seconds = (System.nanoTime() - sinceNanos) / 1e9;
     sinceNanos = System.nanoTime();
