@@ -10,6 +10,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.Deadline;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import kvproto.cairnpb.BackupRunGrant;
 import kvproto.cairnpb.BackupRunReport;
@@ -204,6 +205,17 @@ final class ScheduleLease {
     public List<String> list(String directory) {
       beforeCall.run();
       return storage.list(directory);
+    }
+
+    @Override
+    public void forEachName(String directory, Consumer<String> action) {
+      beforeCall.run();
+      storage.forEachName(
+          directory,
+          name -> {
+            beforeCall.run();
+            action.accept(name);
+          });
     }
 
     @Override

@@ -1,9 +1,9 @@
 package dev.cairn.backup.restore;
 
 import dev.cairn.backup.br.BrCipher;
+import dev.cairn.backup.format.BackupTotals;
 import dev.cairn.backup.full.BackupCatalog.Entry;
 import dev.cairn.backup.full.BackupCatalog.State;
-import dev.cairn.backup.full.BackupTotals;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import java.util.List;
@@ -30,14 +30,16 @@ public final class BrCatalog {
   public static List<Found> list(Function<String, ExternalStorage> opener, BrCipher cipher) {
     var paths = new TreeSet<String>();
     try (var root = opener.apply("")) {
-      for (var name : root.list("")) {
-        int slash = name.lastIndexOf('/');
-        var file = name.substring(slash + 1);
-        if ((file.equals(BrMeta.NAME) || file.equals(BrMeta.LOCK_NAME))
-            && name.chars().filter(c -> c == '/').count() <= DEPTH_MAX) {
-          paths.add(name.substring(0, Math.max(0, slash)));
-        }
-      }
+      root.forEachName(
+          "",
+          name -> {
+            int slash = name.lastIndexOf('/');
+            var file = name.substring(slash + 1);
+            if ((file.equals(BrMeta.NAME) || file.equals(BrMeta.LOCK_NAME))
+                && name.chars().filter(c -> c == '/').count() <= DEPTH_MAX) {
+              paths.add(name.substring(0, Math.max(0, slash)));
+            }
+          });
     }
     return paths.stream()
         .<Found>mapMulti((path, backups) -> {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -144,18 +145,24 @@ final class DirectoryStorage implements StreamingStorage {
 
   @Override
   public List<String> list(String directory) {
-    ObjectRules.checkDirectory(directory);
-    checkRoot();
     var names = new ArrayList<String>();
-    try {
-      collect(directory, disk.list(root.resolve(directory)), 0, names);
-    } catch (IOException e) {
-      throw failure("list", e);
-    }
+    forEachName(directory, names::add);
     return names.stream().sorted().toList();
   }
 
-  private void collect(String directory, List<String> entries, int depth, List<String> names)
+  /// Holds the entries of one directory at each level.
+  @Override
+  public void forEachName(String directory, Consumer<String> action) {
+    ObjectRules.checkDirectory(directory);
+    checkRoot();
+    try {
+      collect(directory, disk.list(root.resolve(directory)), 0, action);
+    } catch (IOException e) {
+      throw failure("list", e);
+    }
+  }
+
+  private void collect(String directory, List<String> entries, int depth, Consumer<String> action)
       throws IOException {
     if (depth > DEPTH_MAX) {
       throw new IOException(directory + " is nested too deeply; check for symbolic links");
@@ -164,9 +171,9 @@ final class DirectoryStorage implements StreamingStorage {
       var name = directory + entry;
       if (ObjectRules.isName(name)) {
         try {
-          collect(name + "/", disk.list(root.resolve(name)), depth + 1, names);
+          collect(name + "/", disk.list(root.resolve(name)), depth + 1, action);
         } catch (NotDirectoryException _) {
-          names.add(name);
+          action.accept(name);
         } catch (NoSuchFileException _) {
           // Deleted since its directory was listed.
         }

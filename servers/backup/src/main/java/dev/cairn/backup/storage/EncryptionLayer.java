@@ -1,6 +1,7 @@
 package dev.cairn.backup.storage;
 
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Encrypts the contents of objects, but not their names. Without a cipher, it passes them through
@@ -36,6 +37,11 @@ record EncryptionLayer(ExternalStorage storage, @Nullable BackupCipher cipher)
   @Override
   public List<String> list(String directory) {
     return storage.list(directory);
+  }
+
+  @Override
+  public void forEachName(String directory, Consumer<String> action) {
+    storage.forEachName(directory, action);
   }
 
   @Override

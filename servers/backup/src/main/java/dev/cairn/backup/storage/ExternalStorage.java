@@ -1,6 +1,7 @@
 package dev.cairn.backup.storage;
 
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A set of named objects that are written and read whole.
@@ -28,6 +29,12 @@ public interface ExternalStorage extends AutoCloseable {
 
   /// The sorted names of all objects below `directory`, which is empty or ends with `/`.
   List<String> list(String directory);
+
+  /// Passes the names of [#list] to `action`, in any order, without holding them all. The action
+  /// may delete the objects that it has seen. A wrapper must forward this call.
+  default void forEachName(String directory, Consumer<String> action) {
+    list(directory).forEach(action);
+  }
 
   /// Deletes an object if it exists.
   void delete(String name);

@@ -24,6 +24,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
@@ -247,19 +248,32 @@ final class S3Storage implements StreamingStorage {
 
   @Override
   public List<String> list(String directory) {
+    var names = new ArrayList<String>();
+    forEachName(directory, names::add);
+    return names.stream().sorted().toList();
+  }
+
+  @Override
+  public void forEachName(String directory, Consumer<String> action) {
     ObjectRules.checkDirectory(directory);
     var prefix = url.prefix() + directory;
-    var pages =
-        client.listObjectsV2Paginator(
-            list -> list.bucket(url.bucket()).prefix(prefix).maxKeys(pageSize));
+    String token = null;
+    do {
+      var page = listPage(prefix, token);
+      page.contents().stream()
+          .filter(object -> object.key().startsWith(prefix))
+          .map(object -> object.key().substring(url.prefix().length()))
+          .filter(ObjectRules::isName)
+          .forEach(action);
+      token = page.nextContinuationToken();
+    } while (token != null && !token.isEmpty());
+  }
+
+  private ListObjectsV2Response listPage(String prefix, @Nullable String token) {
     try {
       return retries.call(() ->
-          pages.contents().stream()
-              .filter(object -> object.key().startsWith(prefix))
-              .map(object -> object.key().substring(url.prefix().length()))
-              .filter(ObjectRules::isName)
-              .sorted()
-              .toList());
+          client.listObjectsV2(list ->
+              list.bucket(url.bucket()).prefix(prefix).maxKeys(pageSize).continuationToken(token)));
     } catch (SdkException | UncheckedIOException e) {
       throw failure("list", e);
     }

@@ -2,6 +2,7 @@ package dev.cairn.backup.storage;
 
 import dev.cairn.base.error.CairnException;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Separates a storage that fails from data that is damaged, for a caller that acts on damage.
@@ -34,6 +35,15 @@ public record StrictStorage(ExternalStorage storage) implements ExternalStorage 
   public List<String> list(String directory) {
     try {
       return storage.list(directory);
+    } catch (StorageException e) {
+      throw unavailable(e);
+    }
+  }
+
+  @Override
+  public void forEachName(String directory, Consumer<String> action) {
+    try {
+      storage.forEachName(directory, action);
     } catch (StorageException e) {
       throw unavailable(e);
     }

@@ -76,6 +76,14 @@ abstract class StorageContract {
   }
 
   @Test
+  void aStreamedListingMayDeleteWhatItHasSeen() {
+    IntStream.range(0, 7).forEach(i -> storage.write("d/" + i % 2 + "/" + i, bytes(1)));
+    storage.write("e", bytes(1));
+    storage.forEachName("d/", storage::delete);
+    assertThat(storage.list("")).containsExactly("e");
+  }
+
+  @Test
   void aDeletionRemovesOneObjectAndMayBeRepeated() {
     storage.write("d/a", bytes(1));
     storage.write("d/b", bytes(2));
