@@ -2,9 +2,9 @@ package dev.cairn.cli.backup;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.cairn.backup.format.BackupTotals;
 import dev.cairn.backup.format.DamagedKeys;
 import dev.cairn.backup.format.FullManifest;
-import dev.cairn.backup.full.BackupTotals;
 import dev.cairn.backup.restore.BrCatalog;
 import dev.cairn.backup.restore.BrMeta;
 import dev.cairn.base.tso.Timestamps;
@@ -24,7 +24,7 @@ final class BackupReport {
   private BackupReport() {}
 
   static List<String> lines(FullManifest manifest) {
-    var totals = BackupTotals.of(manifest.segments());
+    var totals = manifest.totals();
     return List.of(
         timeLine(manifest.backupTs()),
         contentsLine(totals) + ", " + manifest.keyspaces().size() + " keyspaces",
@@ -64,11 +64,7 @@ final class BackupReport {
   }
 
   static ObjectNode json(String location, FullManifest manifest) {
-    return json(
-            location,
-            manifest.clusterId(),
-            manifest.backupTs(),
-            BackupTotals.of(manifest.segments()))
+    return json(location, manifest.clusterId(), manifest.backupTs(), manifest.totals())
         .put("complete", manifest.incompleteness().isEmpty())
         .put("finished_ts", manifest.finishedTs())
         .put("raw_format", manifest.rawFormat().name())

@@ -37,6 +37,9 @@ import picocli.CommandLine.ParameterException;
       "  cairn backup full --storage s3://backups/monday --rate-limit 50MiB"
     })
 final class FullBackupCommand extends CliCommand {
+  /// PD lists all Regions in one document, which takes kilobytes of heap for each.
+  private static final int SIZED_REGIONS_MAX = 20_000;
+
   private static final long RATE_MIN = 1 << 10;
 
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
@@ -102,9 +105,12 @@ final class FullBackupCommand extends CliCommand {
   /// PD's estimates, in MiB by Region id. Without them, the progress bar counts Regions.
   private Map<Long, Long> regionSizes() {
     try (var http = new JsonHttpClient(cluster.timeout(), cluster.tls())) {
+      var pd = new PdHttpClient(cluster.pd(), http);
+      if (pd.get("/regions/count").path("count").asLong() > SIZED_REGIONS_MAX) {
+        return Map.of();
+      }
       var sizes = new HashMap<Long, Long>();
-      new PdHttpClient(cluster.pd(), http)
-          .get("/regions")
+      pd.get("/regions")
           .path("regions")
           .forEach(region ->
               sizes.put(

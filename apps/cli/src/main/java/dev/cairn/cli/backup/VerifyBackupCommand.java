@@ -3,7 +3,6 @@ package dev.cairn.cli.backup;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.backup.br.BrFiles;
 import dev.cairn.backup.format.FullManifest;
-import dev.cairn.backup.full.BackupTotals;
 import dev.cairn.backup.full.BackupVerifier;
 import dev.cairn.backup.restore.BrCatalog;
 import dev.cairn.backup.restore.BrMeta;
@@ -78,7 +77,7 @@ final class VerifyBackupCommand extends CliCommand {
         var progress = new ProgressBar(console())) {
       var verifier = new BackupVerifier(opened);
       manifest = verifier.manifest();
-      progress.begin("verify", BackupTotals.of(manifest.segments()).dataBytes());
+      progress.begin("verify", manifest.totals().dataBytes());
       problems = verifier.verify(file -> progress.advance(file.dataBytes(), file.dataBytes()));
       hasDefinitions = verifier.hasDefinitions();
     }

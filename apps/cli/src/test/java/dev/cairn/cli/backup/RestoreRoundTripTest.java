@@ -49,6 +49,32 @@ final class RestoreRoundTripTest {
   }
 
   @Test
+  @Tag("soak")
+  void anEncryptedManifestOfSeveralPartsIsRestoredOnlyIfItHasThemAll() throws IOException {
+    var backup = dir.resolve("backup").toString();
+    var key = Files.writeString(dir.resolve("key"), "ab".repeat(32)).toString();
+    try (var source = new RestoreCluster(dir.resolve("source"), RawFormat.V1)) {
+      // Long bounds fill a part with 20 Regions.
+      for (int i = 100; i < 200; i++) {
+        source.run(Exit.OK, "txn", "put", i + "k", "v" + i);
+        source.run(Exit.OK, "ctl", "split", "--txn", i + "a".repeat(6000));
+      }
+      source.run(Exit.OK, "backup", "full", "--storage", backup, "--key-file", key);
+    }
+    var parts = dir.resolve("backup/manifest").toFile().listFiles();
+    assertThat(parts).hasSizeGreaterThan(3);
+    try (var target = new RestoreCluster(dir.resolve("target"), RawFormat.V1)) {
+      var aside = Files.move(parts[0].toPath(), dir.resolve("aside"));
+      assertThat(target.run(Exit.FAILED, "restore", "full", "--storage", backup, "--key-file", key))
+          .contains(parts[0].getName(), "is missing");
+      Files.move(aside, parts[0].toPath());
+      assertThat(target.run(Exit.OK, "restore", "full", "--storage", backup, "--key-file", key))
+          .contains("verified 100 keys");
+      assertThat(target.txnGet("150k")).isEqualTo("v150");
+    }
+  }
+
+  @Test
   void everyKeyOfTheBenchmarksLoadIsRestored() {
     var backup = dir.resolve("backup").toString();
     try (var source = new RestoreCluster(dir.resolve("source"), RawFormat.V1)) {

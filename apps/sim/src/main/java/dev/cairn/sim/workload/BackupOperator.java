@@ -6,7 +6,7 @@ import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.full.BackupListener;
 import dev.cairn.backup.full.BackupSpec;
-import dev.cairn.backup.full.Coverage;
+import dev.cairn.backup.full.ManifestBuilder;
 import dev.cairn.backup.full.RangeOutcome;
 import dev.cairn.backup.log.LogTask;
 import dev.cairn.engine.replicated.RawFormat;
@@ -103,10 +103,10 @@ final class BackupOperator {
   /// Asks every store, round after round, for the ranges that are still missing.
   FullManifest takeFullBackup() {
     long backupTs = callPd(pd -> pd.logTasks().beginFullBackup(backup.allocateTs(pd.oracle())));
-    var coverage = new Coverage();
-    var listener = new SegmentCollector(coverage);
-    while (!coverage.gaps().isEmpty()) {
-      var spec = BackupSpec.of(coverage.gaps(), backupTs);
+    var builder = new ManifestBuilder(CLUSTER_ID, backupTs, backupTs);
+    var listener = new SegmentCollector(builder);
+    while (!builder.gaps().isEmpty()) {
+      var spec = BackupSpec.of(builder.gaps(), backupTs);
       for (var node : client.cluster().stores()) {
         node.serveBackup(store -> store.backUp(spec, listener));
       }
@@ -116,9 +116,7 @@ final class BackupOperator {
         tryResolveLocks(backupTs);
       }
     }
-    var manifest =
-        new FullManifest(
-            CLUSTER_ID, RawFormat.V1, backupTs, timestamp(), List.of(), coverage.segments());
+    var manifest = builder.build(timestamp(), List.of());
     JsonFile.write(backup.fullStorage(), FullManifest.NAME, manifest);
     var _ = callPd(pd -> pd.logTasks().endFullBackup());
     trace("full backup at " + backupTs + " has " + manifest.segments().size() + " segments");
@@ -126,17 +124,17 @@ final class BackupOperator {
   }
 
   private final class SegmentCollector implements BackupListener {
-    private final Coverage coverage;
+    private final ManifestBuilder builder;
 
-    SegmentCollector(Coverage coverage) {
-      this.coverage = coverage;
+    SegmentCollector(ManifestBuilder builder) {
+      this.builder = builder;
     }
 
     @Override
     public void onOutcome(RangeOutcome outcome) {
       switch (outcome) {
         case RangeOutcome.Done(var segment) -> {
-          var _ = coverage.add(segment);
+          var _ = builder.add(segment, RawFormat.V1);
         }
         case RangeOutcome.Locked _ -> locksReported = true;
         case RangeOutcome.Unavailable _, RangeOutcome.Exported _ -> {}

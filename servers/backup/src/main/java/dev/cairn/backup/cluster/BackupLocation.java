@@ -2,14 +2,18 @@ package dev.cairn.backup.cluster;
 
 import dev.cairn.backup.format.DefinitionsFile;
 import dev.cairn.backup.format.FullManifest;
+import dev.cairn.backup.format.FullManifest.Keyspace;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.ManifestPart;
+import dev.cairn.backup.full.ManifestBuilder;
 import dev.cairn.backup.full.ProgressFile;
 import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.NameSet;
 import dev.cairn.backup.storage.StorageException;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -23,11 +27,18 @@ import org.slf4j.LoggerFactory;
 /// The storage location of a full backup, as the command that writes it sees it.
 final class BackupLocation {
   private static final Logger log = LoggerFactory.getLogger(BackupLocation.class);
-  private static final String DATA = "data/";
   private static final String LOG_BACKUP = "log/";
 
   private final ExternalStorage storage;
-  private int savedSegments;
+  private List<Segment> savedSegments = List.of();
+
+  private enum FileKind {
+    MANIFEST,
+    PROGRESS,
+    CONTENT,
+    LOG,
+    FOREIGN
+  }
 
   BackupLocation(ExternalStorage storage) {
     this.storage = storage;
@@ -36,33 +47,46 @@ final class BackupLocation {
   /// Returns the unfinished backup, or null if the location is unused. Throws [StorageException] if
   /// it holds a finished backup or foreign files.
   @Nullable ProgressFile inspect() {
-    var names = storage.list("");
-    if (names.contains(FullManifest.NAME)) {
+    var examples = new EnumMap<FileKind, String>(FileKind.class);
+    storage.forEachName("", name -> examples.putIfAbsent(kindOf(name), name));
+    if (examples.containsKey(FileKind.MANIFEST)) {
       throw new StorageException(
           storage.location() + " already holds a finished backup; use another location");
     }
-    boolean unfinished = names.contains(ProgressFile.NAME);
-    for (var name : names) {
-      boolean own =
-          unfinished
-              && (name.equals(ProgressFile.NAME)
-                  || name.equals(DefinitionsFile.NAME)
-                  || name.equals(HistoryFile.OF_FULL)
-                  || FullManifest.isDataFile(name));
-      if (!own && !name.startsWith(LOG_BACKUP)) {
-        throw new StorageException(
-            storage.location() + " is not empty: it holds " + name + "; use an empty location");
-      }
+    var foreign = examples.get(FileKind.FOREIGN);
+    if (foreign == null && !examples.containsKey(FileKind.PROGRESS)) {
+      foreign = examples.get(FileKind.CONTENT);
+    }
+    if (foreign != null) {
+      throw new StorageException(
+          storage.location() + " is not empty: it holds " + foreign + "; use an empty location");
     }
     return ProgressFile.read(storage);
   }
 
-  /// The segments whose files all exist.
-  List<Segment> intactSegments(List<Segment> segments) {
-    var present = new HashSet<>(storage.list(DATA));
-    return segments.stream()
-        .filter(segment -> segment.files().stream().allMatch(file -> present.contains(file.name())))
-        .toList();
+  private static FileKind kindOf(String name) {
+    if (FullManifest.isDataFile(name) || ManifestPart.isName(name)) {
+      return FileKind.CONTENT;
+    }
+    return switch (name) {
+      case FullManifest.NAME -> FileKind.MANIFEST;
+      case ProgressFile.NAME -> FileKind.PROGRESS;
+      case DefinitionsFile.NAME, HistoryFile.OF_FULL -> FileKind.CONTENT;
+      default -> name.startsWith(LOG_BACKUP) ? FileKind.LOG : FileKind.FOREIGN;
+    };
+  }
+
+  /// Continues `earlier` with the segments whose files all exist. If there are none, the backup
+  /// starts again at the timestamp `run`.
+  ManifestBuilder resume(ProgressFile earlier, long run) {
+    var present = NameSet.list(storage, FullManifest.DATA_DIRECTORY);
+    var kept =
+        ManifestBuilder.resume(
+            storage,
+            earlier,
+            run,
+            segment -> segment.files().stream().allMatch(file -> present.contains(file.name())));
+    return kept.isEmpty() ? new ManifestBuilder(earlier.clusterId(), run, run) : kept;
   }
 
   /// Makes `start`'s run the owner. A command that still runs here fails at its next write.
@@ -72,7 +96,7 @@ final class BackupLocation {
 
   private void write(ProgressFile progress, Runnable check) {
     storage.writeChecked(ProgressFile.NAME, JsonFile.encode(progress), check);
-    savedSegments = progress.segments().size();
+    savedSegments = progress.segments();
   }
 
   private void checkNoManifestBut(byte @Nullable [] own) {
@@ -93,12 +117,18 @@ final class BackupLocation {
   }
 
   /// Returns whether there was anything new to save.
-  boolean save(ProgressFile reached) {
-    boolean isNew = reached.segments().size() != savedSegments;
+  boolean save(ManifestBuilder manifest) {
+    boolean hasNewParts = writeFullParts(manifest);
+    var reached = manifest.progress();
+    boolean isNew = hasNewParts || !reached.segments().equals(savedSegments);
     if (isNew) {
       write(reached, () -> checkOwner(reached.run()));
     }
     return isNew;
+  }
+
+  private boolean writeFullParts(ManifestBuilder manifest) {
+    return manifest.writeFullParts(storage, () -> checkOwner(manifest.progress().run()));
   }
 
   private void checkOwner(long run) {
@@ -114,17 +144,22 @@ final class BackupLocation {
   }
 
   /// Writes the manifest, then deletes the progress file and the files of abandoned attempts.
-  void finish(long run, FullManifest manifest) {
-    var unlisted = new TreeSet<>(storage.list(DATA));
-    for (var segment : manifest.segments()) {
-      for (var file : segment.files()) {
-        if (!unlisted.remove(file.name())) {
-          throw new StorageException(
-              "a store wrote %s, but it is not in %s; all stores and the backup command must share the storage"
-                  .formatted(file.name(), storage.location()));
-        }
-      }
-    }
+  FullManifest finish(ManifestBuilder builder, long finishedTs, List<Keyspace> keyspaces) {
+    writeFullParts(builder);
+    long run = builder.progress().run();
+    var manifest = builder.build(finishedTs, keyspaces);
+    var unlisted = NameSet.list(storage, FullManifest.DATA_DIRECTORY);
+    manifest.forEachSegment(
+        storage,
+        segment -> {
+          for (var file : segment.files()) {
+            if (!unlisted.remove(file.name())) {
+              throw new StorageException(
+                  "a store wrote %s, but it is not in %s; all stores and the backup command must share the storage"
+                      .formatted(file.name(), storage.location()));
+            }
+          }
+        });
     byte[] file = JsonFile.encode(manifest);
     storage.writeChecked(
         FullManifest.NAME,
@@ -135,11 +170,23 @@ final class BackupLocation {
         });
     try {
       storage.delete(ProgressFile.NAME);
-      unlisted.stream().filter(FullManifest::isDataFile).forEach(storage::delete);
+      unlisted.forEach(name -> {
+        if (FullManifest.isDataFile(name)) {
+          storage.delete(name);
+        }
+      });
+      deleteUnlistedParts(manifest);
     } catch (StorageException e) {
       log.atWarn()
           .addKeyValue("reason", e.getMessage())
           .log("the backup is finished, but unused files remain");
     }
+    return manifest;
+  }
+
+  private void deleteUnlistedParts(FullManifest manifest) {
+    var unlisted = new TreeSet<>(storage.list(ManifestPart.DIRECTORY));
+    manifest.parts().forEach(part -> unlisted.remove(part.name()));
+    unlisted.stream().filter(ManifestPart::isName).forEach(storage::delete);
   }
 }

@@ -3,7 +3,7 @@ package dev.cairn.backup.cluster;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.Position;
-import dev.cairn.backup.full.Coverage;
+import dev.cairn.backup.full.ManifestBuilder;
 import dev.cairn.backup.full.ProgressFile;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
@@ -25,23 +25,21 @@ import kvproto.kvrpcpb.LockInfo;
 final class BackupState {
   private static final int LOCKS_MAX = 1024;
 
-  private final ProgressFile start;
+  private final ManifestBuilder manifest;
   private final ProgressListener progress;
   private final Clock clock;
-  private final Coverage coverage = new Coverage();
   private final Map<Long, LockInfo> locks = new LinkedHashMap<>();
   private final NavigableMap<Key, Long> remaining = new TreeMap<>();
   private RawFormat format;
   private long progressNanos;
   private String retryReason = "";
 
-  BackupState(ProgressFile start, ProgressListener progress, Clock clock) {
-    this.start = start;
+  BackupState(ManifestBuilder manifest, ProgressListener progress, Clock clock) {
+    this.manifest = manifest;
     this.progress = progress;
     this.clock = clock;
-    this.format = start.rawFormat();
+    this.format = manifest.progress().rawFormat();
     this.progressNanos = clock.monotonicNanos();
-    start.segments().forEach(coverage::add);
   }
 
   /// Starts reporting progress, with the weight of each Region by its start key.
@@ -73,7 +71,7 @@ final class BackupState {
     } else if (!response.hasCairnSegment()) {
       markProgress();
       progress.advance(0, response.getCairnReadBytes());
-    } else if (coverage.add(segment(response))) {
+    } else if (manifest.add(segment(response), rawFormat(response.getApiVersion()))) {
       format = rawFormat(response.getApiVersion());
       markProgress();
       var range = segment(response).range();
@@ -121,9 +119,12 @@ final class BackupState {
     };
   }
 
-  synchronized ProgressFile snapshot() {
-    return new ProgressFile(
-        start.clusterId(), start.run(), start.backupTs(), format, coverage.segments());
+  ManifestBuilder manifest() {
+    return manifest;
+  }
+
+  ProgressFile snapshot() {
+    return manifest.progress();
   }
 
   /// The format that the stores last reported.
@@ -132,7 +133,7 @@ final class BackupState {
   }
 
   List<KeyRange> gaps() {
-    return coverage.gaps();
+    return manifest.gaps();
   }
 
   /// Removes and returns one lock of each transaction that blocked a store.

@@ -4,15 +4,13 @@ import com.google.protobuf.ByteString;
 import dev.cairn.backup.format.DefinitionsFile;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Keyspace;
-import dev.cairn.backup.format.FullManifest.Segment;
-import dev.cairn.backup.full.ProgressFile;
+import dev.cairn.backup.full.ManifestBuilder;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.bytes.RangeMax;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -46,6 +44,7 @@ public final class FullBackup {
   private static final Duration PD_TIMEOUT_MIN = Duration.ofSeconds(15);
   private static final Duration PD_ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
   private static final int GAPS_PER_ROUND = 1024;
+  private static final int REGIONS_PER_SCAN = 1024;
 
   /// How to take the backup.
   ///
@@ -146,19 +145,18 @@ public final class FullBackup {
     }
     // A timestamp is unique, so it also identifies this run.
     long run = PdClient.await(cluster.pd().timestamp());
-    var kept = earlier == null ? List.<Segment>of() : location.intactSegments(earlier.segments());
-    var start =
-        earlier == null || kept.isEmpty()
-            ? new ProgressFile(clusterId, run, run, RawFormat.V1, kept)
-            : new ProgressFile(clusterId, run, earlier.backupTs(), earlier.rawFormat(), kept);
+    var manifest =
+        earlier == null ? new ManifestBuilder(clusterId, run, run) : location.resume(earlier, run);
+    boolean resumed = !manifest.isEmpty();
+    var start = manifest.progress();
     var gcHold = new GcHold(cluster.pd(), pdRetries(cluster), env.clock(), run, start.backupTs());
     gcHold.acquire(storage.location());
     if (earlier != null) {
       gcHold.releaseOf(earlier.run());
     }
-    var state = new BackupState(start, progress, env.clock());
+    var state = new BackupState(manifest, progress, env.clock());
     var backup = new FullBackup(cluster, env, options, location, gcHold, state);
-    return new Result(backup.complete(regionMebibytes), !kept.isEmpty());
+    return new Result(backup.complete(regionMebibytes), resumed);
   }
 
   private FullManifest complete(Map<Long, Long> regionMebibytes) {
@@ -171,16 +169,8 @@ public final class FullBackup {
       var done = state.snapshot();
       var keyspaces = done.rawFormat() == RawFormat.V2 ? keyspaces() : List.<Keyspace>of();
       long finishedTs = PdClient.await(cluster.pd().timestamp());
-      var manifest =
-          new FullManifest(
-              done.clusterId(),
-              done.rawFormat(),
-              done.backupTs(),
-              finishedTs,
-              keyspaces,
-              done.segments());
       claimHistory();
-      location.finish(done.run(), manifest);
+      var manifest = location.finish(state.manifest(), finishedTs, keyspaces);
       gcHold.release();
       return manifest;
     } catch (CairnException e) {
@@ -191,13 +181,13 @@ public final class FullBackup {
   private void claimHistory() {
     location.claimHistory(
         request -> PdClient.await(cluster.pd().logTask().claimFullBackup(request)),
-        !state.snapshot().segments().isEmpty());
+        !state.manifest().isEmpty());
   }
 
   /// A resumed backup keeps those of its first run, which match its timestamp.
   private void saveDefinitions() {
     var start = state.snapshot();
-    if (start.segments().isEmpty()) {
+    if (state.manifest().isEmpty()) {
       PdClient.await(new DefinitionsClient(cluster.pd(), pdRetries(cluster)).get(ByteString.EMPTY))
           .ifPresent(read -> location.saveDefinitions(DefinitionsFile.of(start.backupTs(), read)));
     }
@@ -224,8 +214,8 @@ public final class FullBackup {
   /// Saves the progress and lets the GC barrier expire by itself, so that the backup can resume.
   /// The progress file stays in any case, since it marks the data files as this backup's.
   private CairnException abandon(CairnException failure) {
-    var reached = state.snapshot();
-    if (reached.segments().isEmpty()) {
+    var reached = state.manifest();
+    if (reached.isEmpty()) {
       gcHold.release();
       return failure;
     }
@@ -240,17 +230,19 @@ public final class FullBackup {
 
   /// The weight of each by its start key. An empty Region counts as 1 KiB.
   private Map<Key, Long> uncoveredRegions(Map<Long, Long> mebibytes) {
-    var covered = new RangeMax<>(false);
-    state.snapshot().segments().forEach(segment -> covered.raise(segment.range(), true));
     var weights = new HashMap<Key, Long>();
-    for (var found :
-        PdClient.await(cluster.pd().scanRegions(ByteString.EMPTY, ByteString.EMPTY, 0))) {
-      var start = Key.of(found.getRegion().getStartKey().toByteArray());
-      if (!covered.get(start)) {
-        weights.put(
-            start, Math.max(1, mebibytes.getOrDefault(found.getRegion().getId(), 0L) << 10));
+    var next = ByteString.EMPTY;
+    do {
+      var page = PdClient.await(cluster.pd().scanRegions(next, ByteString.EMPTY, REGIONS_PER_SCAN));
+      for (var found : page) {
+        var start = Key.of(found.getRegion().getStartKey().toByteArray());
+        if (!state.manifest().covers(start)) {
+          weights.put(
+              start, Math.max(1, mebibytes.getOrDefault(found.getRegion().getId(), 0L) << 10));
+        }
       }
-    }
+      next = page.isEmpty() ? ByteString.EMPTY : page.getLast().getRegion().getEndKey();
+    } while (!next.isEmpty());
     return weights;
   }
 
@@ -309,7 +301,7 @@ public final class FullBackup {
   private void maintain() {
     gcHold.renewIfDue();
     if (nextSave.expired()) {
-      if (location.save(state.snapshot())) {
+      if (location.save(state.manifest())) {
         // A wait for the storage does not count towards the retry timeout.
         state.markProgress();
       }

@@ -2,7 +2,6 @@ package dev.cairn.backup.cluster;
 
 import dev.cairn.backup.format.DamagedKeys;
 import dev.cairn.backup.format.FullManifest;
-import dev.cairn.backup.full.BackupTotals;
 import dev.cairn.backup.full.BackupVerifier;
 import dev.cairn.backup.schedule.Retention;
 import dev.cairn.backup.schedule.ScheduleCatalog.FullEntry;
@@ -119,7 +118,8 @@ final class ScheduledFullBackup {
               lack.isEmpty() ? Retention.State.GOOD : Retention.State.INCOMPLETE,
               manifest.backupTs(),
               manifest.earliestPoint(),
-              BackupTotals.of(manifest.segments()).storedBytes());
+              manifest.totals().storedBytes(),
+              !manifest.parts().isEmpty());
       run.catalog().put(entry);
       run.lease().progress().clearUnfinishedPath();
       if (lack.isPresent()) {

@@ -57,10 +57,11 @@ public final class JsonFile {
   public static <T extends Record> @Nullable T read(
       ExternalStorage storage, String name, Class<T> type) {
     byte[] file = storage.read(name);
-    if (file == null) {
-      return null;
-    }
-    var where = name + " in " + storage.location();
+    return file == null ? null : decode(file, name + " in " + storage.location(), type);
+  }
+
+  /// `where` names the file in errors.
+  static <T extends Record> T decode(byte[] file, String where, Class<T> type) {
     try {
       T manifest = reader(type).readValue(Envelope.open(Envelope.Kind.JSON, file, where));
       if (manifest == null) {

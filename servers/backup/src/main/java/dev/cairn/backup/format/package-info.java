@@ -2,6 +2,7 @@
 ///
 /// ```
 /// backup.meta                     FullManifest; written last, so a full backup is complete iff it exists
+/// manifest/<run>-<number>         ManifestPart; segments of a large full backup
 /// data/...                        the data files of a full backup
 /// log/task.meta                   LogHeader; written when the task starts
 /// log/truncation.meta             the files that an unfinished truncation is deleting

@@ -1,13 +1,14 @@
 package dev.cairn.backup.full;
 
-import dev.cairn.backup.format.FileRef;
+import dev.cairn.backup.format.BackupTotals;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.NameSet;
 import dev.cairn.backup.storage.StorageException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 
@@ -23,7 +24,7 @@ public final class BackupCatalog {
     UNFINISHED,
     /// The manifest lists a file that is missing.
     DAMAGED,
-    /// The manifest is damaged, or needs another key.
+    /// The manifest is damaged, lacks a part, or needs another key.
     UNREADABLE
   }
 
@@ -49,14 +50,16 @@ public final class BackupCatalog {
   public static List<Entry> list(Function<String, ExternalStorage> opener) {
     var paths = new TreeSet<String>();
     try (var root = opener.apply("")) {
-      for (var name : root.list("")) {
-        int slash = name.lastIndexOf('/');
-        var file = name.substring(slash + 1);
-        if ((file.equals(FullManifest.NAME) || file.equals(ProgressFile.NAME))
-            && name.chars().filter(c -> c == '/').count() <= DEPTH_MAX) {
-          paths.add(name.substring(0, Math.max(0, slash)));
-        }
-      }
+      root.forEachName(
+          "",
+          name -> {
+            int slash = name.lastIndexOf('/');
+            var file = name.substring(slash + 1);
+            if ((file.equals(FullManifest.NAME) || file.equals(ProgressFile.NAME))
+                && name.chars().filter(c -> c == '/').count() <= DEPTH_MAX) {
+              paths.add(name.substring(0, Math.max(0, slash)));
+            }
+          });
     }
     return paths.stream().map(path -> describe(path, opener)).toList();
   }
@@ -75,7 +78,7 @@ public final class BackupCatalog {
             manifest.clusterId(),
             manifest.backupTs(),
             missing.isEmpty() ? manifest.earliestPoint() : 0,
-            BackupTotals.of(manifest.segments()),
+            manifest.totals(),
             missing
                 .map(name -> name + " in " + storage.location() + " is missing")
                 .or(() -> lack)
@@ -90,7 +93,7 @@ public final class BackupCatalog {
               progress.clusterId(),
               progress.backupTs(),
               0,
-              BackupTotals.of(progress.segments()),
+              ManifestBuilder.resume(storage, progress, progress.run(), _ -> true).totals(),
               "");
     } catch (StorageException e) {
       return unreadable(path, String.valueOf(e.getMessage()));
@@ -98,12 +101,18 @@ public final class BackupCatalog {
   }
 
   private static Optional<String> firstMissingFile(ExternalStorage storage, FullManifest manifest) {
-    var listed = Set.copyOf(storage.list("data/"));
-    return manifest.segments().stream()
-        .flatMap(segment -> segment.files().stream())
-        .map(FileRef::name)
-        .filter(name -> !listed.contains(name))
-        .findFirst();
+    var listed = NameSet.list(storage, FullManifest.DATA_DIRECTORY);
+    var missing = new ArrayList<String>();
+    manifest.forEachSegment(
+        storage,
+        segment -> {
+          for (var file : segment.files()) {
+            if (missing.isEmpty() && !listed.contains(file.name())) {
+              missing.add(file.name());
+            }
+          }
+        });
+    return missing.stream().findFirst();
   }
 
   private static Entry unreadable(String path, String error) {

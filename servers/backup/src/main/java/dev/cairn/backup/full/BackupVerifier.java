@@ -6,6 +6,7 @@ import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.ManifestPart;
 import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
@@ -57,54 +58,82 @@ public final class BackupVerifier {
   /// @param onFile called after each file
   public List<String> verify(Consumer<FileRef> onFile) {
     var problems = new ArrayList<String>();
-    checkCoverage(problems);
+    var intactParts = checkCoverage(problems);
+    attempt(
+        problems,
+        () -> {
+          var _ = JsonFile.read(storage, DefinitionsFile.NAME, DefinitionsFile.class);
+        });
+    Consumer<Segment> check = segment -> checkFiles(segment, problems, onFile);
+    for (var part : intactParts) {
+      attempt(problems, () -> part.read(storage).forEach(check));
+    }
+    manifest.segments().forEach(check);
+    return problems;
+  }
+
+  /// Notes the damage that `check` finds. Does nothing once there are enough problems.
+  private static void attempt(List<String> problems, Runnable check) {
     try {
-      var _ = JsonFile.read(storage, DefinitionsFile.NAME, DefinitionsFile.class);
+      if (problems.size() < PROBLEMS_MAX) {
+        check.run();
+      }
     } catch (StorageUnavailableException e) {
       throw e;
     } catch (StorageException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
-    for (var segment : manifest.segments()) {
-      var check = new SegmentCheck(segment);
-      int before = problems.size();
-      for (var file : segment.files()) {
-        if (problems.size() >= PROBLEMS_MAX) {
-          return problems;
-        }
-        try {
-          check.read(file);
-        } catch (StorageUnavailableException e) {
-          throw e;
-        } catch (StorageException e) {
-          problems.add(String.valueOf(e.getMessage()));
-        }
-        onFile.accept(file);
-      }
-      if (problems.size() == before
-          && before < PROBLEMS_MAX
-          && check.rawPairs != segment.rawPairs()) {
-        problems.add(
-            "segment %s has %s raw pairs, but the manifest lists %s"
-                .formatted(segment.range(), check.rawPairs, segment.rawPairs()));
-      }
-    }
-    return problems;
   }
 
-  private void checkCoverage(List<String> problems) {
-    var coverage = new Coverage();
-    for (var segment : manifest.segments()) {
-      if (!coverage.add(segment) && problems.size() < PROBLEMS_MAX) {
-        problems.add("segment " + segment.range() + " is empty or overlaps another");
+  private void checkFiles(Segment segment, List<String> problems, Consumer<FileRef> onFile) {
+    var check = new SegmentCheck(segment);
+    int before = problems.size();
+    for (var file : segment.files()) {
+      if (problems.size() >= PROBLEMS_MAX) {
+        return;
       }
+      attempt(problems, () -> check.read(file));
+      onFile.accept(file);
     }
-    if (problems.isEmpty() && !coverage.segments().equals(manifest.segments())) {
+    if (problems.size() == before
+        && before < PROBLEMS_MAX
+        && check.rawPairs != segment.rawPairs()) {
+      problems.add(
+          "segment %s has %s raw pairs, but the manifest lists %s"
+              .formatted(segment.range(), check.rawPairs, segment.rawPairs()));
+    }
+  }
+
+  /// Returns the parts of the manifest that can be read.
+  private List<ManifestPart.Ref> checkCoverage(List<String> problems) {
+    var coverage = new Coverage();
+    Consumer<Segment> add =
+        segment -> {
+          if (!coverage.add(segment) && problems.size() < PROBLEMS_MAX) {
+            problems.add("segment " + segment.range() + " is empty or overlaps another");
+          }
+        };
+    var intactParts = new ArrayList<ManifestPart.Ref>();
+    for (var part : manifest.parts()) {
+      attempt(
+          problems,
+          () -> {
+            part.read(storage).forEach(add);
+            intactParts.add(part);
+          });
+    }
+    manifest.segments().forEach(add);
+    var starts = manifest.segments().stream().map(segment -> segment.range().start()).toList();
+    if (problems.isEmpty() && !starts.equals(starts.stream().sorted().toList())) {
       problems.add("the segments are not in key order");
     }
-    coverage.gaps().stream()
-        .limit(PROBLEMS_MAX - problems.size())
-        .forEach(gap -> problems.add("no segment covers " + gap));
+    // The gaps that a lost part leaves would crowd out all other problems.
+    if (intactParts.size() == manifest.parts().size()) {
+      coverage.gaps().stream()
+          .limit(PROBLEMS_MAX - problems.size())
+          .forEach(gap -> problems.add("no segment covers " + gap));
+    }
+    return intactParts;
   }
 
   /// Checks the files of one segment, in their order.

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param run identifies the command that owns the location now
 /// @param rawFormat meaningless while there are no segments
+/// @param segments those that are in no manifest part. The parts are not named here, because stores
+///   of earlier releases read this file and reject unknown fields.
 public record ProgressFile(
     long clusterId, long run, long backupTs, RawFormat rawFormat, List<Segment> segments) {
   /// The name of the file in its storage.

@@ -4,7 +4,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.backup.br.BrCipher;
-import dev.cairn.backup.full.BackupTotals;
+import dev.cairn.backup.format.BackupTotals;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.backup.storage.UnusableDataException;

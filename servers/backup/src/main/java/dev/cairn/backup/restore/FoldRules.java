@@ -137,9 +137,9 @@ final class FoldRules {
   }
 
   private boolean precedesSnapshot(KeyRange range, Position position) {
-    return full.manifest().segments().stream()
-        .anyMatch(segment ->
-            segment.range().overlaps(range) && position.compareTo(segment.position()) <= 0);
+    return full.segments()
+        .overlapping(range)
+        .anyMatch(segment -> position.compareTo(segment.position()) <= 0);
   }
 
   private RangeMax<Position> rawEvents(ColumnFamily family) {

@@ -3,25 +3,22 @@ package dev.cairn.backup.restore;
 import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest;
-import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.NameSet;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.backup.storage.UnusableDataException;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.error.Invariant;
 import dev.cairn.base.tso.Timestamps;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// Reads and validates a full backup. Thread-safe.
 final class FullBackupReader {
   private final ExternalStorage storage;
   private final FullManifest manifest;
-  private final TreeMap<Key, Segment> byStart = new TreeMap<>();
+  private final SegmentIndex segments;
 
   FullBackupReader(ExternalStorage storage) {
     this.storage = storage;
@@ -35,18 +32,18 @@ final class FullBackupReader {
     if (Timestamps.isBefore(manifest.finishedTs(), manifest.backupTs())) {
       throw invalid("it finished before its backup ts");
     }
+    segments = new SegmentIndex(storage, manifest);
+    boolean isCovered = false;
     var next = Key.EMPTY;
-    for (var segment : manifest.segments()) {
+    for (var segment : segments.all()) {
       var range = segment.range();
-      if (!range.start().equals(next)
-          || (next.isEmpty() && !byStart.isEmpty())
-          || !range.contains(next)) {
+      if (!range.start().equals(next) || isCovered || !range.contains(next)) {
         throw invalid("its segments do not cover the key space exactly once, at " + range);
       }
-      byStart.put(next, segment);
       next = range.end();
+      isCovered = next.isEmpty();
     }
-    if (byStart.isEmpty() || !next.isEmpty()) {
+    if (!isCovered) {
       throw invalid("its segments do not cover " + new KeyRange(next, Key.EMPTY));
     }
   }
@@ -59,31 +56,37 @@ final class FullBackupReader {
     return manifest;
   }
 
-  Segment segmentOf(Key key) {
-    return Invariant.present(byStart.floorEntry(key), "segment at the empty key").getValue();
+  SegmentIndex segments() {
+    return segments;
+  }
+
+  SegmentIndex.Entry segmentOf(Key key) {
+    return segments.containing(key);
   }
 
   /// See [RestoreSource#checkFilesExist]. Reads only the files that the storage does not list.
   boolean checkFilesExist() {
-    Set<String> listed;
+    NameSet listed;
     try {
-      listed = Set.copyOf(storage.list("data/"));
+      listed = NameSet.list(storage, FullManifest.DATA_DIRECTORY);
     } catch (StorageException _) {
       return false;
     }
-    for (var segment : manifest.segments()) {
-      for (var file : segment.files()) {
-        if (!listed.contains(file.name())) {
-          var _ = RecordFile.read(storage, file);
-        }
-      }
-    }
+    manifest.forEachSegment(
+        storage,
+        segment -> {
+          for (var file : segment.files()) {
+            if (!listed.contains(file.name())) {
+              var _ = RecordFile.read(storage, file);
+            }
+          }
+        });
     return true;
   }
 
   /// Passes each record of a segment to `sink`.
-  void read(Segment segment, Consumer<BackupRecord> sink) {
-    for (var file : segment.files()) {
+  void read(SegmentIndex.Entry segment, Consumer<BackupRecord> sink) {
+    for (var file : segments.files(segment)) {
       for (var batch : RecordFile.read(storage, file)) {
         batch.records().forEach(record -> validate(record, segment, file));
         batch.records().forEach(sink);
@@ -91,7 +94,7 @@ final class FullBackupReader {
     }
   }
 
-  private void validate(BackupRecord record, Segment segment, FileRef file) {
+  private void validate(BackupRecord record, SegmentIndex.Entry segment, FileRef file) {
     var key =
         switch (record) {
           case BackupRecord.Version version

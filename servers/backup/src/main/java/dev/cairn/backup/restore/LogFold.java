@@ -3,7 +3,6 @@ package dev.cairn.backup.restore;
 import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.DamagedKeys;
 import dev.cairn.backup.format.FileRef;
-import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.Position;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
@@ -43,7 +42,7 @@ final class LogFold {
     this.full = full;
     this.rules = new FoldRules(full, ts);
     this.winners = new WinnerTable(scratch);
-    this.rawGaps = new RawGaps(full.manifest(), index, ts);
+    this.rawGaps = new RawGaps(full, index, ts);
   }
 
   static LogFold of(
@@ -93,7 +92,7 @@ final class LogFold {
         selection::onUnusable);
     selection.possibleLoss().ifPresent(fold::notePossibleLoss);
     fold.winners.flush();
-    manifest.segments().forEach(segment -> fold.plan(segment, partBytes));
+    full.segments().all().forEach(segment -> fold.plan(segment, partBytes));
     fold.noteLostVersions();
     if (!point.isLatest()) {
       fold.rawGaps
@@ -179,10 +178,10 @@ final class LogFold {
         || Timestamps.isAfter(version.commitTs(), full.manifest().backupTs());
   }
 
-  private void plan(Segment segment, long partBytes) {
+  private void plan(SegmentIndex.Entry segment, long partBytes) {
     var range = segment.range();
     long logBytes = liveBytes(range);
-    long bytes = logBytes + RestoreSource.dataBytes(segment);
+    long bytes = logBytes + segment.dataBytes();
     if (logBytes > partBytes / 2 && bytes > partBytes + partBytes / 2) {
       absorbed.add(range.start());
     }

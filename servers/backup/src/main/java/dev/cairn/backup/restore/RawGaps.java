@@ -2,7 +2,6 @@ package dev.cairn.backup.restore;
 
 import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.FlushManifest;
-import dev.cairn.backup.format.FullManifest;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.RangeMax;
 import dev.cairn.base.tso.Timestamps;
@@ -24,9 +23,9 @@ final class RawGaps {
   private boolean hasRawData;
   private boolean hasRawDataInGap;
 
-  RawGaps(FullManifest full, LogBackupIndex index, long ts) {
+  RawGaps(FullBackupReader full, LogBackupIndex index, long ts) {
     var checkpoints = index.initialCheckpoints();
-    checkpoints.raise(KeyRange.ALL, full.backupTs());
+    checkpoints.raise(KeyRange.ALL, full.manifest().backupTs());
     for (var flush : index.flushes()) {
       for (var image : flush.images()) {
         if (Timestamps.isAfter(image.stamp(), ts) && Timestamps.isBefore(checkpoints.min(), ts)) {
@@ -40,22 +39,22 @@ final class RawGaps {
       }
       flush.checkpoints().forEach(reached -> checkpoints.raise(reached.range(), reached.ts()));
     }
-    hasRawData = full.segments().stream().anyMatch(segment -> segment.rawPairs() > 0);
+    hasRawData = full.segments().all().stream().anyMatch(SegmentIndex.Entry::hasRawPairs);
   }
 
   /// Nothing is missing if the full backup is as new as the image.
-  private void add(Gap gap, FullManifest full) {
+  private void add(Gap gap, FullBackupReader full) {
     var image = gap.image();
     var older =
-        full.segments().stream()
-            .filter(segment -> segment.range().overlaps(image.range()))
+        full.segments()
+            .overlapping(image.range())
             .filter(segment -> segment.position().compareTo(image.position()) < 0)
             .toList();
     if (!older.isEmpty()) {
       gaps.add(gap);
       images.add(image);
       inGap.raise(image.range(), true);
-      hasRawDataInGap |= older.stream().anyMatch(segment -> segment.rawPairs() > 0);
+      hasRawDataInGap |= older.stream().anyMatch(SegmentIndex.Entry::hasRawPairs);
     }
   }
 

@@ -3,19 +3,17 @@ package dev.cairn.backup.restore;
 import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest;
-import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.backup.storage.ExternalStorage;
-import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.replicated.RawFormat;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Cairn's full backup, alone or continued by its log up to one timestamp. Its parts cover the key
@@ -30,7 +28,6 @@ public final class RestoreSource implements BackupSource {
   private final long timestamp;
   private final @Nullable LogFold fold;
   private final List<Part> parts;
-  private final Set<KeyRange> ranges;
   private final RestoredDefinitions definitions;
 
   /// The time to restore.
@@ -50,15 +47,14 @@ public final class RestoreSource implements BackupSource {
     this.timestamp = timestamp;
     this.fold = fold;
     this.parts = parts;
-    this.ranges = parts.stream().map(Part::range).collect(Collectors.toUnmodifiableSet());
   }
 
   /// The contents of a full backup.
   public static RestoreSource full(ExternalStorage full) {
     var reader = new FullBackupReader(full);
     var parts =
-        reader.manifest().segments().stream()
-            .map(segment -> new Part(segment.range(), dataBytes(segment)))
+        reader.segments().all().stream()
+            .map(segment -> new Part(segment.range(), segment.dataBytes()))
             .toList();
     return new RestoreSource(
         reader,
@@ -120,10 +116,6 @@ public final class RestoreSource implements BackupSource {
     return new RestoreSource(reader, point.ts(), fold, fold.parts(), definitions);
   }
 
-  static long dataBytes(Segment segment) {
-    return segment.files().stream().mapToLong(FileRef::dataBytes).sum();
-  }
-
   @Override
   public Origin origin() {
     var manifest = manifest();
@@ -183,7 +175,9 @@ public final class RestoreSource implements BackupSource {
 
   @Override
   public void read(Part part, Consumer<List<BackupRecord>> sink) {
-    if (!ranges.contains(part.range())) {
+    int index =
+        Collections.binarySearch(parts, part, Comparator.comparing(one -> one.range().start()));
+    if (index < 0 || !parts.get(index).range().equals(part.range())) {
       throw new IllegalArgumentException(part.range() + " is not a part of this backup");
     }
     var chunker = new Chunker(sink);

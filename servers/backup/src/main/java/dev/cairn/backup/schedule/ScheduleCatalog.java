@@ -1,9 +1,13 @@
 package dev.cairn.backup.schedule;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import dev.cairn.backup.format.DefinitionsFile;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.format.ManifestPart;
 import dev.cairn.backup.full.ProgressFile;
 import dev.cairn.backup.history.ClaimFiles;
 import dev.cairn.backup.history.HistoryFile;
@@ -43,6 +47,7 @@ import java.util.regex.Pattern;
 public final class ScheduleCatalog {
   static final String DIRECTORY = "schedule/";
 
+  private static final int DELETIONS_PER_BATCH = 4096;
   private static final Pattern ENTRY =
       Pattern.compile(DIRECTORY + "(\\d{1,19})/((full|log)-\\d{8,10}T\\d{6}Z-\\p{XDigit}{8})");
   private static final DateTimeFormatter TIME =
@@ -56,10 +61,24 @@ public final class ScheduleCatalog {
   /// A full backup. Until it is verified, `backupTs` is a lower bound and the other numbers are 0.
   ///
   /// @param earliestPoint see [FullManifest#earliestPoint]
+  /// @param hasManifestParts stored only if true. Release 0.4 then leaves the entry out, where it
+  ///   would otherwise take the backup for damaged and delete it.
   public record FullEntry(
-      String name, State state, long backupTs, long earliestPoint, long storedBytes) {
+      String name,
+      State state,
+      long backupTs,
+      long earliestPoint,
+      long storedBytes,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) @JsonSetter(nulls = Nulls.AS_EMPTY)
+          boolean hasManifestParts) {
+    /// Without manifest parts.
+    public FullEntry(
+        String name, State state, long backupTs, long earliestPoint, long storedBytes) {
+      this(name, state, backupTs, earliestPoint, storedBytes, false);
+    }
+
     public FullEntry with(State changed) {
-      return new FullEntry(name, changed, backupTs, earliestPoint, storedBytes);
+      return new FullEntry(name, changed, backupTs, earliestPoint, storedBytes, hasManifestParts);
     }
   }
 
@@ -177,15 +196,30 @@ public final class ScheduleCatalog {
     if (entry.state() != State.UNFINISHED) {
       withdraw(entry);
     }
-    var files =
-        root.list(prefix).stream()
-            .filter(file -> isBackupFile(file.substring(prefix.length())))
-            .toList();
-    forEach.accept(files, root::delete);
-    root.prune(prefix + "data/");
-    if (files.isEmpty() || entry.state() != State.UNFINISHED) {
+    boolean hadFiles = deleteBackupFiles(prefix);
+    root.prune(prefix + ManifestPart.DIRECTORY);
+    root.prune(prefix + FullManifest.DATA_DIRECTORY);
+    if (!hadFiles || entry.state() != State.UNFINISHED) {
       root.delete(directory + entry.name());
     }
+  }
+
+  /// Returns whether there were any.
+  private boolean deleteBackupFiles(String prefix) {
+    var batch = new ArrayList<String>();
+    root.forEachName(
+        prefix,
+        file -> {
+          if (isBackupFile(file.substring(prefix.length()))) {
+            if (batch.size() == DELETIONS_PER_BATCH) {
+              forEach.accept(batch, root::delete);
+              batch.clear();
+            }
+            batch.add(file);
+          }
+        });
+    forEach.accept(batch, root::delete);
+    return !batch.isEmpty();
   }
 
   /// Keeps restores from choosing a backup. A full storage cannot take the changed entry, but a
@@ -200,6 +234,7 @@ public final class ScheduleCatalog {
 
   private static boolean isBackupFile(String name) {
     return FullManifest.isDataFile(name)
+        || ManifestPart.isName(name)
         || List.of(FullManifest.NAME, ProgressFile.NAME, DefinitionsFile.NAME, HistoryFile.OF_FULL)
             .contains(name);
   }

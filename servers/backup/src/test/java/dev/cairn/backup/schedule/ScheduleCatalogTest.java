@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.full.BackupCatalog;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.MemoryStorage;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.backup.storage.StrictStorage;
@@ -39,7 +40,12 @@ final class ScheduleCatalogTest {
       var shared = catalog.addBackup(2, env.random()).with(Retention.State.GOOD);
       var log = catalog.addLog(3, "", env.random());
       var foreign = List.of(shared.name() + "/notes", log.name() + "/backup.meta");
-      var own = List.of(alone.name() + DATA, shared.name() + DATA, log.name() + "/log/meta/1");
+      var own =
+          List.of(
+              alone.name() + "/manifest/1-0",
+              alone.name() + DATA,
+              shared.name() + DATA,
+              log.name() + "/log/meta/1");
       Stream.concat(own.stream(), foreign.stream()).forEach(name -> root.write(name, new byte[1]));
       Files.createFile(directory.resolve("root/" + alone.name() + "/data/1/~0123456789abcdef.tmp"));
 
@@ -50,6 +56,42 @@ final class ScheduleCatalogTest {
       assertThat(root.list("")).containsExactlyInAnyOrderElementsOf(foreign);
       assertThat(directory.resolve("root").resolve(alone.name())).doesNotExist();
     }
+  }
+
+  record ReleasedEntry(
+      String name, String state, long backupTs, long earliestPoint, long storedBytes) {}
+
+  @Test
+  void anEarlierReleaseRefusesOnlyTheEntryOfABackupWithManifestParts() {
+    var root = new MemoryStorage();
+    var catalog = new ScheduleCatalog(root, 7);
+    var name = catalog.addBackup(1, env.random()).name();
+    assertThat(JsonFile.read(root, "schedule/7/" + name, ReleasedEntry.class)).isNotNull();
+
+    var large = new ScheduleCatalog.FullEntry(name, Retention.State.GOOD, 1, 1, 1, true);
+    catalog.put(large.with(Retention.State.GOOD));
+    assertThat(catalog.read().backups()).containsExactly(large);
+    assertThatThrownBy(() -> JsonFile.read(root, "schedule/7/" + name, ReleasedEntry.class))
+        .hasMessageContaining("not a valid");
+  }
+
+  @Test
+  void aLargeBackupIsDeletedInBatches() {
+    var root = new MemoryStorage();
+    var catalog =
+        new ScheduleCatalog(
+            root,
+            7,
+            (names, delete) -> {
+              assertThat(names.size()).isLessThan(5000);
+              names.forEach(delete);
+            });
+    var entry = catalog.addBackup(1, env.random()).with(Retention.State.GOOD);
+    for (int i = 0; i < 5000; i++) {
+      root.write(entry.name() + DATA + i, new byte[0]);
+    }
+    catalog.delete(entry);
+    assertThat(root.list("")).isEmpty();
   }
 
   @Test

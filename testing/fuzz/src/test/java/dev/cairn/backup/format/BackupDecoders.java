@@ -35,6 +35,8 @@ public final class BackupDecoders {
     var keyspaces = List.of(new FullManifest.Keyspace(7, "shop", "ENABLED", Map.of("a", "b")));
     var images = List.of(new FlushManifest.Image(Samples.RANGE, POSITION, 100));
     var checkpoints = List.of(new FlushManifest.Checkpoint(Samples.RANGE, 100));
+    var part = new ManifestPart(1, 100, RawFormat.V1, segments);
+    var parts = List.of(part.write(storage, 2, 0));
     return List.of(
         new Decoder(
             "backup-envelope",
@@ -46,7 +48,9 @@ public final class BackupDecoders {
             List.of(Envelope.open(Envelope.Kind.DATA, file, NAME)),
             BackupDecoders::readData),
         manifest(
-            "backup-manifest", new FullManifest(1, RawFormat.V2, 100, 101, keyspaces, segments)),
+            "backup-manifest",
+            new FullManifest(1, RawFormat.V2, 100, 101, keyspaces, segments, parts)),
+        manifest("backup-manifest-part", part),
         manifest("backup-progress", new ProgressFile(1, 2, 100, RawFormat.V1, segments)),
         manifest("log-header", new LogHeader(1, RawFormat.V1, "task", 100, 0)),
         manifest(

@@ -1,10 +1,9 @@
-package dev.cairn.backup.full;
+package dev.cairn.backup.format;
 
-import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest.Segment;
 import java.util.List;
 
-/// The size of a full backup.
+/// The size of a full backup, or of some of its segments.
 ///
 /// @param dataBytes the bytes of its keys and values
 /// @param storedBytes the bytes of its data files, before encryption
@@ -25,5 +24,15 @@ public record BackupTotals(
         rawPairs,
         files.stream().mapToLong(FileRef::dataBytes).sum(),
         files.stream().mapToLong(FileRef::size).sum());
+  }
+
+  BackupTotals plus(BackupTotals other) {
+    return new BackupTotals(
+        segments + other.segments,
+        files + other.files,
+        transactionalKeys + other.transactionalKeys,
+        rawPairs + other.rawPairs,
+        dataBytes + other.dataBytes,
+        storedBytes + other.storedBytes);
   }
 }
