@@ -30,8 +30,7 @@ final class LibraryBoundaryTest {
                   "tools",
                   "cli",
                   "benchmarks.br",
-                  "benchmarks.limits",
-                  "benchmarks.size")),
+                  "benchmarks.limits")),
           new Library(
               resideInAnyPackage("kvproto..", "com.google.protobuf.."),
               Exemptions.of(
