@@ -3,6 +3,7 @@ package dev.cairn.it.control;
 import dev.cairn.cli.Main;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.upgrade.ReleasedBuild;
+import dev.cairn.net.warmup.WarmUp;
 import java.io.File;
 import java.net.URI;
 import java.nio.file.Path;
@@ -45,6 +46,14 @@ final class Builds {
   /// `cairn` of this build.
   static List<String> current() {
     return cairn(CairnProcess.classPath());
+  }
+
+  /// The same, with the warm-up that the launcher turns on. On a busy machine, the first request to
+  /// a cold store can block its event loop for over a second, and the client then gives it up.
+  static List<String> currentWithWarmUp() {
+    var line = new ArrayList<>(current());
+    line.add(line.indexOf("-cp"), "-D" + WarmUp.PROPERTY + "=5000");
+    return line;
   }
 
   /// A class of the tests, with this build on its class path.

@@ -21,7 +21,7 @@ final class ShortOperatorIT {
   @Test
   void deploysGrowsShrinksAndChangesImageAndKeysWithoutAClientError() throws Exception {
     var network = NETWORK.network();
-    var images = Map.of("old", Builds.current(), "new", Builds.current());
+    var images = Map.of("old", Builds.current(), "new", Builds.currentWithWarmUp());
     try (var api = new FakeApiServer(network.home());
         var cluster = new OperatedCluster(api, network, images)) {
       cluster.startOperator(Builds.current());
