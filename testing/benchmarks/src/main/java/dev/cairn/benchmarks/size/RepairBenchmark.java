@@ -107,6 +107,7 @@ public final class RepairBenchmark extends WorkspaceBenchmark {
       if (store.requiredAt("/status/region_count").asInt() == 0) {
         return secondsSince(start);
       }
+      // PD sends no event when a store becomes empty, so this polls.
       Thread.sleep(500);
     }
     throw new IOException("the repair did not end; PD's operators: " + cluster.query("operators"));
