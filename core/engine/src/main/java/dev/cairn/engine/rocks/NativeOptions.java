@@ -2,10 +2,13 @@ package dev.cairn.engine.rocks;
 
 import dev.cairn.engine.ColumnFamily;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractEventListener;
 import org.rocksdb.BlockBasedTableConfig;
@@ -46,6 +49,10 @@ final class NativeOptions implements AutoCloseable {
 
   private static final int DELETIONS_IN_WINDOW = 10_000;
   private static final double DELETIONS_RATIO = 0.3;
+
+  /// When a snapshot is released, RocksDB rewrites each new file that has none below it. Without a
+  /// delay, repairs, restores and sequential loads would write their data twice while they run.
+  private static final Duration BOTTOMMOST_DELAY = Duration.ofHours(1);
 
   /// The bloom filter's share of a memtable: about 16 bits per 200-byte pair.
   private static final double MEMTABLE_FILTER_RATIO = 0.01;
@@ -170,7 +177,8 @@ final class NativeOptions implements AutoCloseable {
       partition(table);
     }
     // Only Options accepts a collector; ColumnFamilyOptions copies it from there.
-    try (var withCollector = new Options()) {
+    try (var base = withBottommostDelay();
+        var withCollector = new Options(database, base)) {
       withCollector.setTablePropertiesCollectorFactory(List.of(deletions));
       return family(new ColumnFamilyOptions(withCollector), table, options, name);
     }
@@ -195,6 +203,14 @@ final class NativeOptions implements AutoCloseable {
         .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_RATIO)
         .setMemtableWholeKeyFiltering(true)
         .setForceConsistencyChecks(true);
+  }
+
+  /// RocksJava has no setter for this option.
+  private static ColumnFamilyOptions withBottommostDelay() {
+    var properties = new Properties();
+    properties.setProperty(
+        "bottommost_file_compaction_delay", Long.toString(BOTTOMMOST_DELAY.toSeconds()));
+    return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties));
   }
 
   /// Divides each file's index and filter into blocks. Those of a large store do not fit into the
