@@ -9,7 +9,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Runs a bounded number of blocking tasks at a time. The first failure ends the group. For use by
 /// one thread.
@@ -21,6 +23,7 @@ final class RestoreTasks implements AutoCloseable {
       Executors.newCachedThreadPool(Thread.ofPlatform().name("restore-", 0).daemon().factory());
 
   private final List<Future<?>> running = new ArrayList<>();
+  private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
   private final Semaphore slots;
 
   /// Groups that share `slots` share the limit.
@@ -50,10 +53,19 @@ final class RestoreTasks implements AutoCloseable {
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
+    var failed = failure.get();
+    if (failed != null) {
+      slots.release();
+      throw failed;
+    }
     running.add(
         threads.submit(() -> {
           try {
             task.run();
+          } catch (RuntimeException e) {
+            // Recorded before the slot is free, so that no further task starts.
+            failure.compareAndSet(null, e);
+            throw e;
           } finally {
             slots.release();
           }

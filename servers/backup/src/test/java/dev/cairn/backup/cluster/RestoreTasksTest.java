@@ -1,8 +1,10 @@
 package dev.cairn.backup.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -33,5 +35,21 @@ final class RestoreTasksTest {
         });
 
     assertThat(sawAll).hasValue(count);
+  }
+
+  @Test
+  void aTaskThatWaitsForTheSlotOfAFailingOneDoesNotStart() {
+    var slots = new Semaphore(1);
+    var failure = new IllegalStateException("failed");
+    try (var tasks = new RestoreTasks(slots)) {
+      tasks.start(() -> {
+        while (!slots.hasQueuedThreads()) {
+          Thread.onSpinWait();
+        }
+        throw failure;
+      });
+      assertThatThrownBy(() -> tasks.start(() -> {})).isSameAs(failure);
+    }
+    assertThat(slots.availablePermits()).isOne();
   }
 }
