@@ -22,13 +22,16 @@ final class FullHeap {
     System.gc();
     System.out.println(check.look().isReady());
     List<byte[]> kept = new ArrayList<>();
-    while (check.look().isReady()) {
+    // A concurrent cycle may change the result, so each step looks once.
+    var finding = check.look();
+    while (finding.isReady()) {
       for (int i = 0; i < PIECES_PER_STEP; i++) {
         kept.add(new byte[PIECE_BYTES]);
       }
       System.gc();
+      finding = check.look();
     }
-    System.out.println(check.look().message());
+    System.out.println(finding.message());
     kept.clear();
     System.gc();
     System.out.println(check.look().isReady());
