@@ -112,7 +112,9 @@ final class RaftstoreComponent implements AutoCloseable {
   private static SnapshotLimits snapshotLimits(
       ServerContext context, Dependencies dependencies, Teardown opened) {
     var rate =
-        new SnapshotRate(() -> context.settings().get().server().snapIoMaxBytesPerSec().bytes());
+        new SnapshotRate(
+            () -> context.settings().get().server().snapIoMaxBytesPerSec().bytes(),
+            Runtime.getRuntime().availableProcessors());
     var loop = context.env().loops().open("snapshot-rate", context.onFatal());
     opened.push("snapshot rate", loop::close);
     rate.start(loop, dependencies.requests());

@@ -25,6 +25,9 @@ public final class SnapshotRate {
   /// Requests may be slow for another reason, and a repair must end even then.
   static final long LOWEST = 32L << 20;
 
+  /// On few cores, both rates are lower, as they would leave too little CPU for requests.
+  private static final long LOWEST_PER_CORE = 4L << 20;
+
   /// Below two, because the rate falls only after this has been exceeded.
   private static final double SLOWDOWN_MAX = 1.6;
 
@@ -34,15 +37,20 @@ public final class SnapshotRate {
   private static final int QUIET_UPDATES = 15;
 
   private final LongSupplier limit;
+  private final long lowest;
+  private final long initial;
   private final AtomicBoolean wasUsed = new AtomicBoolean();
   private final Latency reads = new Latency();
   private final Latency writes = new Latency();
   private int updatesUntilQuiet;
-  private volatile long rate = INITIAL;
+  private volatile long rate;
 
   /// @param limit the configured limit; 0 for none, which also turns this off
-  public SnapshotRate(LongSupplier limit) {
+  public SnapshotRate(LongSupplier limit, int cores) {
+    this.lowest = Math.min(LOWEST, LOWEST_PER_CORE * Math.max(2, cores));
+    this.initial = INITIAL * lowest / LOWEST;
     this.limit = limit;
+    this.rate = initial;
   }
 
   /// The rate for a chunk that is about to be transferred; 0 for no limit.
@@ -70,12 +78,12 @@ public final class SnapshotRate {
     if (updatesUntilQuiet == 0) {
       reads.learn();
       writes.learn();
-      rate = INITIAL;
+      rate = initial;
     } else if (reads.isSlow() || writes.isSlow()) {
-      rate = Math.max(LOWEST, current / 2);
+      rate = Math.max(lowest, current / 2);
     } else if (isTransferring) {
-      long highest = reads.isUnknown() || writes.isUnknown() ? INITIAL : limit.getAsLong();
-      rate = Math.max(LOWEST, Math.min(highest, (long) (current * INCREASE)));
+      long highest = reads.isUnknown() || writes.isUnknown() ? initial : limit.getAsLong();
+      rate = Math.max(lowest, Math.min(highest, (long) (current * INCREASE)));
     }
   }
 

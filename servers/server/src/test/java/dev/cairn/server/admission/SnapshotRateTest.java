@@ -14,7 +14,7 @@ final class SnapshotRateTest {
 
   private final List<Long> writes = new ArrayList<>(Collections.nCopies(RequestTotals.BUCKETS, 0L));
   private long limit = 1L << 30;
-  private final SnapshotRate rate = new SnapshotRate(() -> limit);
+  private SnapshotRate rate = new SnapshotRate(() -> limit, 32);
 
   private void second(int bucket, int requests) {
     writes.set(bucket, writes.get(bucket) + requests);
@@ -53,5 +53,14 @@ final class SnapshotRateTest {
     assertThat(transfer(0, 0)).isEqualTo(limit);
     limit = 0;
     assertThat(transfer(0, 0)).isZero();
+  }
+
+  @Test
+  void twoCoresStartLowerAndSlowDownFurther() {
+    rate = new SnapshotRate(() -> limit, 2);
+    second(NORMAL_BUCKET, 1_000);
+    assertThat(rate.bytesPerSecond()).isEqualTo(25L << 20);
+    assertThat(transfer(0, 1_000)).isEqualTo(8L << 20);
+    assertThat(transfer(Long.MAX_VALUE, 1_000)).isEqualTo(limit);
   }
 }
