@@ -1,25 +1,36 @@
 package dev.cairn.server;
 
+import com.google.common.base.Suppliers;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Exports the engine's statistics, all by their own names and some also by TiKV's.
 final class EngineMetrics {
   /// TiKV's name for the RocksDB instance that holds the data.
   private static final String DB = "kv";
 
+  /// Some statistics visit every file under RocksDB's mutex. Above this size they are reused.
+  private static final long LARGE_ENGINE_BYTES = 1L << 30;
+
+  private static final Duration REUSE_TIME = Duration.ofMinutes(1);
+
   private final Engine engine;
+  private final Supplier<Map<String, Long>> recentStatistics;
   private final BooleanSupplier isDiskHung;
 
   EngineMetrics(Engine engine, BooleanSupplier isDiskHung) {
     this.engine = engine;
+    this.recentStatistics = Suppliers.memoizeWithExpiration(engine::statistics, REUSE_TIME);
     this.isDiskHung = isDiskHung;
   }
 
@@ -28,13 +39,21 @@ final class EngineMetrics {
     return isDiskHung.getAsBoolean() ? Map.of() : statistics.apply(engine);
   }
 
+  private Map<String, Long> allStatistics() {
+    var current = engine.basicStatistics();
+    boolean isLarge = current.getOrDefault("sst_bytes", 0L) > LARGE_ENGINE_BYTES;
+    var all = new TreeMap<>(isLarge ? recentStatistics.get() : engine.statistics());
+    all.putAll(current);
+    return all;
+  }
+
   void register(PrometheusRegistry registry) {
     GaugeWithCallback.builder()
         .name("cairn_engine_statistics")
         .help("RocksDB statistics by name")
         .labelNames("name")
         .callback(gauge ->
-            read(Engine::statistics).forEach((name, value) -> gauge.call((double) value, name)))
+            read(_ -> allStatistics()).forEach((name, value) -> gauge.call((double) value, name)))
         .register(registry);
     GaugeWithCallback.builder()
         .name("tikv_engine_size_bytes")

@@ -506,8 +506,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
         lagging.add(region);
       }
     }
-    return new StoreReadinessState(
-        multiRaft.size(), leaderless, lagging, diskUsage(), flow.throttleReason());
+    return new StoreReadinessState(multiRaft.size(), leaderless, lagging);
   }
 
   /// The writes that flow control has rejected for this store's compaction debt.
@@ -523,6 +522,11 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   /// Waits for a round trip through the Raft log writer. Returns false on timeout.
   public boolean awaitLog(Duration timeout) {
     return multiRaft.awaitLog(timeout);
+  }
+
+  /// Why flow control is rejecting writes, or empty.
+  public String throttleReason() {
+    return flow.throttleReason();
   }
 
   /// Whether flow control delays writes for this store's compactions.

@@ -24,7 +24,6 @@ import dev.cairn.net.warmup.WarmUp;
 import dev.cairn.server.pd.PdHeartbeatStatus;
 import dev.cairn.server.pd.StoreFormat;
 import dev.cairn.store.Store;
-import dev.cairn.store.pd.StoreReadinessState;
 import dev.cairn.store.region.EngineProbe;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,7 +93,7 @@ public final class StoreChecks {
         new NamedCheck("storage-engine", STORAGE, BASIC, this::engine),
         new NamedCheck("raft-log", STORAGE, BASIC, this::raftLog),
         new NamedCheck("connected-to-pd", SCHEDULING, BASIC, this::pd).aboutStarting(),
-        new NamedCheck("raft-peers-caught-up", RAFT, BASIC, whenStarted(catchUpCheck::check))
+        new NamedCheck("raft-peers-caught-up", RAFT, BASIC, whenStarted(this::caughtUp))
             .aboutStarting(),
         new NamedCheck("compaction", STORAGE, FULL, whenStarted(StoreChecks::compaction)),
         new NamedCheck("raft-leaders", RAFT, FULL, whenStarted(StoreChecks::leaders)),
@@ -105,12 +104,10 @@ public final class StoreChecks {
         new NamedCheck("versions", VERSIONS, FULL, this::versions).every(SLOW_CHECK_INTERVAL));
   }
 
-  private Supplier<Finding> whenStarted(Function<StoreReadinessState, Finding> check) {
+  private Supplier<Finding> whenStarted(Function<Store, Finding> check) {
     return () -> {
       var store = dependencies.store.get();
-      return store == null
-          ? Finding.notReady("the store is starting")
-          : check.apply(store.condition());
+      return store == null ? Finding.notReady("the store is starting") : check.apply(store);
     };
   }
 
@@ -136,16 +133,22 @@ public final class StoreChecks {
         Map.of());
   }
 
-  private static Finding compaction(StoreReadinessState store) {
+  private Finding caughtUp(Store store) {
+    return catchUpCheck.check(store.condition());
+  }
+
+  private static Finding compaction(Store store) {
     return Finding.unless(store.throttleReason(), Map.of());
   }
 
-  private static Finding leaders(StoreReadinessState store) {
-    return regions("have no known leader", store.leaderless(), store.regions());
+  private static Finding leaders(Store store) {
+    var state = store.condition();
+    return regions("have no known leader", state.leaderless(), state.regions());
   }
 
-  private static Finding apply(StoreReadinessState store) {
-    return regions("lag in applying committed entries", store.applyLagging(), store.regions());
+  private static Finding apply(Store store) {
+    var state = store.condition();
+    return regions("lag in applying committed entries", state.applyLagging(), state.regions());
   }
 
   private static Finding regions(String problem, List<Long> affected, int total) {
@@ -161,14 +164,15 @@ public final class StoreChecks {
         Map.of("regions", total, "late", affected.size()));
   }
 
-  private static Finding disk(StoreReadinessState store) {
+  private static Finding disk(Store store) {
+    var usage = store.diskUsage();
     return Finding.unless(
-        switch (store.disk()) {
+        switch (usage) {
           case NORMAL -> "";
           case ALMOST_FULL -> "the disk is almost full: writes that add data are rejected";
           case ALREADY_FULL -> "the disk is full: all writes are rejected";
         },
-        Map.of("usage", store.disk().name()));
+        Map.of("usage", usage.name()));
   }
 
   private Finding pd() {

@@ -3,7 +3,6 @@ package dev.cairn.server.ready;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.testing.ManualClock;
-import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.store.pd.StoreReadinessState;
 import java.time.Duration;
 import java.util.List;
@@ -15,8 +14,7 @@ final class PeerCatchUpCheckTest {
   private final PeerCatchUpCheck catchingUp = new PeerCatchUpCheck(clock);
 
   private boolean isReady(int regions, int leaderless, int behind) {
-    var store =
-        new StoreReadinessState(regions, ids(leaderless), ids(behind), DiskUsage.NORMAL, "");
+    var store = new StoreReadinessState(regions, ids(leaderless), ids(behind));
     return catchingUp.check(store).isReady();
   }
 
