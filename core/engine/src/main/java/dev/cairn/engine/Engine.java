@@ -82,8 +82,8 @@ public interface Engine extends AutoCloseable, Reads {
   long approximateSize(ColumnFamily family, KeyRange range);
 
   /// Roughly how many times larger the range's pairs are than its [#approximateSize]; at least 1.
-  /// Not a public API.
-  default double compressionRatio(ColumnFamily family, KeyRange range) {
+  /// It reads a few pairs from each of `samples`. Not a public API.
+  default double compressionRatio(ColumnFamily family, KeyRange range, List<byte[]> samples) {
     return 1;
   }
 

@@ -92,8 +92,8 @@ public abstract class ForwardingEngine implements Engine {
 
   /// Not a public API.
   @Override
-  public double compressionRatio(ColumnFamily family, KeyRange range) {
-    return delegate.compressionRatio(family, range);
+  public double compressionRatio(ColumnFamily family, KeyRange range, List<byte[]> samples) {
+    return delegate.compressionRatio(family, range, samples);
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Engine;
+import java.util.List;
 
 /// Estimates a range's compression ratio. It reads a few short parts, and compares the size of
 /// their pairs with their size in the engine. The properties of files would not do: most files of
@@ -16,8 +17,6 @@ final class CompressionSampler {
   private static final int PART_BYTES_MAX = 16 * NativeOptions.BLOCK_BYTES;
   private static final int PART_DIVISOR = 64;
 
-  private static final int PARTS = 4;
-
   /// The parts of a smaller range would span too few blocks.
   private static final long RANGE_BYTES_MIN = 256 << 10;
 
@@ -26,7 +25,7 @@ final class CompressionSampler {
 
   private CompressionSampler() {}
 
-  static double ratio(Engine engine, ColumnFamily family, KeyRange range) {
+  static double ratio(Engine engine, ColumnFamily family, KeyRange range, List<byte[]> starts) {
     long size = engine.approximateSize(family, range);
     if (size < RANGE_BYTES_MIN) {
       return 1;
@@ -37,7 +36,7 @@ final class CompressionSampler {
     try (var snapshot = engine.snapshot()) {
       snapshot.prepareBulkScan();
       try (var cursor = snapshot.cursor(family, range)) {
-        for (byte[] start : engine.splitKeys(family, range, PARTS + 1)) {
+        for (byte[] start : starts) {
           read += readPart(cursor, start, partBytes);
           var end = cursor.valid() ? Key.of(cursor.key()) : range.end();
           stored += engine.approximateSize(family, new KeyRange(Key.of(start), end));

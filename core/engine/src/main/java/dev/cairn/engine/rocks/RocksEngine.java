@@ -373,10 +373,10 @@ public final class RocksEngine implements Engine {
 
   /// Not a public API.
   @Override
-  public double compressionRatio(ColumnFamily family, KeyRange range) {
+  public double compressionRatio(ColumnFamily family, KeyRange range, List<byte[]> samples) {
     // The blob bytes of a short range are not known well enough for samples.
     boolean hasBlobs = family == ColumnFamily.DEFAULT && blobs.bytesIn(range) > 0;
-    return hasBlobs ? 1 : CompressionSampler.ratio(this, family, range);
+    return hasBlobs ? 1 : CompressionSampler.ratio(this, family, range, samples);
   }
 
   private boolean isEmpty(ColumnFamily family, KeyRange range) {

@@ -24,19 +24,23 @@ public record RegionSize(long bytes, long keys, long versions) {
   /// divided by the mean size of sampled pairs.
   public static RegionSize measure(Engine engine, KeyRange range) {
     var data = DataKeys.encode(range);
-    long writeBytes = uncompressedSize(engine, ColumnFamily.WRITE, data);
-    long valueBytes = uncompressedSize(engine, ColumnFamily.DEFAULT, data);
+    var writes = engine.splitKeys(ColumnFamily.WRITE, data, SAMPLED_POSITIONS);
+    var values = engine.splitKeys(ColumnFamily.DEFAULT, data, SAMPLED_POSITIONS);
+    long writeBytes = uncompressedSize(engine, ColumnFamily.WRITE, data, writes);
+    long valueBytes = uncompressedSize(engine, ColumnFamily.DEFAULT, data, values);
     long bytes = valueBytes + writeBytes;
-    long versions = estimatePairs(engine, ColumnFamily.WRITE, data, writeBytes);
+    long versions = estimatePairs(engine, ColumnFamily.WRITE, data, writes, writeBytes);
     long keys =
         writeBytes > valueBytes
             ? Math.round((double) versions * bytes / writeBytes)
-            : estimatePairs(engine, ColumnFamily.DEFAULT, data, bytes);
+            : estimatePairs(engine, ColumnFamily.DEFAULT, data, values, bytes);
     return new RegionSize(bytes, keys, versions);
   }
 
-  private static long uncompressedSize(Engine engine, ColumnFamily family, KeyRange data) {
-    return Math.round(engine.approximateSize(family, data) * engine.compressionRatio(family, data));
+  private static long uncompressedSize(
+      Engine engine, ColumnFamily family, KeyRange data, List<byte[]> positions) {
+    return Math.round(
+        engine.approximateSize(family, data) * engine.compressionRatio(family, data, positions));
   }
 
   /// What the range takes after compression. It reads no pairs.
@@ -53,10 +57,11 @@ public record RegionSize(long bytes, long keys, long versions) {
         Math.min(stored, bytes), Math.round(keys * share), Math.round(versions * share));
   }
 
-  private static long estimatePairs(Engine engine, ColumnFamily family, KeyRange data, long bytes) {
+  private static long estimatePairs(
+      Engine engine, ColumnFamily family, KeyRange data, List<byte[]> positions, long bytes) {
     long pairs = 0;
     long sampledBytes = 0;
-    var positions = engine.splitKeys(family, data, SAMPLED_POSITIONS);
+
     try (var cursor = engine.cursor(family, data)) {
       boolean more = cursor.seekToFirst();
       for (int position = 0; position <= positions.size(); position++) {
