@@ -21,11 +21,9 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.MutableColumnFamilyOptionsInterface;
-import org.rocksdb.Options;
 import org.rocksdb.RateLimiter;
 import org.rocksdb.RocksMemEnv;
 import org.rocksdb.SstPartitionerFixedPrefixFactory;
-import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBufferManager;
 
@@ -50,6 +48,10 @@ final class NativeOptions implements AutoCloseable {
   private static final int DELETIONS_IN_WINDOW = 10_000;
   private static final double DELETIONS_RATIO = 0.3;
 
+  /// A file of write records is marked only from this part of the target size. The tombstones that
+  /// GC leaves after scattered updates would otherwise each rewrite a file of the last level.
+  private static final int MARKED_WRITE_FILE_DIVISOR = 64;
+
   /// When a snapshot is released, RocksDB rewrites each new file that has none below it. Without a
   /// delay, repairs, restores and sequential loads would write their data twice while they run.
   private static final Duration BOTTOMMOST_DELAY = Duration.ofHours(1);
@@ -68,9 +70,7 @@ final class NativeOptions implements AutoCloseable {
 
   private final SstPartitionerFixedPrefixFactory raftFiles =
       new SstPartitionerFixedPrefixFactory(RAFT_FILE_PREFIX_BYTES);
-  private final TablePropertiesCollectorFactory deletions =
-      TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
-          DELETIONS_WINDOW, DELETIONS_IN_WINDOW, DELETIONS_RATIO);
+
   private final List<BloomFilter> filters = new ArrayList<>();
   private final @Nullable RateLimiter rateLimiter;
   private final WriteBufferManager memtables;
@@ -176,12 +176,8 @@ final class NativeOptions implements AutoCloseable {
     if (name == ColumnFamily.DEFAULT || name == ColumnFamily.WRITE) {
       partition(table);
     }
-    // Only Options accepts a collector; ColumnFamilyOptions copies it from there.
-    try (var base = withBottommostDelay();
-        var withCollector = new Options(database, base)) {
-      withCollector.setTablePropertiesCollectorFactory(List.of(deletions));
-      return family(new ColumnFamilyOptions(withCollector), table, options, name);
-    }
+    return family(
+        withCompactionTriggers(name, options.tuning().of(name).fileBytes()), table, options, name);
   }
 
   private static ColumnFamilyOptions family(
@@ -205,9 +201,14 @@ final class NativeOptions implements AutoCloseable {
         .setForceConsistencyChecks(true);
   }
 
-  /// RocksJava has no setter for this option.
-  private static ColumnFamilyOptions withBottommostDelay() {
+  /// RocksJava has no setters for these options.
+  private static ColumnFamilyOptions withCompactionTriggers(ColumnFamily name, long fileBytes) {
+    long markedBytesMin = name == ColumnFamily.WRITE ? fileBytes / MARKED_WRITE_FILE_DIVISOR : 0;
     var properties = new Properties();
+    properties.setProperty(
+        "table_properties_collectors",
+        "{{id=CompactOnDeletionCollector;window_size=%s;deletion_trigger=%s;deletion_ratio=%s;min_file_size=%s}}"
+            .formatted(DELETIONS_WINDOW, DELETIONS_IN_WINDOW, DELETIONS_RATIO, markedBytesMin));
     properties.setProperty(
         "bottommost_file_compaction_delay", Long.toString(BOTTOMMOST_DELAY.toSeconds()));
     return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties));
@@ -261,7 +262,7 @@ final class NativeOptions implements AutoCloseable {
     if (rateLimiter != null) {
       rateLimiter.close();
     }
-    deletions.close();
+
     raftFiles.close();
     if (memory != null) {
       memory.close();

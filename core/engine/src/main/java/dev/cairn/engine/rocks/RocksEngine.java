@@ -337,7 +337,11 @@ public final class RocksEngine implements Engine {
 
   /// Not a public API.
   public TableFiles tableFiles(ColumnFamily family) {
-    return new TableFiles(this, directory, family, families.of(family), flushListener);
+    return new TableFiles(this, directory, family, flushListener);
+  }
+
+  ColumnFamilyHandle handle(ColumnFamily family) {
+    return families.of(family);
   }
 
   BlobCatalog blobs() {

@@ -28,16 +28,11 @@ public final class TableFiles {
   private final RocksEventListener events;
   private long newestListed = -1;
 
-  TableFiles(
-      RocksEngine engine,
-      Path directory,
-      ColumnFamily family,
-      ColumnFamilyHandle handle,
-      RocksEventListener events) {
+  TableFiles(RocksEngine engine, Path directory, ColumnFamily family, RocksEventListener events) {
     this.engine = engine;
     this.directory = directory;
     this.family = family;
-    this.handle = handle;
+    this.handle = engine.handle(family);
     this.events = events;
   }
 
