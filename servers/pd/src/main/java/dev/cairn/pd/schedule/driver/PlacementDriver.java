@@ -282,6 +282,7 @@ public final class PlacementDriver {
     long now = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
     coordinator.health().setPlannedStops(stopped);
     coordinator.health().recordChecks(all, healthy, loads, config, now);
+    coordinator.cancelTransfersToFailingStores();
   }
 
   /// Why the store is not healthy; empty if it is.

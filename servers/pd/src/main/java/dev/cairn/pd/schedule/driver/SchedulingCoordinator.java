@@ -26,6 +26,7 @@ import dev.cairn.pd.schedule.label.RegionLabeler;
 import dev.cairn.pd.schedule.operator.Operator;
 import dev.cairn.pd.schedule.operator.OperatorController;
 import dev.cairn.pd.schedule.operator.OperatorStatus;
+import dev.cairn.pd.schedule.operator.OperatorStep;
 import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import dev.cairn.pd.schedule.operator.StoreLimitGate;
 import dev.cairn.pd.schedule.rule.RuleManager;
@@ -482,6 +483,20 @@ public final class SchedulingCoordinator {
     public @Nullable RegionInfo next(RegionInfo region) {
       var end = region.region().range().end();
       return end.isEmpty() ? null : cluster.regions().byKey(end);
+    }
+  }
+
+  /// Transfers that began before a repeated outage was noticed would otherwise complete after it.
+  void cancelTransfersToFailingStores() {
+    for (var status : operators().all()) {
+      var operator = status.operator();
+      if (operator.kind().isBalancing()
+          && operator.steps().size() == 1
+          && operator.steps().getFirst() instanceof OperatorStep.TransferLeader(long store)
+          && health().delaysLeaders(store)
+          && !health().passesChecks(store)) {
+        operators().cancel(operator.regionId(), "the target store has stopped responding again");
+      }
     }
   }
 }

@@ -77,4 +77,20 @@ final class FlappingStoreTest {
     cluster.process(2, 100, true).report(1, 1, true);
     assertThat(leadersAfter(60)).isPositive();
   }
+
+  @Test
+  void transfersThatAreUnderWayDoNotCompleteAfterTheOutage() {
+    outages(2);
+    assertThat(leadersAfter(60)).isZero();
+    for (int second = 0; second < 5; second++) {
+      cluster.clock.advance(Duration.ofSeconds(1));
+      // The commands are not executed, as with a frozen target.
+      var _ = cluster.driver().tick();
+    }
+    int underWay =
+        cluster.driver().inspect(scheduling -> scheduling.operators().influence(3).leaders());
+    assertThat(underWay).isPositive();
+    outages(1);
+    assertThat(leadersAfter(30)).isZero();
+  }
 }
