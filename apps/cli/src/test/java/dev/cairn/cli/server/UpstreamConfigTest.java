@@ -105,7 +105,7 @@ final class UpstreamConfigTest {
           """
           store | raftdb               | raftdb.max-open-files
           store | column-family-tuning | rocksdb.writecf.block-size
-          store | tuning-keys-store    | server.grpc-compression-type, storage.reserve-raft-space
+          store | tuning-keys-store    | storage.reserve-raft-space
           pd    | tuning-keys-pd       | lease, schedule.max-pending-peer-count, schedule.patrol-region-interval
           """)
   void oneWarningNamesTheKeysWithoutEffect(String role, String name, String keys) {

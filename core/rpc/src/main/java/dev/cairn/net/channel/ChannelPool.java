@@ -176,6 +176,8 @@ public final class ChannelPool implements AutoCloseable {
         .intercept(interceptors)
         .directExecutor()
         .offloadExecutor(task -> loops.spawnOnPlatformThread("resolve-" + address, task))
+        .flowControlWindow(FlowWindows.INITIAL_BYTES)
+        .compressorRegistry(FastGzip.registry())
         .disableRetry()
         .disableServiceConfigLookUp()
         .keepAliveTime(config.keepAliveTime.toNanos(), TimeUnit.NANOSECONDS)
@@ -188,6 +190,7 @@ public final class ChannelPool implements AutoCloseable {
   private Channel newConnection() {
     var connection = new ReflectiveChannelFactory<>(eventLoops.clientChannelType()).newChannel();
     config.tls.connections().watch(connection);
+    FlowWindows.ofProcess().tune(connection);
     return connection;
   }
 

@@ -176,7 +176,8 @@ public final class ComponentConfigs {
     return new LinkConfig(
         store -> settings.get().replication().bandwidthTo(store),
         replication.retryInterval(),
-        replication.maxRetryInterval());
+        replication.maxRetryInterval(),
+        !settings.get().extension().server().grpcCompressionType().equals("none"));
   }
 
   public static RawRules rawRules(StoreServerConfig config, MemoryPlan memory, Clock clock) {

@@ -7,17 +7,33 @@ import dev.cairn.engine.encryption.EncryptionSettings;
 import dev.cairn.server.feature.feed.FeedSettings;
 import dev.cairn.server.feature.importer.ImportSettings;
 import java.time.Duration;
+import java.util.List;
 
 /// Declares the keys that are added to a store, in any table. The released records of
 /// [StoreServerConfig] cannot take them; [ConfigExtension] has the reason and an example. Not a
 /// public API.
 public record StoreConfigExtension(
+    Server server,
     Raftstore raftstore,
     Rocksdb rocksdb,
     FeedSettings changeFeed,
     ImportSettings import_,
     Security security)
     implements ConfigExtension {
+  /// Keys of `[server]`.
+  ///
+  /// @param grpcCompressionType Compression of what is sent to other stores: `none` or `gzip`.
+  ///   `deflate` means `gzip`.
+  public record Server(@Default("none") String grpcCompressionType) {
+    public Server {
+      if (!List.of("none", "gzip", "deflate").contains(grpcCompressionType)) {
+        throw new IllegalArgumentException(
+            "grpc-compression-type must be none, gzip or deflate, not '%s'"
+                .formatted(grpcCompressionType));
+      }
+    }
+  }
+
   /// Keys of `[raftstore]`.
   ///
   /// @param proposalPauseMax How long writes may wait to be proposed together while the store's

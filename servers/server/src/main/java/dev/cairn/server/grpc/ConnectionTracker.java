@@ -1,5 +1,6 @@
 package dev.cairn.server.grpc;
 
+import dev.cairn.net.channel.FlowWindows;
 import dev.cairn.net.limit.LimitedPort;
 import dev.cairn.net.tls.Tls;
 import io.grpc.Attributes;
@@ -49,6 +50,7 @@ final class ConnectionTracker implements ChannelFactory<ServerChannel> {
     public void channelRead(ChannelHandlerContext context, Object accepted) {
       if (accepted instanceof Channel connection) {
         tls.connections().watch(connection);
+        FlowWindows.ofProcess().tune(connection);
       }
       if (accepted instanceof Channel connection && connection.remoteAddress() != null) {
         var peer = connection.remoteAddress();

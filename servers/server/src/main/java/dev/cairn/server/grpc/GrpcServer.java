@@ -5,6 +5,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.net.access.PlaintextWarning;
 import dev.cairn.net.channel.EventLoops;
+import dev.cairn.net.channel.FlowWindows;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.limit.ConnectionLimit;
 import dev.cairn.net.limit.LimitedPort;
@@ -55,7 +56,7 @@ public final class GrpcServer implements AutoCloseable {
   private static final Duration IDLE_MAX = Duration.ofHours(1);
 
   private static final int READ_BYTES_MAX = 16 << 10;
-  private static final int FLOW_CONTROL_WINDOW_BYTES = 1 << 20;
+
   private static final int BACKLOG = 1024;
 
   private final Server server;
@@ -180,7 +181,7 @@ public final class GrpcServer implements AutoCloseable {
         .keepAliveTimeout(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .maxConnectionIdle(IDLE_MAX.toMillis(), TimeUnit.MILLISECONDS)
         .maxConcurrentCallsPerConnection(limits.streamsMax)
-        .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+        .flowControlWindow(FlowWindows.INITIAL_BYTES)
         .maxInboundMessageSize(limits.messageBytesMax);
   }
 

@@ -49,6 +49,7 @@ record Settings(long seed) {
       settings.add("raftstore.raft-store-max-leader-lease=" + leaseTicks * TICK_MILLIS + "ms");
     }
     settings.add("rocksdb.min-blob-size=" + pick(random, "0B", "1KiB", "16KiB"));
+    settings.add("server.grpc-compression-type=" + (name.endsWith("2") ? "gzip" : "none"));
     return settings;
   }
 

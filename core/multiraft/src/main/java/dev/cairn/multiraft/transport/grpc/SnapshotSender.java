@@ -29,7 +29,6 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import kvproto.raft_serverpb.Done;
 import kvproto.raft_serverpb.SnapshotChunk;
-import kvproto.tikvpb.TikvGrpc;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +52,7 @@ final class SnapshotSender {
   private final AddressBook addresses;
   private final ChannelPool channels;
   private final ByteRateLimiter rateLimiter;
+  private final LinkConfig config;
   private final Env env;
 
   /// Wakes up senders that wait for the rate limiter.
@@ -71,6 +71,7 @@ final class SnapshotSender {
     this.addresses = dependencies.addresses();
     this.channels = dependencies.channels();
     this.rateLimiter = rateLimiter;
+    this.config = dependencies.config();
     this.env = dependencies.env();
     this.timers = dependencies.timers();
     this.fileReader = fileReader;
@@ -130,7 +131,7 @@ final class SnapshotSender {
       OutgoingSnapshot snapshot,
       Consumer<SnapshotResult> done) {
     var call = new SnapshotCall(done);
-    var stub = TikvGrpc.newStub(channels.channel(address, LANE));
+    var stub = config.stub(channels.channel(address, LANE));
     var _ = stub.snapshot(call);
     try {
       call.send(headerChunk(message, snapshot));

@@ -22,7 +22,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import kvproto.raft_serverpb.Done;
 import kvproto.tikvpb.BatchRaftMessage;
-import kvproto.tikvpb.TikvGrpc;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +43,9 @@ final class StoreLink {
   private static final Logger log = LoggerFactory.getLogger(StoreLink.class);
   private static final Duration THROTTLE_INTERVAL = Duration.ofMillis(10);
   private static final int IDLE_CHECKS_MAX = 10;
+
+  /// Smaller batches would gain little.
+  private static final int COMPRESSED_BYTES_MIN = 512;
 
   private final long store;
   private final LongSupplier cluster;
@@ -185,8 +187,12 @@ final class StoreLink {
       batch.setCairnClusterId(cluster.getAsLong());
     }
     messages.forEach(message -> batch.addMsgs(MessageCodec.encode(message)));
+    var built = batch.build();
     try {
-      open.onNext(batch.build());
+      if (config.isCompressed()) {
+        open.setMessageCompression(built.getSerializedSize() >= COMPRESSED_BYTES_MIN);
+      }
+      open.onNext(built);
     } catch (OutOfMemoryError error) {
       if (!String.valueOf(error.getMessage()).contains("direct")) {
         throw error;
@@ -238,7 +244,7 @@ final class StoreLink {
       drainCount = channels.drainCount();
     }
     channels.retryNow(target);
-    var stub = TikvGrpc.newStub(channels.channel(target));
+    var stub = config.stub(channels.channel(target));
     var _ = stub.batchRaft(listener);
   }
 
@@ -257,7 +263,7 @@ final class StoreLink {
       listener = new StreamListener(address);
       current = listener;
     }
-    var _ = TikvGrpc.newStub(channels.channel(listener.target)).batchRaft(listener);
+    var _ = config.stub(channels.channel(listener.target)).batchRaft(listener);
   }
 
   private final class StreamListener implements ClientResponseObserver<BatchRaftMessage, Done> {

@@ -8,26 +8,37 @@ import dev.cairn.multiraft.transport.AddressBook;
 import dev.cairn.multiraft.transport.AddressBook.StoreAddress;
 import dev.cairn.multiraft.transport.ByteRateLimiter;
 import dev.cairn.multiraft.transport.GroupMessage;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.StoreStatus;
 import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
+import dev.cairn.raft.Message;
+import dev.cairn.raft.log.Entry;
+import dev.cairn.raft.log.EntryKind;
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import kvproto.raft_serverpb.Done;
 import kvproto.tikvpb.BatchRaftMessage;
 import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class GrpcTransportTest {
   private static final long OTHER = 4;
@@ -151,6 +162,62 @@ final class GrpcTransportTest {
       server.shutdownNow();
     }
     assertThat(events.connected.poll(1, TimeUnit.MINUTES)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void entriesAreCompressedIfThatIsConfigured(boolean isCompressed)
+      throws IOException, InterruptedException {
+    var wireBytes = new AtomicLong();
+    var arrived = new LinkedBlockingQueue<BatchRaftMessage>();
+    var server =
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .addService(new Receiver(arrived))
+            .addStreamTracerFactory(new ByteCounter(wireBytes))
+            .build()
+            .start();
+    var config = new LinkConfig(_ -> 0, Duration.ofSeconds(1), Duration.ofSeconds(1), isCompressed);
+    try (var sender =
+        new GrpcTransport(
+            () -> 1, addresses, channels, new ByteRateLimiter(1 << 20), env, config)) {
+      addresses.result = new StoreAddress.At("127.0.0.1:" + server.getPort());
+      var entries = List.of(new Entry(6, 7, EntryKind.NORMAL, new byte[100_000]));
+      var message =
+          new GroupMessage.OfRaft(
+              1,
+              new PeerRef(1, 1, false),
+              new PeerRef(2, OTHER, false),
+              MessageEpoch.ZERO,
+              new Message.Append(1, 2, 6, 6, 6, entries, 0),
+              null,
+              null);
+      sender.attach(events);
+      sender.send(message);
+      sender.flush();
+      assertThat(arrived.poll(1, TimeUnit.MINUTES).getMsgsList())
+          .containsExactly(MessageCodec.encode(message));
+      assertThat(wireBytes.get() < 10_000).isEqualTo(isCompressed);
+    } finally {
+      server.shutdownNow();
+    }
+  }
+
+  private static final class ByteCounter extends ServerStreamTracer.Factory {
+    private final AtomicLong total;
+
+    ByteCounter(AtomicLong total) {
+      this.total = total;
+    }
+
+    @Override
+    public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+      return new ServerStreamTracer() {
+        @Override
+        public void inboundWireSize(long bytes) {
+          total.addAndGet(bytes);
+        }
+      };
+    }
   }
 
   private static final class Receiver extends TikvGrpc.TikvImplBase {

@@ -8,6 +8,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.access.PlaintextWarning;
+import dev.cairn.net.channel.FlowWindows;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.limit.ConnectionLimit;
 import dev.cairn.net.limit.LimitedPort;
@@ -116,6 +117,8 @@ final class ReconfigurableServer implements AutoCloseable {
         .meterRegistry(new CompositeMeterRegistry())
         .requestTimeoutMillis(0)
         .idleTimeoutMillis(0)
+        .http2InitialConnectionWindowSize(FlowWindows.INITIAL_BYTES)
+        .http2InitialStreamWindowSize(FlowWindows.INITIAL_BYTES)
         .connectionDrainDurationMicros(DRAIN_MICROS)
         // RequestLimits applies instead.
         .maxRequestLength(0)
@@ -128,6 +131,7 @@ final class ReconfigurableServer implements AutoCloseable {
         .childChannelPipelineCustomizer(pipeline -> {
           TargetRewriter.install(pipeline, tls.protocol().isTls());
           tls.tls().connections().watch(pipeline.channel());
+          FlowWindows.ofProcess().tune(pipeline.channel());
           connections.adopt(pipeline.channel());
         })
         // Clients legitimately cancel many short calls while stores are down.
