@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -274,5 +275,23 @@ final class RoutesTest {
         }
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raw", "txn"})
+  void largeValuesMayFollowManySmallOnes(String kind, CairnClient client) {
+    var pairs = new TreeMap<String, String>();
+    IntStream.range(10, 60).forEach(i -> pairs.put("mixed/" + i, "x".repeat(i < 56 ? 1 : 600_000)));
+    if (kind.equals("raw")) {
+      client.raw().batchPut(pairs);
+    } else {
+      client.txn().execute(txn -> pairs.forEach(txn::put));
+    }
+    var keys = "{'keys': ['" + String.join("','", pairs.keySet()) + "']}";
+    assertThat(api.ok(kind + "/batch-get", keys).get("values"))
+        .map(value -> value.asText().length())
+        .isEqualTo(pairs.values().stream().map(String::length).toList());
+    assertThat(api.ok(kind + "/scan", "{'prefix': 'mixed/'}").get("pairs").findValuesAsText("key"))
+        .isEqualTo(List.copyOf(pairs.headMap("mixed/58").keySet()));
   }
 }

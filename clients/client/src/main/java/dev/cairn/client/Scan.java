@@ -23,8 +23,9 @@ import kvproto.kvrpcpb.KvPair;
 
 public final class Scan implements Iterable<KeyValue> {
   private static final int PAGE_FIRST = 64;
-  private static final int PAGE_MAX = 4_096;
-  private static final long PAGE_BYTES = 512 << 10;
+  private static final int PAGE_MAX = 8_192;
+  private static final long PAGE_BYTES = 2 << 20;
+  private static final int GROWTH = 4;
 
   /// Reads the pages of a scan.
   interface PageSource {
@@ -116,12 +117,13 @@ public final class Scan implements Iterable<KeyValue> {
       return page.hasNext();
     }
 
-    /// Aims at pages of [#PAGE_BYTES], and grows by at most a factor of two.
+    /// Aims at pages of [#PAGE_BYTES], and grows with the pairs that the caller has taken.
     private void resize(List<KvPair> pairs) {
       if (!pairs.isEmpty()) {
         long bytes = 1 + pairs.stream().mapToLong(KvPair::getSerializedSize).sum();
         long fitting = Math.max(1, PAGE_BYTES * pairs.size() / bytes);
-        pageSize = (int) Math.min(fitting, Math.min(PAGE_MAX, 2 * pageSize));
+        pageSize =
+            (int) Math.min(fitting, Math.min(PAGE_MAX, Math.max(pageSize, GROWTH * pairs.size())));
       }
     }
 

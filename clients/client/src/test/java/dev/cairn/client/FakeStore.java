@@ -10,11 +10,15 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.RawBatchPutResponse;
 import kvproto.kvrpcpb.RawPutResponse;
+import kvproto.kvrpcpb.ScanLockRequest;
+import kvproto.kvrpcpb.ScanLockResponse;
 import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.BatchCommandsRequest.Request;
 import kvproto.tikvpb.BatchCommandsResponse;
@@ -31,6 +35,11 @@ final class FakeStore extends TikvGrpc.TikvImplBase {
   volatile Function<Request, @Nullable Response> script = FakeStore::success;
 
   volatile boolean answersHealthChecks = true;
+
+  /// No request is answered before this many have arrived in all.
+  volatile int requestsBeforeResponses;
+
+  private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
 
   /// Responds to nothing from now on.
   void hang() {
@@ -64,22 +73,39 @@ final class FakeStore extends TikvGrpc.TikvImplBase {
     return FakeServer.onEach(batch -> {
       batchSizes.add(batch.getRequestsCount());
       requests.addAll(batch.getRequestsList());
-      try {
-        // In reverse, so that the client must match responses by id.
-        for (int i = batch.getRequestsCount() - 1; i >= 0; i--) {
-          var response = script.apply(batch.getRequests(i));
-          if (response != null) {
-            observer.onNext(
-                BatchCommandsResponse.newBuilder()
-                    .addResponses(response)
-                    .addRequestIds(batch.getRequestIds(i))
-                    .build());
-          }
-        }
-      } catch (StatusRuntimeException end) {
-        observer.onError(end);
+      if (requests.size() < requestsBeforeResponses) {
+        held.add(() -> respond(batch, observer));
+        return;
       }
+      for (var earlier = held.poll(); earlier != null; earlier = held.poll()) {
+        earlier.run();
+      }
+      respond(batch, observer);
     });
+  }
+
+  private void respond(BatchCommandsRequest batch, StreamObserver<BatchCommandsResponse> observer) {
+    try {
+      // In reverse, so that the client must match responses by id.
+      for (int i = batch.getRequestsCount() - 1; i >= 0; i--) {
+        var response = script.apply(batch.getRequests(i));
+        if (response != null) {
+          observer.onNext(
+              BatchCommandsResponse.newBuilder()
+                  .addResponses(response)
+                  .addRequestIds(batch.getRequestIds(i))
+                  .build());
+        }
+      }
+    } catch (StatusRuntimeException end) {
+      observer.onError(end);
+    }
+  }
+
+  @Override
+  public void kvScanLock(ScanLockRequest request, StreamObserver<ScanLockResponse> observer) {
+    requests.add(Request.newBuilder().setScanLock(request).build());
+    FakeServer.respond(observer, ScanLockResponse.getDefaultInstance());
   }
 
   /// The gRPC health service, with messages of the same encoding.

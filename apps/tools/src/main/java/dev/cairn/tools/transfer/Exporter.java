@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 
 /// Writes one export. The end line is written only after every pair.
 public final class Exporter {
-  private static final int TTL_READS_MAX = 128;
+  private static final int TTL_READS_MAX = 1_024;
   private static final int TTL_READ_BYTES_MAX = 4 << 20;
 
   private final CairnClient client;

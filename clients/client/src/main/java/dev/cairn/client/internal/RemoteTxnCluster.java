@@ -107,6 +107,11 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
   }
 
   @Override
+  public void loadRegions(List<Key> stored, Duration timeout) {
+    var unused = Futures.await(cluster.loader().loadAll(stored, timeout).thenApply(done -> true));
+  }
+
+  @Override
   public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration timeout) {
     return toReply(
         Futures.await(cluster.sender().send(to.getStoreId(), rpc.method(), request, timeout)));

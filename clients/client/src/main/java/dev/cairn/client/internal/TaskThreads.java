@@ -2,6 +2,7 @@ package dev.cairn.client.internal;
 
 import dev.cairn.base.env.VirtualThreads;
 import dev.cairn.client.internal.transport.Futures;
+import dev.cairn.client.routing.Parallelism;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,10 @@ import java.util.function.Supplier;
 /// Before Java 21, all are platform threads.
 public final class TaskThreads implements AutoCloseable {
   private static final String THREAD_NAME = "cairn-client-task";
-  private static final int PARALLEL_TASKS_MAX = 16;
+
+  /// A call gets more helpers than this only while half of them are free.
+  private static final int ORDINARY_HELPERS = 15;
+
   private static final int PLATFORM_TASKS_MAX = 1_024;
   private static final int VIRTUAL_TASKS_MAX =
       VirtualThreads.AVAILABLE ? 65_536 : PLATFORM_TASKS_MAX;
@@ -90,9 +94,9 @@ public final class TaskThreads implements AutoCloseable {
         };
     var group = VirtualThreads.isVirtual(Thread.currentThread()) ? virtualHelpers : platformHelpers;
     var helpers = new ArrayList<Future<?>>();
-    while (helpers.size() < Math.min(tasks.size(), PARALLEL_TASKS_MAX) - 1) {
+    while (helpers.size() < Math.min(tasks.size(), Parallelism.REQUESTS_MAX) - 1) {
       var helper = new FutureTask<>(worker, true);
-      if (!group.tryStart(helper)) {
+      if ((helpers.size() >= ORDINARY_HELPERS && group.isHalfUsed()) || !group.tryStart(helper)) {
         break;
       }
       helpers.add(helper);
@@ -160,6 +164,10 @@ public final class TaskThreads implements AutoCloseable {
       this.threads = threads;
       this.tasksMax = tasksMax;
       this.permits = new Semaphore(tasksMax);
+    }
+
+    boolean isHalfUsed() {
+      return permits.availablePermits() < tasksMax / 2;
     }
 
     boolean tryStart(Runnable task) {

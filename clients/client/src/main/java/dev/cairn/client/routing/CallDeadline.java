@@ -26,6 +26,7 @@ public final class CallDeadline {
   private @Nullable Duration delayLimit;
   private Duration delayMin = Duration.ZERO;
   private volatile boolean isAdmitted;
+  private volatile boolean isSpeculative;
   private CallLimiter.@Nullable Destination failedAt;
 
   CallDeadline(Duration timeout, Clock clock) {
@@ -74,6 +75,16 @@ public final class CallDeadline {
   /// Records that the [CallLimiter] has admitted a request of this call.
   public void markAdmitted() {
     isAdmitted = true;
+  }
+
+  /// Whether this is the short deadline of a [Router#speculationOf]. A request that misses it shows
+  /// neither overload nor a failed leader.
+  public boolean isSpeculative() {
+    return isSpeculative;
+  }
+
+  void markSpeculative() {
+    isSpeculative = true;
   }
 
   /// Replaces the destination of the latest request that was not served, and returns the previous

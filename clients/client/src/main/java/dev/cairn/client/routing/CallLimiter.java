@@ -192,4 +192,9 @@ public final class CallLimiter {
     }
     return error.hasServerIsBusy() ? Result.OVERLOADED : Result.OTHER;
   }
+
+  /// The result of a request that got no response.
+  public static Result resultOfNoResponse(CallDeadline call) {
+    return call.isSpeculative() ? Result.OTHER : Result.OVERLOADED;
+  }
 }

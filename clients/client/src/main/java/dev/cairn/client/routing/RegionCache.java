@@ -27,6 +27,11 @@ final class RegionCache {
     return entry != null && entry.getValue().range().contains(stored) ? entry.getValue() : null;
   }
 
+  boolean hasEnd(Key stored) {
+    var before = byStart.lowerEntry(stored);
+    return before != null && before.getValue().range().end().equals(stored);
+  }
+
   /// Adds `location` and removes all that it overlaps. Otherwise a merged source Region would hide
   /// the target.
   void put(RegionLocation location) {

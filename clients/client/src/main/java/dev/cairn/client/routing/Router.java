@@ -1,5 +1,6 @@
 package dev.cairn.client.routing;
 
+import com.google.common.collect.Comparators;
 import dev.cairn.base.admission.AdmissionPolicy;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.BriefLock;
@@ -43,6 +44,9 @@ public final class Router {
 
   /// Further attempts back off as usual, so that many waiting calls do not slow the election.
   private static final int ELECTION_POLLS_PER_SECOND = 2_000;
+
+  private static final Duration SPECULATION_MAX = Duration.ofSeconds(1);
+  private static final int SPECULATION_DIVISOR = 4;
 
   private final BriefLock lock = new BriefLock();
   private final TokenBucket electionPolls =
@@ -143,6 +147,16 @@ public final class Router {
     return new CallDeadline(timeout, clock);
   }
 
+  /// Starts a request that `call` may not need, and so must not wait long for.
+  public CallDeadline speculationOf(CallDeadline call) {
+    var deadline =
+        deadlineIn(
+            Comparators.min(SPECULATION_MAX, call.remaining().dividedBy(SPECULATION_DIVISOR)));
+    deadline.markAdmitted();
+    deadline.markSpeculative();
+    return deadline;
+  }
+
   /// The waits between the attempts of one request.
   public Backoff backoff() {
     return backoff(policy.backoff());
@@ -158,6 +172,11 @@ public final class Router {
   public @Nullable RegionLocation cached(Key stored) {
     var location = cache.find(stored);
     return location != null && hasAvailablePeer(location) ? location : null;
+  }
+
+  /// Whether a cached Region ends at this stored key.
+  public boolean isEndOfCachedRegion(Key stored) {
+    return cache.hasEnd(stored);
   }
 
   /// Caches a Region that PD returned. A leader with store id 0 is unknown.
@@ -311,7 +330,9 @@ public final class Router {
 
   /// Handles a request that was sent but got no response.
   public Outcome onNoResponse(Target target, CallDeadline call) {
-    onSendFailure(target, "no_response", " did not respond", call);
+    if (!call.isSpeculative()) {
+      onSendFailure(target, "no_response", " did not respond", call);
+    }
     return Outcome.UNDETERMINED;
   }
 

@@ -4,8 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.List;
-import kvproto.kvrpcpb.KvPair;
 import org.jspecify.annotations.Nullable;
 
 /// The part of a range of wire keys that a scan has not covered yet. Not thread-safe.
@@ -28,6 +26,11 @@ public final class ScanCursor {
   private boolean exhausted;
   private boolean hasMoved;
 
+  /// The Regions in a row that one page each has finished, and their pairs.
+  private long shortRegions;
+
+  private long pairsOfShortRegions;
+
   /// Covers `low` (inclusive) to `high` (exclusive; empty for unbounded).
   public ScanCursor(KeyCodec codec, ByteString low, ByteString high, boolean reverse) {
     this.codec = codec;
@@ -35,6 +38,34 @@ public final class ScanCursor {
     this.low = low;
     this.high = high;
     this.storedHigh = high.isEmpty() ? Key.EMPTY : codec.toStored(high);
+  }
+
+  /// Another cursor at the same position.
+  ScanCursor copy() {
+    var copy = new ScanCursor(codec, low, high, reverse);
+    copy.storedHigh = storedHigh;
+    copy.exhausted = exhausted;
+    copy.hasMoved = hasMoved;
+    return copy;
+  }
+
+  boolean isAt(ScanCursor other) {
+    return exhausted == other.exhausted
+        && low.equals(other.low)
+        && high.equals(other.high)
+        && storedHigh.equals(other.storedHigh);
+  }
+
+  long shortRegions() {
+    return shortRegions;
+  }
+
+  long pairsOfShortRegions() {
+    return pairsOfShortRegions;
+  }
+
+  Key storedLow() {
+    return codec.toStored(low);
   }
 
   /// Whether the scan goes from high keys to low ones.
@@ -117,17 +148,22 @@ public final class ScanCursor {
     return isLast ? high : codec.firstFrom(end);
   }
 
-  /// Moves past the result of a scan request with this limit. A short result ends the Region.
-  public void advance(RegionLocation location, List<KvPair> pairs, int limit) {
-    if (pairs.size() < limit) {
-      skipRegion(location);
-    } else {
-      skipThrough(pairs.get(pairs.size() - 1).getKey());
-    }
+  /// Moves past a Region whose last page had this many pairs.
+  void skipShortRegion(RegionLocation location, int pairs) {
+    skipRegion(location);
+    shortRegions++;
+    pairsOfShortRegions += shortRegions > 0 ? pairs : 0;
+  }
+
+  /// Forgets the short Regions so far, and does not count the next `count`.
+  void ignoreShortRegions(int count) {
+    shortRegions = -count;
+    pairsOfShortRegions = 0;
   }
 
   /// Moves past `key`.
   public void skipThrough(ByteString key) {
+    ignoreShortRegions(0);
     hasMoved = true;
     if (reverse) {
       exhausted = key.isEmpty();

@@ -10,9 +10,11 @@ import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.ScanLockRequest;
+import org.jspecify.annotations.Nullable;
 
 /// Not a public API. Finds the prewritten changes of a keyspace, and commits or rolls back those of
 /// transactions that have finished or expired. Thread-safe.
@@ -36,6 +38,13 @@ public final class LockSweep {
     var range =
         new ScanCursor(
             codec, codec.toWire(ByteString.EMPTY), codec.upperBoundToWire(ByteString.EMPTY), false);
+    var found = new AtomicReference<@Nullable Key>();
+    new RegionGroups(sender).forEachPart(range, timeout, part -> sweep(part).ifPresent(found::set));
+    return Optional.ofNullable(found.get());
+  }
+
+  private Optional<Key> sweep(ScanCursor range) {
+    var codec = sender.codec();
     Optional<Key> found = Optional.empty();
     while (!range.isDone()) {
       var deadline = sender.deadlineIn(timeout);

@@ -138,7 +138,9 @@ final class PessimisticLocker {
     var values = new ConcurrentHashMap<ByteString, ByteString>();
     var failure = new AtomicReference<@Nullable CairnException>();
     try {
-      forUpdateTs.set(isStartTsNew ? startTs : renewForUpdateTs(deadline));
+      // A fair lock succeeds with any for_update_ts that PD has reached, which saves a round trip.
+      boolean keepsTs = isStartTsNew || (isFair(keys) && !isForUpdateTsFromStore());
+      forUpdateTs.set(keepsTs ? Math.max(startTs, forUpdateTs()) : renewForUpdateTs(deadline));
       RegionAction action = (location, part) -> lock(location, part, values, failure, deadline);
       var secondaries = new LinkedHashSet<>(keys);
       if (!held.contains(primaryKey)) {
@@ -168,7 +170,7 @@ final class PessimisticLocker {
       return Next.DONE;
     }
     var due = held.isEmpty() ? lockWaits.dueBy(deadline) : deadline;
-    boolean isFair = keys.size() == 1 && fairLocks.size() < FAIR_KEYS_MAX;
+    boolean isFair = isFair(keys);
     boolean hasConflicted = false;
     while (true) {
       long ts = forUpdateTs();
@@ -202,6 +204,10 @@ final class PessimisticLocker {
       // starve this one.
       forUpdateTs.accumulateAndGet(sender.timestamp(deadline), Math::max);
     }
+  }
+
+  private boolean isFair(List<ByteString> keys) {
+    return keys.size() == 1 && fairLocks.size() < FAIR_KEYS_MAX;
   }
 
   private static boolean isQueueMoving(LockInfo lock) {

@@ -21,6 +21,7 @@ import dev.cairn.net.channel.Backoff;
 import dev.cairn.net.txn.RequestSources;
 import io.opentelemetry.api.trace.Tracer;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -184,6 +185,14 @@ final class RegionRequestSender {
     return cached == null ? loadFromPd(stored, deadline) : cached;
   }
 
+  /// Fills the Region cache for these stored keys.
+  void lookUp(List<Key> stored, CallDeadline deadline) {
+    if (!stored.isEmpty()) {
+      checkDeadline(deadline);
+      cluster.loadRegions(stored, deadline.remaining());
+    }
+  }
+
   /// Finds the next Region of a scan.
   RegionLocation locate(ScanCursor cursor, CallDeadline deadline) {
     var location = locate(cursor.lookupKey(), deadline);
@@ -288,6 +297,12 @@ final class RegionRequestSender {
       }
       sleepBeforeRetry(backoff.next(), deadline);
     }
+  }
+
+  /// See [TxnCluster#atOnce]. The tasks get the caller's trace context.
+  void atOnce(List<Runnable> tasks) {
+    var span = io.opentelemetry.context.Context.current();
+    cluster.atOnce(tasks.stream().map(span::wrap).toList());
   }
 
   /// Runs cleanup in the background. If it fails, other transactions resolve the leftover locks.

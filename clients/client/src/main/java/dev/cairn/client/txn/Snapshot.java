@@ -5,9 +5,9 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.policy.ReadMode;
-import dev.cairn.client.routing.Attempt;
 import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.routing.RegionLocation;
+import dev.cairn.client.routing.ResponseBudget;
 import dev.cairn.client.routing.ScanCursor;
 import dev.cairn.client.txn.RegionGroups.Next;
 import dev.cairn.net.channel.Backoff;
@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import kvproto.kvrpcpb.BatchGetRequest;
 import kvproto.kvrpcpb.Context;
@@ -30,8 +31,6 @@ import kvproto.kvrpcpb.GetRequest;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.KvPair;
 import kvproto.kvrpcpb.LockInfo;
-import kvproto.kvrpcpb.ScanRequest;
-import kvproto.kvrpcpb.ScanResponse;
 import org.jspecify.annotations.Nullable;
 
 /// A consistent view of everything committed at or before one timestamp. A read throws
@@ -39,15 +38,6 @@ import org.jspecify.annotations.Nullable;
 public final class Snapshot {
   /// The minimum GC life time; a younger snapshot needs no safe point check.
   static final Duration GC_LIFE_TIME_MIN = Duration.ofSeconds(10);
-
-  /// The initial scan page size. It doubles after each response that is not yet large.
-  private static final int PAGE_FIRST = 256;
-
-  private static final int PAGE_MAX = 4096;
-  private static final int PAGE_BYTES = 512 << 10;
-
-  /// The factor by which the page shrinks when a store rejects it.
-  private static final int PAGE_DIVISOR = 8;
 
   /// How many transactions a read checks at first before it looks at the locks again.
   private static final int CHECKS_FIRST = 4;
@@ -66,6 +56,9 @@ public final class Snapshot {
 
   /// Start ts of transactions committed within this snapshot whose locks may remain.
   private final Set<Long> committedLocks = new ConcurrentSkipListSet<>();
+
+  /// Outlasts a call, because a lazy scan makes one for each of its pages.
+  private final AtomicInteger scanPageMax = new AtomicInteger(SnapshotScan.PAGE_FIRST);
 
   /// `gcSafeFor` is how long `timestamp` is known to stay above the GC safe point.
   Snapshot(
@@ -161,8 +154,12 @@ public final class Snapshot {
     }
     var deadline = sender.deadlineIn(timeout);
     var found = new ConcurrentHashMap<ByteString, ByteString>();
+    var budget = ResponseBudget.current();
     regions.forEachRegion(
-        keys, deadline, (location, part) -> getAll(location, part, found, deadline));
+        keys,
+        deadline,
+        (location, part) ->
+            getAll(location, part, found, budget.share(part.size(), keys.size()), deadline));
     checkSafePoint(deadline);
     return found;
   }
@@ -171,6 +168,7 @@ public final class Snapshot {
       RegionLocation location,
       List<ByteString> keys,
       Map<ByteString, ByteString> found,
+      ResponseBudget budget,
       CallDeadline deadline) {
     var attempt =
         sender.sendOnce(
@@ -179,7 +177,7 @@ public final class Snapshot {
             Rpc.BATCH_GET,
             context ->
                 BatchGetRequest.newBuilder()
-                    .setContext(withKnownLocks(context))
+                    .setContext(budget.addTo(withKnownLocks(context)))
                     .addAllKeys(keys)
                     .setVersion(timestamp)
                     .build(),
@@ -190,9 +188,9 @@ public final class Snapshot {
     }
     if (keys.size() > 1 && isAbort(response.getError())) {
       int half = keys.size() / 2;
-      var first = getAll(location, keys.subList(0, half), found, deadline);
+      var first = getAll(location, keys.subList(0, half), found, budget, deadline);
       return first == Next.DONE
-          ? getAll(location, keys.subList(half, keys.size()), found, deadline)
+          ? getAll(location, keys.subList(half, keys.size()), found, budget, deadline)
           : first;
     }
     var errors = errors(response.hasError() ? response.getError() : null, response.getPairsList());
@@ -200,6 +198,7 @@ public final class Snapshot {
       resolveLocks(errors, sender.backoff(), deadline);
       return Next.RETRY;
     }
+    budget.charge(response);
     response.getPairsList().forEach(pair -> found.put(pair.getKey(), pair.getValue()));
     return Next.DONE;
   }
@@ -211,35 +210,9 @@ public final class Snapshot {
 
   /// The first `limit` pairs of that range; with `reverse` the last ones, in descending order.
   public List<KvPair> scan(ByteString from, ByteString to, int limit, boolean reverse) {
-    var pairs = new ArrayList<KvPair>();
-    var cursor = new ScanCursor(sender.codec(), from, to, reverse);
     var deadline = sender.deadlineIn(timeout);
-    var backoff = sender.backoff();
-    int pageMax = PAGE_FIRST;
-    while (pairs.size() < limit && !cursor.isDone()) {
-      int page = Math.min(pageMax, limit - pairs.size());
-      var location = sender.locate(cursor, deadline);
-      var response = sendScan(location, cursor, page, deadline).response();
-      if (response == null) {
-        sender.sleepBeforeRetry(backoff.next(), deadline);
-        continue;
-      }
-      if (page > 1 && isAbort(response.getError())) {
-        pageMax = Math.max(1, page / PAGE_DIVISOR);
-        continue;
-      }
-      var errors =
-          errors(response.hasError() ? response.getError() : null, response.getPairsList());
-      if (!errors.isEmpty()) {
-        resolveLocks(errors, backoff, deadline);
-        continue;
-      }
-      pairs.addAll(response.getPairsList());
-      if (pageMax < PAGE_MAX && response.getSerializedSize() < PAGE_BYTES) {
-        pageMax *= 2;
-      }
-      cursor.advance(location, response.getPairsList(), page);
-    }
+    var cursor = new ScanCursor(sender.codec(), from, to, reverse);
+    var pairs = new SnapshotScan(this, sender, mode, scanPageMax, deadline).read(cursor, limit);
     checkSafePoint(deadline);
     return pairs;
   }
@@ -258,30 +231,12 @@ public final class Snapshot {
     }
   }
 
-  private Attempt<ScanResponse> sendScan(
-      RegionLocation location, ScanCursor cursor, int limit, CallDeadline deadline) {
-    return sender.sendOnce(
-        location,
-        mode,
-        Rpc.SCAN,
-        context ->
-            ScanRequest.newBuilder()
-                .setContext(withKnownLocks(context))
-                .setStartKey(cursor.startKey(location))
-                .setEndKey(cursor.endKey())
-                .setReverse(cursor.isReverse())
-                .setLimit(limit)
-                .setVersion(timestamp)
-                .build(),
-        deadline);
-  }
-
   /// Whether the response may have been too large, for which there is no specific error.
-  private static boolean isAbort(KeyError error) {
+  static boolean isAbort(KeyError error) {
     return !error.getAbort().isEmpty();
   }
 
-  private static List<KeyError> errors(@Nullable KeyError requestError, List<KvPair> pairs) {
+  static List<KeyError> errors(@Nullable KeyError requestError, List<KvPair> pairs) {
     var errors = new ArrayList<KeyError>();
     if (requestError != null) {
       errors.add(requestError);
@@ -290,7 +245,7 @@ public final class Snapshot {
     return errors;
   }
 
-  private Context.Builder withKnownLocks(Context.Builder context) {
+  Context.Builder withKnownLocks(Context.Builder context) {
     return resolvedLocks.isEmpty() && committedLocks.isEmpty()
         ? context
         : context.addAllResolvedLocks(resolvedLocks).addAllCommittedLocks(committedLocks);
@@ -298,7 +253,7 @@ public final class Snapshot {
 
   /// Checks the youngest holder first: a validation fails on it, and it tends to finish last. Stops
   /// after a wait or a growing number of checks, since most other locks are gone by then.
-  private void resolveLocks(List<KeyError> errors, Backoff backoff, CallDeadline deadline) {
+  void resolveLocks(List<KeyError> errors, Backoff backoff, CallDeadline deadline) {
     var locks = new TreeMap<Long, LockInfo>();
     for (var error : errors) {
       if (!error.hasLocked()) {

@@ -214,7 +214,9 @@ public final class StreamedTransaction implements AutoCloseable {
     try {
       resolveOwnLocks(through(primary, primary));
       if (!bounds.isEmpty()) {
-        resolveOwnLocks(through(bounds.first(), bounds.last()));
+        new RegionGroups(sender)
+            .forEachPart(
+                through(bounds.first(), bounds.last()), config.timeout(), this::resolveOwnLocks);
       }
     } catch (CairnException unused) {
       // The primary has the outcome, so a client that meets one of the locks resolves it.

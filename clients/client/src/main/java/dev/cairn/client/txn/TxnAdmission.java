@@ -67,7 +67,8 @@ record TxnAdmission(TxnCluster cluster, CallLimiter limiter, Mode mode) {
 
   <R> void endRequest(
       Permit permit, Target target, Rpc<?, R> rpc, Reply<R> reply, CallDeadline deadline) {
-    var result = reply instanceof Reply.Lost<R> ? Result.OVERLOADED : Result.OTHER;
+    var result =
+        reply instanceof Reply.Lost<R> ? CallLimiter.resultOfNoResponse(deadline) : Result.OTHER;
     if (reply instanceof Reply.Answered<R> answered) {
       result = CallLimiter.resultOf(rpc.regionError(answered.answer()));
     }

@@ -46,6 +46,10 @@ public interface TxnCluster {
     return region(stored);
   }
 
+  /// Not a public API. May fill the client's Region cache for these stored keys, with few calls to
+  /// PD. May throw [CairnException] once `timeout` has passed.
+  default void loadRegions(List<Key> stored, Duration timeout) {}
+
   /// A Region and its leader.
   ///
   /// @param leader has store id 0 if the leader is unknown

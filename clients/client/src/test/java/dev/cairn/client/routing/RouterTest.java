@@ -181,6 +181,15 @@ final class RouterTest {
   }
 
   @Test
+  void anExpiredSpeculativeRequestKeepsTheLeader() {
+    var speculation = router.speculationOf(call);
+    clock.advance(speculation.remaining());
+    assertThat(router.onNoResponse(router.leader(location), speculation))
+        .isEqualTo(Outcome.UNDETERMINED);
+    assertThat(cached()).isEqualTo(location);
+  }
+
+  @Test
   void peerThatServesBecomesTheLeaderAndALateFailureDoesNotUndoThat() {
     var old = router.leader(location);
     router.onNoResponse(old, call);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.ManualClock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -13,9 +15,11 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import kvproto.kvrpcpb.KvPair;
 import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Scans random keys while the Regions change before every request, and compares with a model.
@@ -24,6 +28,8 @@ final class ScanCursorTest {
       ByteString.unsignedLexicographicalComparator();
   private static final byte[] ALPHABET = {0, 0, 1, 'a', (byte) 0xf7, (byte) 0xfe, -1, -1};
   private static final int SEEDS = 1_500;
+
+  private int speculativeRequests;
 
   @Test
   void rawKeys() {
@@ -40,7 +46,13 @@ final class ScanCursorTest {
     IntStream.range(0, SEEDS).forEach(seed -> new Model(KeyCodec.txn(255), seed).check());
   }
 
-  private static final class Model {
+  @AfterEach
+  void scansHaveReadAhead() {
+    assertThat(speculativeRequests).isGreaterThan(100);
+  }
+
+  private final class Model {
+    private final Router router = new Router(new ManualClock(), SystemEnv.create().random());
     private final KeyCodec codec;
     private final int seed;
     private final Random random;
@@ -85,18 +97,40 @@ final class ScanCursorTest {
       for (int requests = 0; !cursor.isDone(); requests++) {
         assertThat(requests).as("requests of seed %d", seed).isLessThan(1_000);
         changeRegions();
-        var location = locate(cursor.lookupKey());
-        for (var next = cursor.nextLookupKey(location);
-            next != null;
-            next = cursor.nextLookupKey(location)) {
-          location = locate(next);
+        if (random.nextInt(4) > 0) {
+          Stream.concat(Stream.of(Key.EMPTY), bounds.stream())
+              .map(this::locate)
+              .forEach(known -> router.update(known.region(), known.leader()));
         }
-        int limit = 1 + random.nextInt(4);
-        var page = serve(location, cursor, limit);
-        page.forEach(pair -> found.add(pair.getKey()));
-        cursor.advance(location, page, limit);
+        int limit = 1 + random.nextInt(random.nextBoolean() ? 4 : 40);
+        var planned = ReadAhead.plan(cursor, limit, router);
+        var pages = new ArrayList<>(List.of(read(planned.getFirst())));
+        for (var request : planned.subList(1, planned.size())) {
+          speculativeRequests++;
+          if (random.nextInt(8) == 0) {
+            changeRegions();
+          }
+          if (random.nextInt(8) > 0) {
+            pages.add(read(request));
+          }
+        }
+        var pairs = new ReadAhead.Step(planned, pages).consume(cursor);
+        assertThat(pairs).hasSizeLessThanOrEqualTo(limit);
+        pairs.forEach(pair -> found.add(pair.getKey()));
       }
       return found;
+    }
+
+    private ReadAhead.Page read(ReadAhead.Request request) {
+      var start = request.start();
+      var location = locate(start.lookupKey());
+      for (var next = start.nextLookupKey(location);
+          next != null;
+          next = start.nextLookupKey(location)) {
+        location = locate(next);
+      }
+      return ReadAhead.Page.of(
+          start, location, serve(location, start, request.limit()), request.limit());
     }
 
     private void changeRegions() {
@@ -124,6 +158,7 @@ final class ScanCursorTest {
       var end = Objects.requireNonNullElse(bounds.higher(stored), Key.EMPTY);
       var region =
           Region.newBuilder()
+              .addPeers(Peer.newBuilder().setStoreId(1))
               .setStartKey(ByteString.copyFrom(start.bytes()))
               .setEndKey(ByteString.copyFrom(end.bytes()));
       return RegionLocation.of(region.build(), Peer.getDefaultInstance());

@@ -18,18 +18,24 @@ import kvproto.pdpb.TsoRequest;
 import kvproto.pdpb.TsoResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Batches TSO requests: callers that arrive while a request is in flight share the next one.
+/// Batches TSO requests: callers that arrive while a request is in flight share the next one. To a
+/// distant PD, several requests are spread over a round trip, or a caller would wait for up to two.
 ///
 /// PD responds in request order, with the last of `count` timestamps. Confined to the client's
 /// loop, except for [#next].
 final class TsoStream implements PdStream.Listener<TsoResponse> {
-  private static final int IN_FLIGHT_MAX = 1;
+  private static final int IN_FLIGHT_MAX = 8;
+  private static final long SPACING_NANOS_MIN = 1_000_000;
+
+  /// The first responses are slow for other reasons than distance.
+  private static final int SAMPLES_MIN = 32;
+
   private static final int BATCH_MAX = 10_000;
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
   private record Waiter(CompletableFuture<Long> future, Deadline deadline) {}
 
-  private record Batch(List<Waiter> waiters, Deadline overdue, Deadline deadline) {}
+  private record Batch(List<Waiter> waiters, long sentNanos, Deadline overdue, Deadline deadline) {}
 
   private final Loop loop;
   private final Clock clock;
@@ -41,6 +47,13 @@ final class TsoStream implements PdStream.Listener<TsoResponse> {
   private @Nullable PdStream<TsoRequest, TsoResponse> stream;
   private volatile boolean closed;
   private boolean checkScheduled;
+  private boolean drainScheduled;
+
+  /// The shortest on this stream, which leaves out the delays of overload.
+  private long roundTripNanos;
+
+  private long samples;
+
   private String lastFailure = "no response yet";
 
   /// Creates the stream with `streamFactory` on first use.
@@ -89,7 +102,17 @@ final class TsoStream implements PdStream.Listener<TsoResponse> {
     while (stream != null
         && stream.isReady()
         && !waiting.isEmpty()
-        && inFlight.size() < IN_FLIGHT_MAX) {
+        && inFlight.size() < inFlightMax()) {
+      long early =
+          inFlight.isEmpty()
+              ? 0
+              : inFlight.getLast().sentNanos
+                  + roundTripNanos / inFlightMax()
+                  - clock.monotonicNanos();
+      if (early > 0) {
+        drainAfter(Duration.ofNanos(early));
+        return;
+      }
       var batch = new ArrayList<Waiter>();
       while (batch.size() < BATCH_MAX && !waiting.isEmpty()) {
         batch.add(waiting.remove());
@@ -97,6 +120,7 @@ final class TsoStream implements PdStream.Listener<TsoResponse> {
       inFlight.add(
           new Batch(
               batch,
+              clock.monotonicNanos(),
               Deadline.in(PdLeaderDiscovery.FAILOVER_MIN, clock),
               Deadline.in(config.attemptTimeout(), clock)));
       stream.send(
@@ -107,8 +131,27 @@ final class TsoStream implements PdStream.Listener<TsoResponse> {
     }
   }
 
+  private long inFlightMax() {
+    return samples < SAMPLES_MIN
+        ? 1
+        : Math.max(1, Math.min(IN_FLIGHT_MAX, roundTripNanos / SPACING_NANOS_MIN));
+  }
+
+  private void drainAfter(Duration delay) {
+    if (!drainScheduled) {
+      drainScheduled = true;
+      loop.schedule(
+          delay,
+          () -> {
+            drainScheduled = false;
+            drain();
+          });
+    }
+  }
+
   @Override
   public void onOpen() {
+    samples = 0;
     drain();
   }
 
@@ -128,6 +171,8 @@ final class TsoStream implements PdStream.Listener<TsoResponse> {
       stream.restart("PD returned the wrong number of timestamps");
       return;
     }
+    long nanos = clock.monotonicNanos() - batch.sentNanos;
+    roundTripNanos = samples++ == 0 ? nanos : Math.min(roundTripNanos, nanos);
     var last = message.getTimestamp();
     long first = Timestamps.of(last.getPhysical(), last.getLogical()) - message.getCount() + 1;
     for (Waiter waiter : batch.waiters) {

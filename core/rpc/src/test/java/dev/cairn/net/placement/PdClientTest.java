@@ -2,6 +2,7 @@ package dev.cairn.net.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Env;
@@ -414,5 +415,33 @@ final class PdClientTest {
     assertFails(timestamp, ErrorCode.REQUEST_FAILED, "closed");
     assertFails(client.allocateId(), ErrorCode.REQUEST_FAILED, "closed");
     assertFails(client.timestamp(), ErrorCode.REQUEST_FAILED, "closed");
+  }
+
+  @Test
+  void aTimestampFromADistantPdDoesNotWaitForTheRequestInFlight() {
+    var pd = pd();
+    var client = client(pd);
+    for (int i = 0; i < 32; i++) {
+      pd.gate = new CompletableFuture<>();
+      var slow = client.timestamp();
+      awaitTimestampRequests(pd, i + 1);
+      var _ = pd.gate.completeOnTimeout(null, 3, TimeUnit.MILLISECONDS);
+      var _ = PdClient.await(slow);
+    }
+    pd.gate = new CompletableFuture<>();
+    var first = client.timestamp();
+    awaitTimestampRequests(pd, 33);
+    var second = client.timestamp();
+    awaitTimestampRequests(pd, 34);
+    assertThat(pd.timestampBatches).containsOnly(1);
+    pd.gate.complete(null);
+    assertThat(PdClient.await(first)).isLessThan(PdClient.await(second));
+  }
+
+  private static void awaitTimestampRequests(FakePd pd, int count) {
+    await()
+        .atMost(WAIT_TIMEOUT)
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> pd.timestampBatches.size() >= count);
   }
 }

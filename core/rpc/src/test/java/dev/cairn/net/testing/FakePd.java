@@ -1,5 +1,6 @@
 package dev.cairn.net.testing;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.SystemEnv;
 import io.grpc.Metadata;
@@ -20,12 +21,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import kvproto.metapb.Region;
 import kvproto.metapb.Store;
 import kvproto.metapb.StoreState;
 import kvproto.pdpb.AllocIDRequest;
 import kvproto.pdpb.AllocIDResponse;
+import kvproto.pdpb.BatchScanRegionsRequest;
+import kvproto.pdpb.BatchScanRegionsResponse;
 import kvproto.pdpb.BootstrapRequest;
 import kvproto.pdpb.BootstrapResponse;
 import kvproto.pdpb.Error;
@@ -81,6 +86,9 @@ public final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
 
   /// The result of every Region scan.
   public volatile List<kvproto.pdpb.Region> scannedRegions = List.of();
+
+  public final AtomicInteger regionScans = new AtomicInteger();
+  public volatile boolean lacksBatchScan;
 
   /// The physical time of timestamps.
   public volatile Clock clock = SystemEnv.create().clock();
@@ -315,9 +323,39 @@ public final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
   @Override
   public void scanRegions(
       ScanRegionsRequest request, StreamObserver<ScanRegionsResponse> observer) {
+    regionScans.incrementAndGet();
+    var found =
+        regionsFrom(request.getStartKey())
+            .limit(request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE);
     var response =
-        ScanRegionsResponse.newBuilder().setHeader(header()).addAllRegions(scannedRegions);
+        ScanRegionsResponse.newBuilder().setHeader(header()).addAllRegions(found.toList());
     respond(request.getHeader(), observer, response.build());
+  }
+
+  /// Finds the first Region of each range.
+  @Override
+  public void batchScanRegions(
+      BatchScanRegionsRequest request, StreamObserver<BatchScanRegionsResponse> observer) {
+    if (lacksBatchScan) {
+      super.batchScanRegions(request, observer);
+      return;
+    }
+    var found =
+        request.getRangesList().stream()
+            .flatMap(range -> regionsFrom(range.getStartKey()).limit(1))
+            .distinct();
+    var response =
+        BatchScanRegionsResponse.newBuilder().setHeader(header()).addAllRegions(found.toList());
+    respond(request.getHeader(), observer, response.build());
+  }
+
+  private Stream<kvproto.pdpb.Region> regionsFrom(ByteString key) {
+    return scannedRegions.stream()
+        .filter(found -> {
+          var end = found.getRegion().getEndKey();
+          return end.isEmpty()
+              || ByteString.unsignedLexicographicalComparator().compare(end, key) > 0;
+        });
   }
 
   @Override
@@ -330,6 +368,8 @@ public final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
 
   @Override
   public StreamObserver<TsoRequest> tso(StreamObserver<TsoResponse> observer) {
+    var previous =
+        new AtomicReference<CompletableFuture<?>>(CompletableFuture.completedFuture(null));
     return FakeServer.onEach(request -> {
       if (frozen) {
         return;
@@ -351,7 +391,7 @@ public final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
               .setCount(request.getCount())
               .setTimestamp(last)
               .build();
-      var _ = gate.thenRun(() -> observer.onNext(response));
+      previous.set(gate.runAfterBoth(previous.get(), () -> observer.onNext(response)));
     });
   }
 

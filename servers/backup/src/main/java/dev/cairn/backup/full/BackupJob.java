@@ -7,7 +7,10 @@ import dev.cairn.backup.storage.StorageUnavailableException;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
+import dev.cairn.engine.replicated.DiskUsage;
+import dev.cairn.engine.replicated.ReadFrom;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.store.Store;
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs one [BackupSpec], Region by Region. Its state belongs to the worker's loop.
 final class BackupJob {
   private static final long BUSY_BACKOFF_MILLIS = 200;
+  private static final int LEASES_AHEAD = 32;
 
   private record Part(Region region, KeyRange range) {}
 
@@ -42,6 +46,10 @@ final class BackupJob {
   private final AtomicReference<@Nullable ExternalStorage> openStorage = new AtomicReference<>();
   private final Deque<Part> waiting = new ArrayDeque<>();
   private int running;
+
+  /// The last of [#waiting], whose leases have not been renewed.
+  private final Deque<Part> unprepared = new ArrayDeque<>();
+
   private volatile boolean finished;
 
   BackupJob(
@@ -112,6 +120,9 @@ final class BackupJob {
       var region = view.region();
       spec.partsIn(region.range()).forEach(range -> waiting.add(new Part(region, range)));
     }
+    if (!spec.anyReplica()) {
+      waiting.stream().skip(FullBackupWorker.THREADS).forEach(unprepared::add);
+    }
     startParts(target);
   }
 
@@ -121,9 +132,27 @@ final class BackupJob {
       running++;
       startPart(waiting.remove(), target);
     }
+    while (!unprepared.isEmpty() && waiting.size() - unprepared.size() < LEASES_AHEAD) {
+      renewLease(unprepared.remove().region());
+    }
     if (running == 0) {
       finish();
     }
+  }
+
+  /// The first read of an idle Region takes a round trip, which is longer than the backup of a
+  /// small one.
+  private void renewLease(Region region) {
+    var context =
+        new RegionContext(
+            region.id(),
+            store.id(),
+            0,
+            region.epoch(),
+            0,
+            ReadFrom.Leader.INSTANCE,
+            DiskUsage.NORMAL);
+    store.read(context, _ -> {});
   }
 
   private void startPart(Part part, Target target) {

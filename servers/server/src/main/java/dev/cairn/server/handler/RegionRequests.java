@@ -51,4 +51,10 @@ public final class RegionRequests {
         ? null
         : new RegionError.KeyNotInRegion(requested, region);
   }
+
+  /// The lower of the store's and the caller's limits for the response of a multi-key read.
+  public static long responseBytesMax(Context context, long storeLimit) {
+    long requested = Integer.toUnsignedLong(context.getCairnResponseBytesMax());
+    return requested == 0 ? storeLimit : Math.min(requested, storeLimit);
+  }
 }

@@ -81,8 +81,9 @@ final class RawBatchGet implements RequestHandler<RawBatchGetRequest, RawBatchGe
           view.countRead(keys.get(i), ReadExecutor.bytesRead(keys.get(i), stored));
           if (stored != null && rules.format().isLive(stored, now)) {
             bytes += stored.length + RawPairCollector.PAIR_OVERHEAD_BYTES;
-            if (bytes > rules.responseBytesMax()) {
-              long limit = rules.responseBytesMax();
+            long limit =
+                RegionRequests.responseBytesMax(request.getContext(), rules.responseBytesMax());
+            if (bytes > limit) {
               return regionErrorResponse(
                   ErrorMapper.regionError(
                       new RegionError.AnswerTooLarge(view.region().id(), limit)));

@@ -10,6 +10,7 @@ import dev.cairn.net.channel.WireBytes;
 import dev.cairn.server.handler.ApiVersions;
 import dev.cairn.server.handler.ContextEnums;
 import dev.cairn.server.handler.KeyPrefix;
+import dev.cairn.server.handler.RegionRequests;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,12 @@ import org.jspecify.annotations.Nullable;
 public record RawRules(RawFormat format, int keyBytesMax, long responseBytesMax, Clock clock) {
   private static final byte RAW_MODE = 'r';
   private static final long MILLIS_PER_SECOND = 1_000;
+
+  /// These rules, with the response limit of one request.
+  RawRules forRequest(Context context) {
+    return new RawRules(
+        format, keyBytesMax, RegionRequests.responseBytesMax(context, responseBytesMax), clock);
+  }
 
   /// The current time. Call it once per request.
   public long nowSeconds() {

@@ -74,7 +74,12 @@ final class RawScan implements RequestHandler<RawScanRequest, RawScanResponse> {
         if (request.getLimit() <= 0) {
           return RawScanResponse.getDefaultInstance();
         }
-        var sink = new RawPairCollector(rules, request.getLimit(), request.getKeyOnly(), permit);
+        var sink =
+            new RawPairCollector(
+                rules.forRequest(request.getContext()),
+                request.getLimit(),
+                request.getKeyOnly(),
+                permit);
         var response = RawScanResponse.newBuilder();
         if (request.getCairnForReplication()) {
           scan.runForReplication(view, snapshot, family, rules.format(), sink);

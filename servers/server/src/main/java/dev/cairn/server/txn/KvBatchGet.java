@@ -85,7 +85,11 @@ final class KvBatchGet implements RequestHandler<BatchGetRequest, BatchGetRespon
       var at =
           TxnReadContext.readOptions(
               request.getContext(), request.getVersion(), request.getNeedCommitTs());
-      var pairs = new TxnPairCollector(permit, readContext.rules().responseBytesMax());
+      var pairs =
+          new TxnPairCollector(
+              permit,
+              RegionRequests.responseBytesMax(
+                  request.getContext(), readContext.rules().responseBytesMax()));
       var inMemory =
           readContext.memoryLocks().prepareSnapshotRead(at.timestamp(), view.region().range());
       try (var snapshot = view.snapshot();

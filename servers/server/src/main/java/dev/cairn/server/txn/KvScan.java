@@ -13,6 +13,7 @@ import dev.cairn.mvcc.read.MvccReadOptions;
 import dev.cairn.mvcc.read.MvccScanner;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import dev.cairn.server.handler.ScanRange;
@@ -104,7 +105,12 @@ final class KvScan implements RequestHandler<ScanRequest, ScanResponse> {
         }
         var sink =
             new Sink(
-                request, at, new TxnPairCollector(permit, readContext.rules().responseBytesMax()));
+                request,
+                at,
+                new TxnPairCollector(
+                    permit,
+                    RegionRequests.responseBytesMax(
+                        request.getContext(), readContext.rules().responseBytesMax())));
         var reader =
             new MvccScanner(
                 snapshot, part, inMemory, readContext.newest(), at, request.getKeyOnly());

@@ -9,12 +9,15 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.routing.ReadAhead;
 import dev.cairn.client.routing.RegionLocation;
+import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.ScanCursor;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import kvproto.cairnpb.FilteredPage;
@@ -35,6 +38,7 @@ public final class FunctionCommands {
   private static final Duration RETRY_TIME_MAX = Duration.ofMinutes(5);
 
   private final RawSender sender;
+  private final Router router;
   private final KeyCodec codec;
   private final RawExecutor executor;
   private final Supplier<UUID> clientId = Suppliers.memoize(UUID::randomUUID);
@@ -43,6 +47,7 @@ public final class FunctionCommands {
   /// Creates the commands of one client.
   public FunctionCommands(ClusterConnection cluster, KeyCodec codec, Duration timeout) {
     this.sender = new RawSender(cluster, codec);
+    this.router = cluster.router();
     this.codec = codec;
     this.executor =
         new RawExecutor(
@@ -90,6 +95,16 @@ public final class FunctionCommands {
 
   /// Reads one page of a filtered scan, and moves the cursor. Blocks.
   public List<KvPair> scanPage(ScanCursor cursor, int limit, List<ValueTest> tests) {
+    var step =
+        new RawScanStep(
+            sender,
+            router,
+            (call, request) -> readPage(call, request.start(), request.limit(), tests));
+    return executor.await(step.operation("function scan", cursor, limit)).consume(cursor);
+  }
+
+  private CompletableFuture<ReadAhead.Page> readPage(
+      RawCall call, ScanCursor cursor, int limit, List<ValueTest> tests) {
     var argument =
         ScanArgument.newBuilder()
             .addAllTests(tests)
@@ -103,23 +118,26 @@ public final class FunctionCommands {
                 .setReadOnly(true)
                 .setArgument(argument.toByteString())
                 .build());
-    var served =
-        executor.await(
-            new RawOperation<>(
-                "function scan", call -> sender.send(call, RawRpc.function(false), source)));
+    return sender
+        .send(call, RawRpc.function(false), source)
+        .thenApply(served -> toPage(cursor, served));
+  }
+
+  private ReadAhead.Page toPage(ScanCursor start, RawSender.Served<RawCoprocessorResponse> served) {
     var page = parse(FilteredPage.parser(), value(served.response()));
-    if (page.hasResumeAfter()) {
-      cursor.skipThrough(codec.toWire(page.getResumeAfter()));
-    } else {
-      cursor.skipRegion(served.location());
-    }
-    return page.getPairsList().stream()
-        .map(pair ->
-            KvPair.newBuilder()
-                .setKey(codec.toWire(pair.getKey()))
-                .setValue(pair.getValue())
-                .build())
-        .toList();
+    var pairs =
+        page.getPairsList().stream()
+            .map(pair ->
+                KvPair.newBuilder()
+                    .setKey(codec.toWire(pair.getKey()))
+                    .setValue(pair.getValue())
+                    .build())
+            .toList();
+    return new ReadAhead.Page(
+        start,
+        served.location(),
+        pairs,
+        page.hasResumeAfter() ? codec.toWire(page.getResumeAfter()) : null);
   }
 
   private record PageRequest(ScanCursor cursor, FunctionCall input)

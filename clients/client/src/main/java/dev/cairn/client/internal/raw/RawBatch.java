@@ -1,12 +1,14 @@
 package dev.cairn.client.internal.raw;
 
+import com.google.protobuf.MessageLite;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.routing.Parallelism;
 import dev.cairn.client.routing.RegionLocation;
+import dev.cairn.client.routing.ResponseBudget;
 import dev.cairn.client.routing.Router;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
@@ -22,14 +24,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <Q> the request type
 /// @param <R> the response type
-final class RawBatch<Q, R> {
-  private static final int PARALLEL_REQUESTS_MAX = 8;
+final class RawBatch<Q, R extends MessageLite> {
+  private static final int FULL_REQUESTS_IN_FLIGHT_MAX = 8;
   private static final int REQUEST_PAIRS_MAX = 4_096;
   private static final long REQUEST_BYTES_MAX = 1 << 20;
 
   private final RawSender sender;
   private final RawRpc<Q, R> rpc;
   private final BiFunction<Context.Builder, List<KvPair>, Q> builder;
+  private final ResponseBudget budget = ResponseBudget.current();
   private final Queue<R> responses = new ConcurrentLinkedQueue<>();
 
   private record Item(Key stored, KvPair pair) {}
@@ -48,10 +51,22 @@ final class RawBatch<Q, R> {
       var stored = codec.toStored(pair.getKey());
       sorted.put(stored, new Item(stored, pair));
     }
-    var parts = split(sorted.values(), router);
-    var workers = new CompletableFuture<?>[Math.min(parts.size(), PARALLEL_REQUESTS_MAX)];
-    Arrays.setAll(workers, i -> work(call, parts));
-    return CompletableFuture.allOf(workers).thenApply(done -> List.copyOf(responses));
+    return sender
+        .lookUp(call, sorted.keySet())
+        .thenCompose(done -> sendAll(call, split(sorted.values(), router)));
+  }
+
+  private CompletableFuture<List<R>> sendAll(RawCall call, Queue<Part> parts) {
+    int count =
+        Parallelism.of(parts.stream().mapToDouble(Part::fullness), FULL_REQUESTS_IN_FLIGHT_MAX);
+    var workers = new ArrayList<CompletableFuture<?>>();
+    // Of parts that wait together for the call's admission, some could be refused and some applied.
+    while (workers.size() < count
+        && (workers.size() < FULL_REQUESTS_IN_FLIGHT_MAX || call.deadline.isAdmitted())) {
+      workers.add(work(call, parts));
+    }
+    return CompletableFuture.allOf(workers.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> List.copyOf(responses));
   }
 
   /// Splits at the cached Region bounds. A part that spans other bounds takes several requests.
@@ -64,7 +79,7 @@ final class RawBatch<Q, R> {
       bytes += item.pair.getSerializedSize();
       boolean isFull = current.size() == REQUEST_PAIRS_MAX || bytes > REQUEST_BYTES_MAX;
       if (!current.isEmpty() && (isFull || !range.contains(item.stored))) {
-        parts.add(new Part(List.copyOf(current)));
+        parts.add(new Part(List.copyOf(current), items.size()));
         current.clear();
         bytes = item.pair.getSerializedSize();
       }
@@ -75,7 +90,7 @@ final class RawBatch<Q, R> {
       current.add(item);
     }
     if (!current.isEmpty()) {
-      parts.add(new Part(current));
+      parts.add(new Part(current, items.size()));
     }
     return parts;
   }
@@ -89,6 +104,7 @@ final class RawBatch<Q, R> {
     return sender
         .send(call, rpc, part)
         .thenCompose(served -> {
+          budget.charge(served.response());
           responses.add(served.response());
           return part.advance() ? work(call, parts, part) : work(call, parts);
         });
@@ -97,12 +113,19 @@ final class RawBatch<Q, R> {
   /// Sorted items. Each request takes those at the front that lie in one Region.
   private final class Part implements RawSender.RequestSource<Q> {
     private final List<Item> items;
+    private final ResponseBudget share;
     private int done;
     private int inRequest;
     private int inRequestMax = Integer.MAX_VALUE;
 
-    Part(List<Item> items) {
+    Part(List<Item> items, int allItems) {
+      this.share = budget.share(items.size(), allItems);
       this.items = items;
+    }
+
+    double fullness() {
+      double bytes = items.stream().mapToDouble(item -> item.pair.getSerializedSize()).sum();
+      return Math.max(bytes / REQUEST_BYTES_MAX, (double) items.size() / REQUEST_PAIRS_MAX);
     }
 
     @Override
@@ -119,7 +142,7 @@ final class RawBatch<Q, R> {
               .map(Item::pair)
               .toList();
       inRequest = pairs.size();
-      return builder.apply(context, pairs);
+      return builder.apply(share.addTo(context), pairs);
     }
 
     @Override

@@ -1,10 +1,13 @@
 package dev.cairn.client.internal.raw;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.routing.ReadAhead;
 import dev.cairn.client.routing.RegionLocation;
+import dev.cairn.client.routing.ResponseBudget;
 import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.ScanCursor;
 import java.time.Duration;
@@ -53,7 +56,7 @@ public final class RawCommands {
         name, call -> sender.send(call, rpc, key, context -> request.apply(rawOnly(context))));
   }
 
-  private <Q, R> RawOperation<List<R>> batch(
+  private <Q, R extends MessageLite> RawOperation<List<R>> batch(
       String name,
       RawRpc<Q, R> rpc,
       List<KvPair> pairs,
@@ -236,53 +239,50 @@ public final class RawCommands {
         });
   }
 
-  /// Reads up to `limit` pairs from the next Region of an unfinished cursor.
-  public RawOperation<ScanPage> scanPage(ScanCursor cursor, int limit, boolean keysOnly) {
-    return scanPage(new PageRequest(cursor, limit, keysOnly, /* forReplication= */ false));
+  /// Reads up to `limit` pairs from the next Regions of an unfinished cursor.
+  public RawOperation<ReadAhead.Step> scanPage(ScanCursor cursor, int limit, boolean keysOnly) {
+    return scan(cursor, limit, RawScanRequest.newBuilder().setKeyOnly(keysOnly).build());
   }
 
   /// Like [#scanPage(ScanCursor, int, boolean)], with the expiry of each pair. It marks the values
   /// of transactions, which this scan also returns in API V1.
-  public RawOperation<ScanPage> scanForReplication(ScanCursor cursor, int limit) {
-    return scanPage(
-        new PageRequest(cursor, limit, /* keysOnly= */ false, /* forReplication= */ true));
+  public RawOperation<ReadAhead.Step> scanForReplication(ScanCursor cursor, int limit) {
+    return scan(cursor, limit, RawScanRequest.newBuilder().setCairnForReplication(true).build());
   }
 
-  private RawOperation<ScanPage> scanPage(PageRequest source) {
-    return new RawOperation<>(
-        "scan",
-        call ->
-            sender
-                .send(call, RawRpc.SCAN, source)
-                .thenApply(
-                    served -> new ScanPage(served.location(), served.response(), source.limit)));
-  }
-
-  /// The result of one scan request. It does not move the cursor by itself, because the caller may
-  /// have stopped waiting for it.
-  public record ScanPage(RegionLocation location, RawScanResponse response, int limit) {
-    /// Moves the cursor past this page and returns its pairs.
-    public List<KvPair> consume(ScanCursor cursor) {
-      if (response.hasCairnResumeAfter()) {
-        cursor.skipThrough(response.getCairnResumeAfter());
-      } else {
-        cursor.advance(location, response.getKvsList(), limit);
-      }
-      return response.getKvsList();
-    }
+  private RawOperation<ReadAhead.Step> scan(ScanCursor cursor, int limit, RawScanRequest options) {
+    var budget = ResponseBudget.current();
+    var step =
+        new RawScanStep(
+            sender,
+            router,
+            (call, request) -> {
+              var source = new PageRequest(request, options, budget);
+              return sender.send(call, RawRpc.SCAN, source).thenApply(source::toPage);
+            });
+    return step.operation("scan", cursor, limit);
   }
 
   private static final class PageRequest implements RawSender.RequestSource<RawScanRequest> {
     private final ScanCursor cursor;
-    private final boolean keysOnly;
-    private final boolean forReplication;
+    private final RawScanRequest options;
+    private final ResponseBudget budget;
     private int limit;
 
-    PageRequest(ScanCursor cursor, int limit, boolean keysOnly, boolean forReplication) {
-      this.cursor = cursor;
-      this.limit = limit;
-      this.keysOnly = keysOnly;
-      this.forReplication = forReplication;
+    PageRequest(ReadAhead.Request request, RawScanRequest options, ResponseBudget budget) {
+      this.cursor = request.start();
+      this.limit = request.limit();
+      this.options = options;
+      this.budget = budget.perResponse(request.bytesMax());
+    }
+
+    ReadAhead.Page toPage(RawSender.Served<RawScanResponse> served) {
+      var response = served.response();
+      budget.charge(response);
+      return response.hasCairnResumeAfter()
+          ? new ReadAhead.Page(
+              cursor, served.location(), response.getKvsList(), response.getCairnResumeAfter())
+          : ReadAhead.Page.of(cursor, served.location(), response.getKvsList(), limit);
     }
 
     @Override
@@ -302,14 +302,12 @@ public final class RawCommands {
 
     @Override
     public RawScanRequest build(RegionLocation location, Context.Builder context) {
-      return RawScanRequest.newBuilder()
-          .setContext(rawOnly(context))
+      return options.toBuilder()
+          .setContext(budget.addTo(rawOnly(context)))
           .setStartKey(cursor.startKey(location))
           .setEndKey(cursor.endKey())
           .setReverse(cursor.isReverse())
           .setLimit(limit)
-          .setKeyOnly(keysOnly)
-          .setCairnForReplication(forReplication)
           .build();
     }
 

@@ -20,6 +20,7 @@ import dev.cairn.client.routing.Remedies;
 import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.Target;
 import dev.cairn.net.channel.Backoff;
+import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +73,11 @@ public final class RawSender {
 
   /// A response, and the Region that served it.
   public record Served<R>(RegionLocation location, R response) {}
+
+  /// Fills the Region cache for these stored keys.
+  CompletableFuture<@Nullable Void> lookUp(RawCall call, Collection<Key> stored) {
+    return cluster.loader().loadAll(stored, call.deadline.remaining());
+  }
 
   /// Sends a request for one wire key.
   public <Q, R> CompletableFuture<R> send(
@@ -183,7 +189,7 @@ public final class RawSender {
           response != null
               ? CallLimiter.resultOf(rpc.regionErrorOf(response))
               : delivery.outcome() == SendOutcome.Outcome.NO_RESPONSE
-                  ? Result.OVERLOADED
+                  ? CallLimiter.resultOfNoResponse(call.deadline)
                   : Result.OTHER;
       var ended = Objects.requireNonNull(admission);
       if (outcome == Result.SERVED) {
