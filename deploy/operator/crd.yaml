@@ -35,6 +35,7 @@ spec:
                   type: boolean
                   default: true
                   x-kubernetes-validations: [{rule: self == oldSelf, message: cannot change}]
+                leaderZone: {type: string, pattern: '^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$'}
                 clusterDomain:
                   type: string
                   default: cluster.local

@@ -31,6 +31,7 @@ public final class CairnCluster extends CustomResource<CairnCluster.Spec, CairnC
       String serviceAccountName,
       List<EnvVar> env,
       boolean paused,
+      @Nullable String leaderZone,
       @Nullable Map<String, String> backup,
       @Nullable List<String> replace,
       @Nullable Authority ca,

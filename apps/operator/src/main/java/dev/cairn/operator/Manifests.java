@@ -47,6 +47,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -123,7 +124,8 @@ record Manifests(CairnCluster cluster) {
         backup(),
         certificates,
         Encryption.NONE,
-        httpNames());
+        httpNames(),
+        Objects.requireNonNullElse(spec.leaderZone(), ""));
   }
 
   /// The names of [#httpService] as clients write them, and those of the resource.

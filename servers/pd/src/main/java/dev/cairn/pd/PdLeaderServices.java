@@ -66,6 +66,7 @@ import dev.cairn.pd.service.tso.ExternalTimestamp;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import dev.cairn.pd.service.tso.TsoClock;
 import dev.cairn.pd.tolerance.FaultToleranceMonitor;
+import dev.cairn.pd.tolerance.Places;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -581,7 +582,7 @@ final class PdLeaderServices implements LeadershipListener {
     dependencies
         .memberInfoFetcher()
         .fetchMembers(reported -> timer.execute(() -> membershipService.updateLocation(reported)));
-    membershipService.tick();
+    membershipService.tick(Places.membersInLeaderZone(driver, dependencies.membership()));
   }
 
   private void tickFormats(FormatCoordinator formats) {

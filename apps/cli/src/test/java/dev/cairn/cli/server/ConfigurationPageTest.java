@@ -85,6 +85,7 @@ final class ConfigurationPageTest {
               "ClusterSettings.java: meta, \"schedule\"",
               "ClusterSettings.java: meta, \"replication\"",
               "ClusterSettings.java: meta, \"label-property\"",
+              "ClusterSettings.java: meta, LEADER_ZONE",
               "SchedulerController.java: meta, name",
               "MethodLimitRegistry.java: GROUP, ENABLE",
               "MethodLimitRegistry.java: GROUP, METHOD_PREFIX + method",

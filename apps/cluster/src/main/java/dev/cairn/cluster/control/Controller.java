@@ -135,6 +135,7 @@ public final class Controller implements AutoCloseable {
         new ArrayList<>(new Locations(topology, platform::location, pd).differences(cluster));
 
     new ScheduleSetting(topology.backup(), schedules()).difference().ifPresent(differences::add);
+    new LeaderZoneSetting(topology.leaderZone(), pd).difference().ifPresent(differences::add);
     return differences;
   }
 

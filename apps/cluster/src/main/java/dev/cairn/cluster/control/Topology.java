@@ -31,13 +31,15 @@ import org.tomlj.TomlTable;
 /// @param backup the keys of the backup schedule; empty for none
 /// @param certificates null without TLS
 /// @param httpNames further host names and addresses for the certificates of HTTP servers
+/// @param leaderZone the zone that is preferred for leaders; empty for none
 public record Topology(
     Map<Server, Map<String, String>> settings,
     TomlTable roles,
     Map<String, String> backup,
     @Nullable CertificateDirectory certificates,
     Encryption encryption,
-    List<String> httpNames) {
+    List<String> httpNames,
+    String leaderZone) {
   /// The name of the administrator's certificate.
   public static final String ADMIN = "admin";
 
@@ -50,7 +52,7 @@ public record Topology(
   private static final Pattern RESERVED =
       Pattern.compile(
           "name|join|initial-cluster|force-new-cluster|(advertise-)?(client|peer)-urls|(storage.)?data-dir"
-              + "|pd.endpoints|(server.)?(advertise-)?(status-)?addr|server.labels.exclusive|security.(ca|cacert|cert|key|roles)-path");
+              + "|pd.endpoints|replication.leader-zone|(server.)?(advertise-)?(status-)?addr|server.labels.exclusive|security.(ca|cacert|cert|key|roles)-path");
 
   public Topology {
     var used = new HashSet<String>();
@@ -111,15 +113,15 @@ public record Topology(
       TomlTable roles,
       Map<String, String> backup,
       @Nullable CertificateDirectory certificates) {
-    this(settings, roles, backup, certificates, Encryption.NONE, List.of());
+    this(settings, roles, backup, certificates, Encryption.NONE, List.of(), "");
   }
 
   public Topology withEncryption(Encryption other) {
-    return new Topology(settings, roles, backup, certificates, other, httpNames);
+    return new Topology(settings, roles, backup, certificates, other, httpNames, leaderZone);
   }
 
   public Topology withBackup(Map<String, String> other) {
-    return new Topology(settings, roles, other, certificates, encryption, httpNames);
+    return new Topology(settings, roles, other, certificates, encryption, httpNames, leaderZone);
   }
 
   /// An HTTP server gets no master key.
@@ -134,7 +136,7 @@ public record Topology(
   public Topology withoutHttpServers() {
     var others = new HashMap<>(settings);
     others.keySet().removeIf(Server::isHttp);
-    return new Topology(others, roles, backup, certificates, encryption, httpNames);
+    return new Topology(others, roles, backup, certificates, encryption, httpNames, leaderZone);
   }
 
   public List<Server> servers() {

@@ -38,11 +38,18 @@ public final class Planner {
     return planner
         .conflict()
         .or(http::retireEarly)
-        .or(() -> step.filter(own -> !(own instanceof Step.Wait || own instanceof Step.Blocked)))
+        .or(() -> step.filter(own -> !mayLast(own)))
         .or(http::repair)
         .or(() -> step)
         .or(http::change)
         .orElseGet(Step.Done::new);
+  }
+
+  /// Whether a step may come again in every round, as does a setting that PD refuses.
+  private static boolean mayLast(Step step) {
+    return step instanceof Step.Wait
+        || step instanceof Step.Blocked
+        || (step instanceof Step.Configure setting && setting.needsAllServers());
   }
 
   /// The next step for PD and the stores.

@@ -34,7 +34,8 @@ public final class TopologyFile {
       boolean systemd,
       Ssh ssh,
       Map<String, String> environment,
-      List<String> httpNames) {}
+      List<String> httpNames,
+      String leaderZone) {}
 
   /// `[ssh]`. An empty text and the port 0 leave the choice to the SSH client.
   public record Ssh(String user, int port, String key, String knownHosts, String config) {
@@ -68,7 +69,7 @@ public final class TopologyFile {
             servers,
             certificates(settings, base),
             new EncryptionTable(lines, base).read(),
-            settings.httpNames());
+            settings);
     this.zones = new HashMap<>();
     servers.forEach(declared -> zones.put(declared.server(), declared.zone()));
   }

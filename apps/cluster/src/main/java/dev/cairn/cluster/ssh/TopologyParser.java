@@ -38,7 +38,7 @@ record TopologyParser(SourceLines lines) {
   private static final String ZONE_LABEL = "server.labels.zone";
   private static final Settings DEFAULTS =
       new Settings(
-          "", "", "", "", "certs", true, true, new Ssh("", 0, "", "", ""), Map.of(), List.of());
+          "", "", "", "", "certs", true, true, new Ssh("", 0, "", "", ""), Map.of(), List.of(), "");
   private static final Set<String> TABLES =
       Set.of(
           "pd",
@@ -159,15 +159,25 @@ record TopologyParser(SourceLines lines) {
       List<Declared> servers,
       @Nullable CertificateDirectory certificates,
       Encryption encryption,
-      List<String> httpNames) {
+      Settings general) {
     // In the order of the file, so that an error names the second use of a name or an address.
     var settings = new LinkedHashMap<Server, Map<String, String>>();
     servers.forEach(declared -> settings.put(declared.server, declared.settings));
     var roles = roles();
     require(certificates != null || roles.isEmpty(), List.of("roles"), "roles need TLS");
     var backup = backup();
+    var zone = general.leaderZone();
+    require(
+        zone.isEmpty()
+            || servers.stream()
+                .anyMatch(declared ->
+                    declared.server.kind() == Server.Kind.STORE
+                        && ('"' + zone + '"').equals(declared.settings.get(ZONE_LABEL))),
+        List.of("leader-zone"),
+        "'leader-zone' must be the 'zone' of a store");
     try {
-      return new Topology(settings, roles, backup, certificates, encryption, httpNames);
+      return new Topology(
+          settings, roles, backup, certificates, encryption, general.httpNames(), zone);
     } catch (InvalidServerException e) {
       throw located(
           e.setting().isEmpty()

@@ -133,6 +133,19 @@ final class PlannerTest {
   }
 
   @Test
+  void aSettingThatCannotBeAppliedDoesNotKeepAnHttpServerStopped() {
+    var server = cluster.want(Kind.HTTP);
+    cluster.reach(Goal.TOPOLOGY);
+    cluster.nodes.get(server).state = State.STOPPED;
+    var seen = cluster.observe();
+    var settings = List.of(new Step.Configure("set leader-zone", true));
+    assertThat(
+            Planner.next(
+                new Observation(seen.wanted(), seen.instances(), seen.cluster(), settings)))
+        .isEqualTo(new Step.Act(Action.START, server));
+  }
+
+  @Test
   void anHttpServerIsRemovedBeforeAStoreTakesItsDirectory() {
     var old = cluster.want(Kind.HTTP);
     cluster.reach(Goal.TOPOLOGY);

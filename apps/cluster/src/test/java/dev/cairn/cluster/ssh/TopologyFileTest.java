@@ -239,4 +239,12 @@ roles.cairn-http = "admin" | cannot have another role
         .isInstanceOf(CairnException.class)
         .hasMessageContaining(error);
   }
+
+  @Test
+  void theLeaderZoneMustHaveAStore() {
+    var servers = SMALL + "store.s4 = { host = 'd', zone = 'z' }";
+    assertThat(preview("leader-zone = 'z'\n" + servers).topology().leaderZone()).isEqualTo("z");
+    assertThatThrownBy(() -> preview("leader-zone = 'y'\n" + servers))
+        .hasMessageContaining("'leader-zone' must be the 'zone' of a store");
+  }
 }

@@ -41,6 +41,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -284,7 +285,7 @@ public final class PdNode implements RaftEndpoint {
       send(services.driver().tick());
       services.driver().save();
       services.oracle().updateBoundIfNeeded();
-      services.membershipService().tick();
+      services.membershipService().tick(Set.of());
       services.backup().ifPresent(SimLogTasks::tick);
       services.history().ifPresent(breaks -> tick(breaks, services));
       var _ = serving.schedule(TICK, () -> tick(services, serving));

@@ -14,12 +14,15 @@ import java.util.List;
 ///   Empty for none.
 /// @param strictlyMatchLabel Whether to reject stores that do not have exactly the location labels.
 /// @param enablePlacementRules Whether user-defined placement rules apply.
+/// @param leaderZone The `zone` label of the stores and PD members that lead while they can. Empty
+///   for no preference.
 public record ReplicationConfig(
     @Default("3") int maxReplicas,
     @Default("") List<String> locationLabels,
     @Default("") String isolationLevel,
     @Default("false") boolean strictlyMatchLabel,
-    @Default("true") boolean enablePlacementRules) {
+    @Default("true") boolean enablePlacementRules,
+    @Default("") String leaderZone) {
   /// The upstream defaults.
   public static final ReplicationConfig DEFAULT = ConfigRecords.defaults(ReplicationConfig.class);
 
@@ -38,11 +41,39 @@ public record ReplicationConfig(
     }
   }
 
+  /// Without a leader zone.
+  public ReplicationConfig(
+      int maxReplicas,
+      List<String> locationLabels,
+      String isolationLevel,
+      boolean strictlyMatchLabel,
+      boolean enablePlacementRules) {
+    this(maxReplicas, locationLabels, isolationLevel, strictlyMatchLabel, enablePlacementRules, "");
+  }
+
+  /// A copy with the given leader zone.
+  public ReplicationConfig withLeaderZone(String zone) {
+    return zone.equals(leaderZone)
+        ? this
+        : new ReplicationConfig(
+            maxReplicas,
+            locationLabels,
+            isolationLevel,
+            strictlyMatchLabel,
+            enablePlacementRules,
+            zone);
+  }
+
   /// A copy with the given replica count.
   public ReplicationConfig withMaxReplicas(int count) {
     return count == maxReplicas
         ? this
         : new ReplicationConfig(
-            count, locationLabels, isolationLevel, strictlyMatchLabel, enablePlacementRules);
+            count,
+            locationLabels,
+            isolationLevel,
+            strictlyMatchLabel,
+            enablePlacementRules,
+            leaderZone);
   }
 }

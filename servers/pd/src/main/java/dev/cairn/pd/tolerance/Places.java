@@ -1,15 +1,20 @@
 package dev.cairn.pd.tolerance;
 
+import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.metadata.member.Member;
+import dev.cairn.pd.metadata.member.Membership;
+import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.tolerance.Server.Place;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// A server without the label `host` is on the host of the labelled servers at its address, if they
 /// agree, and otherwise on a host named by its address. A PD member without the label `zone` is in
 /// the zone of the stores on its host, if they agree. As in scheduling, case does not matter.
-final class Places {
+public final class Places {
   private static final String HOST = Failure.HOST.label();
   private static final String ZONE = Failure.ZONE.label();
 
@@ -40,6 +45,25 @@ final class Places {
       var place = of(store);
       add(zonesByHost, place.host(), place.zone());
     }
+  }
+
+  /// The ids of the voting members in the zone that is preferred for leaders, if there is one.
+  public static Set<Long> membersInLeaderZone(PlacementDriver driver, Membership membership) {
+    var zone = driver.inspect(state -> state.settings().leaderZone());
+    if (zone.isEmpty()) {
+      return Set.of();
+    }
+    var labels = new LinkedHashMap<Member, Map<String, String>>();
+    membership.voters().forEach(member -> labels.put(member, membership.labels(member.id())));
+    var stores =
+        driver.stores().stream()
+            .map(StoreInfo::meta)
+            .filter(store -> store.state() == StoreMeta.State.UP);
+    var places = new Places(stores.toList(), labels);
+    return labels.keySet().stream()
+        .filter(member -> zone.equalsIgnoreCase(places.of(member).zone()))
+        .map(Member::id)
+        .collect(Collectors.toSet());
   }
 
   Place of(StoreMeta store) {

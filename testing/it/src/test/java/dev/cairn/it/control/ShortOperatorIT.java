@@ -92,12 +92,13 @@ final class ShortOperatorIT {
   }
 
   private static void grow(OperatedCluster cluster, PdAdmin pd) {
-    cluster.patch("{'store': {'replicas': 4}}");
+    cluster.patch("{'store': {'replicas': 4}, 'leaderZone': 'zone-1'}");
     cluster.awaitReady();
     assertThat(cluster.takePodEvents()).containsExactly("start db-store-3", "ready db-store-3");
     assertThat(pd.labels(ADDED_STORE))
         .containsEntry("zone", "zone-3")
         .containsEntry("host", cluster.pod("db-store-3").getSpec().getNodeName());
+    assertThat(pd.get("/config/replicate").path("leader-zone").asText()).isEqualTo("zone-1");
     pd.moveReplicaTo(ADDED_STORE);
   }
 

@@ -17,6 +17,7 @@ import java.net.URISyntaxException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,9 +39,13 @@ public final class MembershipService {
   private static final Logger log = LoggerFactory.getLogger(MembershipService.class);
   private static final long ID_MASK = Long.MAX_VALUE;
 
+  /// A member that has resigned for a restart must have the time to stop.
+  static final int TICKS_BEFORE_RETURN_TO_ZONE = 30;
+
   private final MembershipAdmin admin;
   private final Membership membership;
   private final RandomSource random;
+  private long ticks;
 
   /// `random` generates member ids.
   public MembershipService(MembershipAdmin admin, Membership membership, RandomSource random) {
@@ -369,14 +374,16 @@ public final class MembershipService {
                     "no other PD member is alive and caught up to become leader")));
   }
 
-  /// Promotes caught-up learners and transfers leadership to a member with a higher priority. Call
-  /// about once a second.
-  public synchronized void tick() {
+  /// Promotes caught-up learners and transfers leadership to a member with a higher priority, or to
+  /// one of `inLeaderZone`. Call about once a second.
+  public synchronized void tick(Set<Long> inLeaderZone) {
     for (var learner : membership.learners()) {
       if (admin.health(learner.id()).isCaughtUp()) {
         promoteLearner(learner);
       }
     }
-    TransfereeSelector.preferredToSelf(membership, admin::health).ifPresent(this::startTransfer);
+    Set<Long> preferred = ++ticks > TICKS_BEFORE_RETURN_TO_ZONE ? inLeaderZone : Set.of();
+    TransfereeSelector.preferredToSelf(membership, admin::health, preferred)
+        .ifPresent(this::startTransfer);
   }
 }

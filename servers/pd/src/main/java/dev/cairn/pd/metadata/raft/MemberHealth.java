@@ -3,7 +3,8 @@ package dev.cairn.pd.metadata.raft;
 /// Another member's health as seen by the leader.
 ///
 /// @param alive whether it responded recently
-/// @param stable whether it has been continuously alive for as long as [RaftTimingConfig] requires
+/// @param stable whether it has been alive and has stored its entries for as long as
+///   [RaftTimingConfig] requires
 /// @param lag how many entries its log lags the leader's by
 public record MemberHealth(boolean alive, boolean stable, long lag) {
   private static final long LAG_MAX = 100;

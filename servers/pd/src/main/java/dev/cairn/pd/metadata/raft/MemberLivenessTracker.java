@@ -10,9 +10,16 @@ import java.util.Map;
 /// Thread: the group's poller; [#health] from any.
 final class MemberLivenessTracker {
   private final RaftTimingConfig timing;
-  private final Map<Long, Integer> inactiveTicks = new HashMap<>();
-  private final Map<Long, Integer> aliveTicks = new HashMap<>();
+  private final Map<Long, Activity> activities = new HashMap<>();
   private volatile Map<Long, MemberHealth> health = Map.of();
+
+  /// For how many ticks in a row each condition has held for a member.
+  private static final class Activity {
+    int inactiveTicks;
+    int stalledTicks;
+    int stableTicks;
+    long match;
+  }
 
   MemberLivenessTracker(RaftTimingConfig timing) {
     this.timing = timing;
@@ -22,18 +29,22 @@ final class MemberLivenessTracker {
   void tick(List<PeerStatus> peers, long lastIndex) {
     var updated = new HashMap<Long, MemberHealth>();
     for (var peer : peers) {
+      var activity = activities.computeIfAbsent(peer.peer(), _ -> new Activity());
       // Raft periodically clears the active flag until the next response. It also starts with every
       // peer active, so require a known commit index as proof of a response.
-      int inactiveFor = peer.active() ? 0 : inactiveTicks.getOrDefault(peer.peer(), 0) + 1;
-      boolean alive = peer.committed() > 0 && inactiveFor < timing.electionTicks() / 2;
-      int aliveFor = alive ? aliveTicks.getOrDefault(peer.peer(), 0) + 1 : 0;
-      inactiveTicks.put(peer.peer(), inactiveFor);
-      aliveTicks.put(peer.peer(), aliveFor);
+      activity.inactiveTicks = peer.active() ? 0 : activity.inactiveTicks + 1;
+      boolean alive = peer.committed() > 0 && activity.inactiveTicks < timing.electionTicks() / 2;
+      // A member whose disk hangs still responds to heartbeats.
+      boolean isStalled = peer.match() < lastIndex && peer.match() == activity.match;
+      activity.stalledTicks = isStalled ? activity.stalledTicks + 1 : 0;
+      activity.match = peer.match();
+      activity.stableTicks =
+          alive && activity.stalledTicks < timing.diskTimeoutTicks() ? activity.stableTicks + 1 : 0;
       long lag = peer.match() == 0 ? Long.MAX_VALUE : lastIndex - peer.match();
-      updated.put(peer.peer(), new MemberHealth(alive, aliveFor >= timing.stableTicks(), lag));
+      updated.put(
+          peer.peer(), new MemberHealth(alive, activity.stableTicks >= timing.stableTicks(), lag));
     }
-    inactiveTicks.keySet().retainAll(updated.keySet());
-    aliveTicks.keySet().retainAll(updated.keySet());
+    activities.keySet().retainAll(updated.keySet());
     health = Map.copyOf(updated);
   }
 
@@ -43,8 +54,7 @@ final class MemberLivenessTracker {
 
   /// Called on losing leadership.
   void reset() {
-    inactiveTicks.clear();
-    aliveTicks.clear();
+    activities.clear();
     health = Map.of();
   }
 

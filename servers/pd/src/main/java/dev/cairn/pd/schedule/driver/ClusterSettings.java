@@ -13,6 +13,7 @@ import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.config.TtlConfig;
 import dev.cairn.pd.metadata.kv.MetaStore;
 import dev.cairn.pd.schedule.rule.PlacementRule;
+import dev.cairn.pd.schedule.scheduler.LeaderZone;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -25,12 +26,17 @@ import org.slf4j.LoggerFactory;
 public final class ClusterSettings {
   private static final Logger log = LoggerFactory.getLogger(ClusterSettings.class);
   private static final String MAX_REPLICAS = "max-replicas";
+  private static final String LEADER_ZONE = "leader-zone";
 
   private final RaftCluster cluster;
   private final OnlineConfig<ScheduleConfig> schedule;
   private final TtlConfig ttlConfig;
   private final OnlineConfig<ReplicationConfig> replication;
   private final OnlineConfig<LabelProperty> labelProperties;
+
+  /// Stored apart, because an unknown key makes release 0.4 drop `isolation-level` from its group.
+  private final OnlineConfig<ReplicationConfig> leaderZone;
+
   private EffectiveConfig effective;
 
   /// The cached result of applying the TTL overrides to the persisted configuration.
@@ -47,6 +53,7 @@ public final class ClusterSettings {
     this.schedule = new OnlineConfig<>(meta, "schedule", schedule);
     this.ttlConfig = new TtlConfig(meta, clock, "schedule-for-now");
     this.replication = new OnlineConfig<>(meta, "replication", replication);
+    this.leaderZone = new OnlineConfig<>(meta, LEADER_ZONE, replication);
     this.labelProperties = new OnlineConfig<>(meta, "label-property", LabelProperty.NONE);
     this.effective = new EffectiveConfig(this.schedule.get(), Map.of(), this.schedule.get());
     applyToStores();
@@ -90,7 +97,12 @@ public final class ClusterSettings {
 
   /// How Regions are replicated where no placement rule overrides it.
   public ReplicationConfig replication() {
-    return replication.get().withMaxReplicas(cluster.maxReplicas());
+    return replication.get().withMaxReplicas(cluster.maxReplicas()).withLeaderZone(leaderZone());
+  }
+
+  /// The zone that is preferred for leaders; empty for none.
+  public String leaderZone() {
+    return leaderZone.get().leaderZone();
   }
 
   /// The label properties.
@@ -148,6 +160,11 @@ public final class ClusterSettings {
     }
     schedule.validate(scheduleChanges);
     int replicas = replication.with(replicationChanges).maxReplicas();
+    var zone = replicationChanges.remove(LEADER_ZONE);
+    if (zone != null && !zone.equals(leaderZone())) {
+      LeaderZone.requireStoreIn(zone, cluster.stores().all());
+      leaderZone.update(Map.of(LEADER_ZONE, zone));
+    }
     if (replicationChanges.remove(MAX_REPLICAS) != null) {
       cluster.setMaxReplicas(replicas);
     }

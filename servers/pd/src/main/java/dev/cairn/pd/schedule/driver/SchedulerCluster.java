@@ -161,7 +161,9 @@ sealed class SchedulerCluster implements SchedulerClusterView permits RangeClust
   public boolean mustWaitForLeaders(StoreInfo store) {
     var totals = cluster.regions().storeTotals(store.id());
     int leaders = totals.leaders() + coordinator.operators().influence(store.id()).leaders();
-    double expected = (double) totals.peers() / cluster.maxReplicas();
+    double expected =
+        (double) totals.peers()
+            / (coordinator.leaderZone().prefers(store.id()) ? 1 : cluster.maxReplicas());
     return coordinator.health().delaysLeaders(store.id())
         || !coordinator.leaderRamp().allowsAnother(store.id(), leaders, expected);
   }
@@ -196,7 +198,8 @@ sealed class SchedulerCluster implements SchedulerClusterView permits RangeClust
 
   @Override
   public boolean mayMove(RegionInfo region, long from, long to) {
-    return coordinator.placement().mayMove(region, from, to);
+    return coordinator.placement().mayMove(region, from, to)
+        && coordinator.leaderZone().mayMove(region, from, to);
   }
 
   @Override
@@ -206,7 +209,8 @@ sealed class SchedulerCluster implements SchedulerClusterView permits RangeClust
         && !isEvicted(known)
         && !isSlow(store)
         && !rejectsLeaders(known)
-        && coordinator.placement().mayLead(region, store);
+        && coordinator.placement().mayLead(region, store)
+        && coordinator.leaderZone().mayLead(region, known);
   }
 
   @Override

@@ -34,6 +34,7 @@ import dev.cairn.pd.schedule.rule.RuleSet;
 import dev.cairn.pd.schedule.scatter.RegionScatterer;
 import dev.cairn.pd.schedule.scatter.ScatterResult;
 import dev.cairn.pd.schedule.scheduler.LeaderEvictionPlanner;
+import dev.cairn.pd.schedule.scheduler.LeaderZone;
 import dev.cairn.pd.schedule.scheduler.RecentMoves;
 import dev.cairn.pd.schedule.scheduler.SchedulerClusterView;
 import dev.cairn.pd.schedule.scheduler.SchedulerController;
@@ -81,6 +82,7 @@ public final class SchedulingCoordinator {
   private final SchedulerController schedulers;
   private final RecentMoves recentMoves;
   private final LeaderRamp leaderRamp;
+  private final LeaderZone leaderZone;
   private final StoreRemovals removals;
   private final RepairProgress repairs;
   private final StoreHealthTracker health = new StoreHealthTracker();
@@ -128,6 +130,7 @@ public final class SchedulingCoordinator {
     this.schedulers = new SchedulerController(meta, clock);
     this.recentMoves = new RecentMoves(clock);
     this.leaderRamp = new LeaderRamp(clock);
+    this.leaderZone = new LeaderZone(view, settings::leaderZone);
     this.removals = new StoreRemovals(this, cluster, clock);
     this.repairs = new RepairProgress(cluster, clock);
     this.hotCache = new HotRegionCache(clock);
@@ -193,6 +196,10 @@ public final class SchedulingCoordinator {
 
   LeaderRamp leaderRamp() {
     return leaderRamp;
+  }
+
+  LeaderZone leaderZone() {
+    return leaderZone;
   }
 
   RecentMoves recentMoves() {
@@ -286,7 +293,10 @@ public final class SchedulingCoordinator {
     hasMoreWork =
         !settings.schedule().haltScheduling()
             && isPrepared()
-            && schedulers.run(view, operators::start) + evictOffline() > 0;
+            && schedulers.run(view, operators::start)
+                    + evictOffline()
+                    + leaderZone.schedule(operators::start)
+                > 0;
   }
 
   /// A store that PD cannot reach may still lead Regions and be in contact with their other voters.

@@ -10,6 +10,7 @@ import dev.cairn.pd.metadata.raft.MemberHealth;
 import dev.cairn.raft.membership.Configuration;
 import dev.cairn.raft.quorum.PeerSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class MembershipServiceTest {
@@ -36,14 +37,14 @@ final class MembershipServiceTest {
     assertThat(names(joinState.members())).containsExactly("a", "b", "c");
     assertThat(joinState.learners()).extracting(Member::id).containsExactly(joinState.self());
     three.setHealth(joinState.self(), LAGS);
-    service.tick();
+    service.tick(Set.of());
     assertThat(three.configuration())
         .isEqualTo(Configuration.of(PeerSet.of(1, 2, 3), PeerSet.of(joinState.self())));
     assertThatThrownBy(() -> service.promote(joinState.self()))
         .hasMessageContaining("not caught up");
 
     three.setHealth(joinState.self(), WELL);
-    service.tick();
+    service.tick(Set.of());
     assertThat(three.configuration()).isEqualTo(Configuration.ofVoters(1, 2, 3, joinState.self()));
     assertThat(names(three.membership().voters())).containsExactly("a", "b", "c", "d");
     assertThat(three.membership().learners()).isEmpty();
@@ -148,10 +149,10 @@ final class MembershipServiceTest {
     service.setLeaderPriority("c", 2);
     three.setHealth(2, JUST_BACK);
     three.setHealth(3, LAGS);
-    service.tick();
+    service.tick(Set.of());
     assertThat(three.transferee()).isZero();
     three.setHealth(2, WELL);
-    service.tick();
+    service.tick(Set.of());
     assertThat(three.transferee()).isEqualTo(2);
   }
 
@@ -159,7 +160,7 @@ final class MembershipServiceTest {
   void leaderStaysWhenNoMemberHasAHigherPriority() {
     service.setLeaderPriority("a", 1);
     service.setLeaderPriority("b", 1);
-    service.tick();
+    service.tick(Set.of());
     assertThat(three.transferee()).isZero();
   }
 
@@ -185,5 +186,22 @@ final class MembershipServiceTest {
     service.remove(2);
     service.updateAttributes(moved);
     assertThat(names(three.membership().allMembers())).containsExactly("a", "c");
+  }
+
+  @Test
+  void leadershipReturnsToTheZoneAfterAWhileUnlessAPriorityForbidsIt() {
+
+    for (int i = 0; i < MembershipService.TICKS_BEFORE_RETURN_TO_ZONE; i++) {
+      service.tick(Set.of(3L));
+    }
+    service.setLeaderPriority("c", -1);
+    service.tick(Set.of(3L));
+    service.setLeaderPriority("c", 0);
+    three.setHealth(3, JUST_BACK);
+    service.tick(Set.of(3L));
+    assertThat(three.transferee()).isZero();
+    three.setHealth(3, WELL);
+    service.tick(Set.of(3L));
+    assertThat(three.transferee()).isEqualTo(3);
   }
 }

@@ -48,6 +48,20 @@ final class MemberLivenessTrackerTest {
   }
 
   @Test
+  void aMemberThatRespondsButStoresNothingIsNotStable() {
+    for (int i = 0; i < TIMING.stableTicks(); i++) {
+      tick(true, LAST, LAST);
+    }
+    assertThat(tick(true, LAST - 1, LAST - 1).stable()).isTrue();
+    for (int i = 0; i < TIMING.diskTimeoutTicks(); i++) {
+      tick(true, LAST - 1, LAST - 1);
+    }
+    var recovered = tick(true, LAST, LAST);
+    assertThat(recovered.alive()).isTrue();
+    assertThat(recovered.stable()).isFalse();
+  }
+
+  @Test
   void healthIsClearedOnLosingLeadership() {
     tick(true, LAST, LAST);
     tracker.reset();
