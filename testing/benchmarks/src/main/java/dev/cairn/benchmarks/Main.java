@@ -22,9 +22,11 @@ import dev.cairn.benchmarks.size.StoreSizeBenchmark;
 import dev.cairn.benchmarks.sql.SqlBenchmark;
 import dev.cairn.benchmarks.throughput.BrBenchmark;
 import dev.cairn.benchmarks.throughput.BulkBenchmark;
+import dev.cairn.benchmarks.throughput.DistanceBenchmark;
 import dev.cairn.benchmarks.throughput.EncryptionBenchmark;
 import dev.cairn.benchmarks.throughput.HttpBenchmark;
 import dev.cairn.benchmarks.throughput.LargeBenchmark;
+import dev.cairn.benchmarks.throughput.LongLinksBenchmark;
 import dev.cairn.benchmarks.throughput.PauseBenchmark;
 import dev.cairn.benchmarks.throughput.RawBenchmark;
 import dev.cairn.benchmarks.throughput.ScanBenchmark;
@@ -51,6 +53,8 @@ import picocli.CommandLine.Option;
       BrBenchmark.class,
       PauseBenchmark.class,
       RepairBenchmark.class,
+      DistanceBenchmark.class,
+      LongLinksBenchmark.class,
       StoreSizeBenchmark.class,
       ScanBenchmark.class,
       LargeBenchmark.class,

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +43,7 @@ public final class PartitionProxy implements AutoCloseable {
   private final AtomicInteger accepted = new AtomicInteger();
   private Predicate<String> blocked = _ -> false;
   private volatile boolean cut;
+  private volatile Duration oneWayDelay = Duration.ZERO;
 
   /// Starts an HTTP CONNECT proxy on a free port.
   public PartitionProxy() {
@@ -95,6 +97,11 @@ public final class PartitionProxy implements AutoCloseable {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Adds a round-trip time to later connections. It models neither loss nor congestion.
+  public void delay(Duration roundTrip) {
+    oneWayDelay = roundTrip.dividedBy(2);
   }
 
   /// Resets the current connections, and new ones until [#unblock].
@@ -189,6 +196,9 @@ public final class PartitionProxy implements AutoCloseable {
     try {
       var in = from.getInputStream();
       var out = to.getOutputStream();
+      if (oneWayDelay.isPositive()) {
+        in = DelayedInput.start(in, oneWayDelay);
+      }
       for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
         awaitUnblocked(target);
         out.write(buffer, 0, length);

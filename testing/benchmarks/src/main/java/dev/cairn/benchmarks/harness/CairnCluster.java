@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// The cluster under test, on free loopback ports. It ends with its [Workspace]. Each method that
 /// starts servers returns once they answer `/ready`.
@@ -28,6 +29,7 @@ public final class CairnCluster {
   private final List<Endpoint> statusEndpoints = new ArrayList<>();
   private final List<Program> pdMembers = new ArrayList<>();
   private final List<Store> stores = new ArrayList<>();
+  private @Nullable Links links;
 
   /// A store that has its own process.
   public record Store(Program process, Endpoint address, Endpoint status) {
@@ -76,6 +78,11 @@ public final class CairnCluster {
     return cluster;
   }
 
+  /// Makes clients and stores reach the servers that start later through `delayed`.
+  public void use(Links delayed) {
+    links = delayed;
+  }
+
   /// Starts `pd1` and so on, with their data in `data/NAME`.
   public void startPd(int count, String flags) {
     pdEndpoints.addAll(Endpoint.free(count));
@@ -89,6 +96,9 @@ public final class CairnCluster {
       var arguments =
           "pd --data-dir data/%s --client-urls http://%s %s"
               .formatted(name, pdEndpoints.get(i), flags);
+      if (links != null) {
+        arguments += " --advertise-client-urls http://" + links.inFrontOf(pdEndpoints.get(i));
+      }
       if (count > 1) {
         arguments +=
             " --name %s --peer-urls http://%s --initial-cluster %s"
@@ -113,6 +123,9 @@ public final class CairnCluster {
       var arguments =
           "store --data-dir data/store%d --pd %s --addr %s --status-addr %s %s"
               .formatted(i, pd(), address, status, flags);
+      if (links != null) {
+        arguments += " --advertise-addr " + links.inFrontOf(address);
+      }
       stores.add(new Store(startServer("store" + i, arguments, environment), address, status));
       statusEndpoints.add(status);
     }

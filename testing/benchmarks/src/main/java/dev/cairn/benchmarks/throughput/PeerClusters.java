@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /// Starts etcd and RheaKV with three replicas on loopback, with default settings unless stated.
 /// Each method returns the addresses for clients, separated by commas.
@@ -20,19 +21,26 @@ final class PeerClusters {
 
   /// Clients get only the leader's address, which is etcd's best case: a follower would forward.
   static String startEtcd(Workspace workspace, String etcd) throws IOException {
+    return startEtcd(workspace, etcd, UnaryOperator.identity());
+  }
+
+  /// `front` gives the address by which the others reach a port.
+  static String startEtcd(Workspace workspace, String etcd, UnaryOperator<Endpoint> front)
+      throws IOException {
     var clients = Endpoint.free(REPLICAS);
     var peers = Endpoint.free(REPLICAS);
+    var advertised = peers.stream().map(front).toList();
     var members = new ArrayList<String>();
     for (int i = 0; i < REPLICAS; i++) {
-      members.add("m%d=http://%s".formatted(i, peers.get(i)));
+      members.add("m%d=http://%s".formatted(i, advertised.get(i)));
     }
     for (int i = 0; i < REPLICAS; i++) {
       var flags =
           String.format(
               "--name m%1$d --data-dir m%1$d --initial-cluster %2$s --quota-backend-bytes 8000000000"
                   + " --listen-client-urls http://%3$s --advertise-client-urls http://%3$s"
-                  + " --listen-peer-urls http://%4$s --initial-advertise-peer-urls http://%4$s",
-              i, String.join(",", members), clients.get(i), peers.get(i));
+                  + " --listen-peer-urls http://%4$s --initial-advertise-peer-urls http://%5$s",
+              i, String.join(",", members), clients.get(i), peers.get(i), advertised.get(i));
       workspace.startServer("m" + i, command(etcd, flags), Map.of());
     }
     for (int i = 0; i < REPLICAS; i++) {
@@ -41,7 +49,7 @@ final class PeerClusters {
     }
     for (var client : clients) {
       if (Endpoint.metric(client.get("/metrics"), "etcd_server_is_leader") == 1) {
-        return client.toString();
+        return front.apply(client).toString();
       }
     }
     throw new IOException("etcd is healthy, but none of its members is the leader");

@@ -105,6 +105,10 @@ public final class Network implements AutoCloseable {
     throw new AssertionError("no subnet is free: " + refusal);
   }
 
+  Namespace bridge() {
+    return bridge;
+  }
+
   /// The directory for data and logs, which all hosts see.
   public Path home() {
     return home;

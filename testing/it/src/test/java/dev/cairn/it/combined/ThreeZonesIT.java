@@ -1,0 +1,222 @@
+package dev.cairn.it.combined;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.Range;
+import dev.cairn.client.error.ConflictException;
+import dev.cairn.client.error.UnavailableException;
+import dev.cairn.client.error.UndeterminedException;
+import dev.cairn.client.policy.BreakerState;
+import dev.cairn.it.cluster.Http;
+import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.hosts.HostCluster;
+import dev.cairn.it.hosts.NetworkExtension;
+import dev.cairn.it.hosts.Zones;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Three zones that are 2, 30 and 60 ms apart, with jitter and 1% loss. The leaders prefer zone 1,
+/// and the client is in zone 0.
+@Tag("soak")
+final class ThreeZonesIT {
+  @RegisterExtension static final NetworkExtension HOSTS = new NetworkExtension();
+
+  private static final int PREFERRED = 1;
+  private static final int CALLERS = 12;
+  private static final Duration QUIET_TIME =
+      Duration.ofMinutes(Long.getLong("it.zones.minutes", 20));
+  private static final Pattern DISRUPTION =
+      Pattern.compile(
+          "role=\"?CANDIDATE|QUORUM_SILENT|evict-\\w+-store|store failed its health checks");
+
+  private final History history = new History();
+  private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+  private final AtomicLong longestPauseNanos = new AtomicLong();
+  private final AtomicLongArray calls = new AtomicLongArray(CALLERS);
+  private volatile boolean hasOpenedBreaker;
+  private volatile boolean isStopping;
+
+  private final HostCluster cluster =
+      HostCluster.on(HOSTS.network())
+          .pdArguments(_ ->
+              List.of(
+                  "--set=replication.location-labels=zone",
+                  "--set=replication.leader-zone=z" + PREFERRED))
+          .storeArguments(name ->
+              List.of(
+                  "--labels=zone=z%1$d,host=h%1$d".formatted(zoneOf(name)),
+                  "--set=server.grpc-compression-type=gzip"))
+          .build();
+
+  private static int zoneOf(String server) {
+    return server.charAt(server.length() - 1) - '1';
+  }
+
+  @Test
+  @Timeout(value = 40, unit = TimeUnit.MINUTES)
+  void leadersStayInTheirZoneLeaveWhenItFailsAndReturn(TestReporter reporter) {
+    try (var zones = new Zones(HOSTS.network(), 3, 1)) {
+      start(zones);
+      try (var client = CairnClient.connect(cluster.pdAddresses())) {
+        try (var callers = Executors.newFixedThreadPool(CALLERS)) {
+          try {
+            startLoad(client, callers);
+            assertQuiet();
+            reporter.publishEntry("longest call without a fault", takeLongestPause());
+            loseAndRestoreZone(zones, reporter);
+          } finally {
+            isStopping = true;
+          }
+        }
+        long start = History.now();
+        var raw = User.names(client.raw().scan(Range.prefix(Registers.RAW)));
+        var transactional =
+            User.names(client.txn().snapshot().scan(Range.prefix(Registers.TRANSACTIONAL)));
+        history.addRegisterScan(CALLERS, start, History.now(), Registers.RAW, raw);
+        history.addRegisterScan(
+            CALLERS, start, History.now(), Registers.TRANSACTIONAL, transactional);
+      }
+    }
+    reporter.publishEntry("history", history + ", " + failures.size() + " failed calls");
+    assertThat(failures)
+        .allMatch(failure ->
+            failure instanceof UndeterminedException || failure instanceof UnavailableException);
+    assertThat(history.findAnomaly()).isEmpty();
+  }
+
+  private void start(Zones zones) {
+    zones.link(0, 1, 2);
+    zones.link(1, 2, 30);
+    zones.link(0, 2, 60);
+    cluster.members().forEach(member -> zones.place(cluster.host(member), zoneOf(member.name())));
+    cluster.start();
+    var api = "http://" + cluster.pds().getFirst().address() + "/pd/api/v1";
+    var keys =
+        Stream.of(
+                Registers.splitKey(Registers.RAW), "s", Registers.splitKey(Registers.TRANSACTIONAL))
+            .map(key ->
+                '"' + HexFormat.of().formatHex(MemComparable.encode(key.getBytes(UTF_8))) + '"')
+            .toList();
+    Http.post(api + "/regions/split", "{\"split_keys\": " + keys + "}").assertOk();
+    for (var pd : cluster.pds()) {
+      RealCluster.awaiting("the label of " + pd.name())
+          .untilAsserted(() ->
+              Http.post(
+                      api + "/members/name/" + pd.name() + "/labels",
+                      "{\"host\": \"h" + zoneOf(pd.name()) + "\"}")
+                  .assertOk());
+    }
+    awaitLeadersInPreferredZone();
+  }
+
+  private void startLoad(CairnClient client, Executor callers) {
+    var registers = List.of(new Registers(Registers.RAW), new Registers(Registers.TRANSACTIONAL));
+    var progress = new Progress();
+    for (int i = 0; i < CALLERS; i++) {
+      var user = new User(i, Role.WRITER, client, new SplittableRandom(i), history, progress);
+      var step = registers.get(i % 2).workload(user);
+      callers.execute(() -> repeat(user, step));
+    }
+  }
+
+  private void repeat(User user, Runnable step) {
+    long waitingSince = History.now();
+    while (!isStopping) {
+      boolean isServed = attempt(step);
+      longestPauseNanos.accumulateAndGet(History.now() - waitingSince, Math::max);
+      if (user.client().breakerStates().containsValue(BreakerState.OPEN)) {
+        hasOpenedBreaker = true;
+      }
+      Load.sleep(Duration.ofMillis(user.random().nextInt(200)));
+      if (isServed) {
+        calls.incrementAndGet(user.number());
+        waitingSince = History.now();
+      }
+    }
+  }
+
+  private boolean attempt(Runnable step) {
+    try {
+      step.run();
+    } catch (ConflictException _) {
+      // The cluster has answered.
+    } catch (RuntimeException | AssertionError failure) {
+      failures.add(failure);
+      return false;
+    }
+    return true;
+  }
+
+  private void assertQuiet() {
+    var before = disruptions();
+    assertThat(before).as("the first elections").isNotEmpty();
+    Load.sleep(QUIET_TIME);
+    assertThat(disruptions()).containsExactlyElementsOf(before);
+    assertThat(hasOpenedBreaker).isFalse();
+    assertThat(failures).isEmpty();
+  }
+
+  /// An eviction by a store shows as the campaign of its successor.
+  private List<String> disruptions() {
+    return cluster.members().stream()
+        .flatMap(member -> member.process().output().lines())
+        .filter(DISRUPTION.asPredicate())
+        .toList();
+  }
+
+  private void loseAndRestoreZone(Zones zones, TestReporter reporter) {
+    var lost = List.of(cluster.pds().get(PREFERRED), cluster.stores().get(PREFERRED));
+    zones.unplug(lost.stream().map(cluster::host).toList());
+    lost.forEach(member -> member.process().kill());
+    awaitCallsOfEveryCaller();
+    reporter.publishEntry("longest pause after the loss", takeLongestPause());
+    lost.forEach(member -> zones.place(cluster.host(member), PREFERRED));
+    cluster.start();
+    awaitLeadersInPreferredZone();
+    awaitCallsOfEveryCaller();
+    reporter.publishEntry("longest pause until after the return", takeLongestPause());
+  }
+
+  private String takeLongestPause() {
+    return Duration.ofNanos(longestPauseNanos.getAndSet(0)).toMillis() + " ms";
+  }
+
+  private void awaitCallsOfEveryCaller() {
+    var goals = IntStream.range(0, CALLERS).mapToLong(i -> calls.get(i) + 10).toArray();
+    RealCluster.awaiting("more calls")
+        .until(() -> IntStream.range(0, CALLERS).allMatch(i -> calls.get(i) >= goals[i]));
+  }
+
+  private void awaitLeadersInPreferredZone() {
+    RealCluster.awaiting("PD's leader in its zone")
+        .until(() -> zoneOf(cluster.pdLeader().name()) == PREFERRED);
+    var address = cluster.stores().get(PREFERRED).address();
+    RealCluster.awaiting("all Region leaders in their zone")
+        .until(() ->
+            cluster.askPd("/stores").stream()
+                .flatMap(response -> response.path("stores").valueStream())
+                .filter(store -> store.at("/store/address").asText().equals(address))
+                .anyMatch(store ->
+                    store.at("/status/leader_count").equals(store.at("/status/region_count"))));
+  }
+}
