@@ -56,7 +56,6 @@ public final class GrpcServer implements AutoCloseable {
   private static final Duration IDLE_MAX = Duration.ofHours(1);
 
   private static final int READ_BYTES_MAX = 16 << 10;
-
   private static final int BACKLOG = 1024;
 
   private final Server server;

@@ -13,6 +13,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServerTlsConfig;
 import dev.cairn.base.env.Loops;
 import dev.cairn.net.access.AccessControl;
+import dev.cairn.net.channel.FlowWindows;
 import dev.cairn.net.tls.Credentials;
 import dev.cairn.net.tls.Tls;
 import io.netty.channel.ChannelPipeline;
@@ -116,7 +117,12 @@ public final class PdTls implements AutoCloseable {
             .addressResolverGroupFactory(_ -> new JvmResolverGroup(loops))
             .option(
                 ClientFactoryOptions.CHANNEL_PIPELINE_CUSTOMIZER,
-                (ChannelPipeline pipeline) -> tls.connections().watch(pipeline.channel()))
+                (ChannelPipeline pipeline) -> {
+                  tls.connections().watch(pipeline.channel());
+                  FlowWindows.ofProcess().tune(pipeline.channel());
+                })
+            .http2InitialConnectionWindowSize(FlowWindows.INITIAL_BYTES)
+            .http2InitialStreamWindowSize(FlowWindows.INITIAL_BYTES)
             .http2GracefulShutdownTimeout(DRAIN_TIMEOUT)
             .pingInterval(pingInterval);
     if (tls.isOn()) {
