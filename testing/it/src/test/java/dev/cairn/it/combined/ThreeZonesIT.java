@@ -3,20 +3,24 @@ package dev.cairn.it.combined;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
 import dev.cairn.client.error.ConflictException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
+import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.policy.BreakerState;
 import dev.cairn.it.cluster.Http;
+import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.hosts.HostCluster;
 import dev.cairn.it.hosts.NetworkExtension;
 import dev.cairn.it.hosts.Zones;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.tls.Tls;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
@@ -110,14 +114,8 @@ final class ThreeZonesIT {
     zones.link(0, 2, 60);
     cluster.members().forEach(member -> zones.place(cluster.host(member), zoneOf(member.name())));
     cluster.start();
+    split();
     var api = "http://" + cluster.pds().getFirst().address() + "/pd/api/v1";
-    var keys =
-        Stream.of(
-                Registers.splitKey(Registers.RAW), "s", Registers.splitKey(Registers.TRANSACTIONAL))
-            .map(key ->
-                '"' + HexFormat.of().formatHex(MemComparable.encode(key.getBytes(UTF_8))) + '"')
-            .toList();
-    Http.post(api + "/regions/split", "{\"split_keys\": " + keys + "}").assertOk();
     for (var pd : cluster.pds()) {
       RealCluster.awaiting("the label of " + pd.name())
           .untilAsserted(() ->
@@ -127,6 +125,19 @@ final class ThreeZonesIT {
                   .assertOk());
     }
     awaitLeadersInPreferredZone();
+  }
+
+  private void split() {
+    var keys =
+        Stream.of(
+                Registers.splitKey(Registers.RAW), "s", Registers.splitKey(Registers.TRANSACTIONAL))
+            .map(key -> ByteString.copyFrom(MemComparable.encode(key.getBytes(UTF_8))))
+            .toList();
+    var addresses = cluster.pds().stream().map(Member::address).toList();
+    try (var admin = ClusterConnection.connect(addresses, RealCluster.DEADLINE, 1, Tls.NONE)) {
+      RealCluster.awaiting("the splits")
+          .until(() -> PdClient.await(admin.pd().splitRegions(keys, 8, true)) > 0);
+    }
   }
 
   private void startLoad(CairnClient client, Executor callers) {
