@@ -3,10 +3,10 @@ package dev.cairn.benchmarks.harness;
 import dev.cairn.net.proxy.PartitionProxy;
 import java.time.Duration;
 import java.util.ArrayList;
-/// Puts proxies with a round-trip time in front of servers.
 import java.util.List;
 import java.util.Optional;
 
+/// Puts proxies with a round-trip time in front of servers.
 public final class Links implements AutoCloseable {
   private final Duration roundTrip;
   private final List<PartitionProxy> proxies = new ArrayList<>();

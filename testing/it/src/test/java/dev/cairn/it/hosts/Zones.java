@@ -14,9 +14,6 @@ import java.util.stream.Collectors;
 /// Each zone is a bridge, and zone 0 has the test JVM. VDE's `wirefilter` joins two bridges through
 /// tap devices, which needs no netem. The taps are isolated ports, so no frame crosses two links.
 public final class Zones implements AutoCloseable {
-  private static final String LOSS_RULE =
-      "add rule bridge faults forward oifname \"wire*\" meta l4proto tcp numgen random mod 100 < %d drop\n";
-
   private final Network network;
   private final Namespace bridges;
   private final List<ExternalProgram> programs = new ArrayList<>();
@@ -32,7 +29,10 @@ public final class Zones implements AutoCloseable {
           "link add bridge%1$d type bridge mcast_snooping 0\nlink set bridge%1$d up\n"
               .formatted(zone));
     }
-    bridges.run(List.of("nft", "-f", "-"), LOSS_RULE.formatted(lossPercent));
+    bridges.run(
+        List.of("nft", "-f", "-"),
+        "add rule bridge faults forward oifname \"wire*\" meta l4proto tcp numgen random mod 100 < %d drop\n"
+            .formatted(lossPercent));
   }
 
   /// Joins two zones. Each direction has a jitter of a fifth of its delay.
