@@ -1,5 +1,6 @@
 package dev.cairn.net.channel;
 
+import io.grpc.Codec;
 import io.grpc.Compressor;
 import io.grpc.CompressorRegistry;
 import java.io.IOException;
@@ -15,6 +16,7 @@ final class FastGzip implements Compressor {
 
   static CompressorRegistry registry() {
     var registry = CompressorRegistry.newEmptyInstance();
+    registry.register(Codec.Identity.NONE);
     registry.register(new FastGzip());
     return registry;
   }
