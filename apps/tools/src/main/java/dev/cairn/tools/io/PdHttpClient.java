@@ -10,7 +10,10 @@ import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// A client of PD's HTTP API.
 public final class PdHttpClient {
   private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int READ_ATTEMPTS_MAX = 6;
+  private static final Duration BUSY_PAUSE = Duration.ofMillis(300);
 
   private final List<String> endpoints;
   private final JsonHttpClient http;
@@ -50,7 +55,7 @@ public final class PdHttpClient {
                   : "/pd/api/v1" + path);
       boolean isForwarded = true;
       try {
-        var response = http.send(method, uri, json);
+        var response = sendUntilAdmitted(method, uri, json);
         if (response.statusCode() == 403) {
           throw new CairnException(
               ErrorCode.REQUEST_FAILED,
@@ -81,6 +86,25 @@ public final class PdHttpClient {
       }
     }
     throw new CairnException(ErrorCode.PD_UNREACHABLE, "PD is unreachable: " + failures + caveat);
+  }
+
+  /// A busy leader sheds reads with status 503 and a JSON text. They are repeated a few times.
+  private HttpResponse<String> sendUntilAdmitted(String method, URI uri, @Nullable String json)
+      throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      var response = http.send(method, uri, json);
+      boolean isShed =
+          method.equals("GET") && response.statusCode() == 503 && response.body().startsWith("\"");
+      if (!isShed || attempt == READ_ATTEMPTS_MAX) {
+        return response;
+      }
+      try {
+        Thread.sleep(BUSY_PAUSE.multipliedBy(attempt));
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        return response;
+      }
+    }
   }
 
   private static boolean mayHaveArrived(IOException failure) {

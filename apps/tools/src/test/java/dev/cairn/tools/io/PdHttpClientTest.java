@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class PdHttpClientTest {
@@ -29,6 +30,28 @@ final class PdHttpClientTest {
     try (var http = JsonHttpClient.local(Duration.ofMinutes(1))) {
       var client = new PdHttpClient(List.of("127.0.0.1:" + pd.getAddress().getPort()), http);
       return catchThrowable(() -> client.send("POST", "/config", null));
+    } finally {
+      pd.stop(0);
+    }
+  }
+
+  @Test
+  void aReadThatABusyPdHasShedIsRepeated() throws IOException {
+    var requests = new AtomicInteger();
+    var pd = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    pd.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            boolean isBusy = requests.incrementAndGet() == 1;
+            exchange.sendResponseHeaders(isBusy ? 503 : 200, 0);
+            exchange.getResponseBody().write((isBusy ? "\"busy\"" : "7").getBytes(UTF_8));
+          }
+        });
+    pd.start();
+    try (var http = JsonHttpClient.local(Duration.ofMinutes(1))) {
+      var client = new PdHttpClient(List.of("127.0.0.1:" + pd.getAddress().getPort()), http);
+      assertThat(client.get("/leader").asInt()).isEqualTo(7);
     } finally {
       pd.stop(0);
     }
