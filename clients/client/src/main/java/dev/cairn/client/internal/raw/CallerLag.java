@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Notices when the application's virtual threads wait so long for a core that their calls end too
-/// late. No request shows that, since its response has already arrived. Refusing calls at once then
-/// frees the CPU for the others. Thread-safe.
+/// late. No request shows that, since its response has already arrived. Refusing calls then frees
+/// the CPU for the others. Thread-safe.
 ///
 /// It follows one call at a time, from its result until its caller runs again.
 final class CallerLag {
@@ -36,6 +36,16 @@ final class CallerLag {
     return current != null
         && current.overtakingCalls.incrementAndGet() > OVERTAKING_CALLS_MIN
         && now - current.sinceNanos > (wasLate ? lagNanosMax / REPEAT_DIVISOR : lagNanosMax);
+  }
+
+  /// How long a refused call should wait before it fails.
+  ///
+  /// The JVM's scheduler drains one queue before it looks at the next. Callers that soon retry a
+  /// refusal can keep their queue filled, and those that have a result would then never run.
+  long refusalDelayNanos(long now) {
+    var current = probe.get();
+    long lag = current == null ? 0 : now - current.sinceNanos;
+    return lag > lagNanosMax ? Math.min(lag, TIMEOUT_DIVISOR * lagNanosMax) : 0;
   }
 
   /// [#onResumed] must follow.

@@ -9,11 +9,11 @@ import dev.cairn.client.routing.Router;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Runs raw operations, and turns their failures into exceptions that say whether data may have
 /// changed. Thread-safe.
-
 public final class RawExecutor {
   private final Router router;
   private final RawOptions options;
@@ -49,6 +49,10 @@ public final class RawExecutor {
     }
     boolean isVirtual = VirtualThreads.isVirtual(Thread.currentThread());
     if (isVirtual && lag.shouldRefuse(now())) {
+      long delay = lag.refusalDelayNanos(now());
+      if (delay > 0) {
+        LockSupport.parkNanos(delay);
+      }
       throw refusal(command);
     }
     var call = newCall(command);

@@ -26,6 +26,16 @@ final class CallerLagTest {
   }
 
   @Test
+  void refusalsSlowDownWhileTheyDoNotEndTheLag() {
+    lag.onResult(call, 0);
+    assertThat(lag.refusalDelayNanos(150 * MILLI)).isZero();
+    assertThat(lag.refusalDelayNanos(300 * MILLI)).isEqualTo(300 * MILLI);
+    assertThat(lag.refusalDelayNanos(5_000 * MILLI)).isEqualTo(1_000 * MILLI);
+    lag.onResumed(call, 5_000 * MILLI);
+    assertThat(lag.refusalDelayNanos(5_000 * MILLI)).isZero();
+  }
+
+  @Test
   void aPauseOfTheProcessRefusesNothing() {
     lag.onResult(call, 0);
     assertThat(refusedOf(CallerLag.OVERTAKING_CALLS_MIN, 5_000)).isZero();
