@@ -7,9 +7,11 @@ import dev.cairn.cluster.control.Topology;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.operator.ServerRecord.Data;
 import dev.cairn.tools.io.ErrorLine;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -123,6 +125,9 @@ record ServerObjects(KubernetesClient client, Manifests manifests) {
     if (old == null) {
       save(record.with(hasData ? Data.PRESENT : Data.NONE));
       noteMasterKey(record);
+      if (!server.isPd() && !server.isHttp()) {
+        addMachineId(pod, record.claim());
+      }
       client.resource(pod).create();
       log.atInfo()
           .addKeyValue("server", server.name())
@@ -130,6 +135,16 @@ record ServerObjects(KubernetesClient client, Manifests manifests) {
           .log("Pod created");
     } else if (Pods.isFinished(old)) {
       client.resource(pod).delete();
+    }
+  }
+
+  /// A clone in another Kubernetes cluster may have the same names, but its claims have other UIDs.
+  /// The variable comes first, so that one in the spec replaces it.
+  private void addMachineId(Pod pod, String claimName) {
+    var claim = client.persistentVolumeClaims().withName(claimName).get();
+    if (claim != null) {
+      var id = new EnvVar("CAIRN_MACHINE_ID", claim.getMetadata().getUid(), null);
+      pod.getSpec().getContainers().getFirst().getEnv().addFirst(id);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.cairn.it.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.backup.history.MachineId;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.hosts.NetworkExtension;
 import java.io.IOException;
@@ -44,6 +45,10 @@ final class ShortOperatorIT {
         assertThat(cluster.secret("db-backup-keys")).containsValue(BACKUP_KEY + "\n");
         assertThat(cluster.pod("db-store-0").getSpec().getVolumes())
             .anyMatch(volume -> volume.getName().equals("backup-keys"));
+        assertThat(List.of("db-store-0", "db-store-1"))
+            .map(name -> cluster.pod(name).getSpec().getContainers().getFirst().getEnv().getFirst())
+            .allMatch(id -> id.getName().equals(MachineId.VARIABLE) && !id.getValue().isEmpty())
+            .doesNotHaveDuplicates();
         assertThat(pd.get("/encryption").path("method").asText()).isEqualTo("aes256-ctr");
         pd.assertNoLeadersAreEvicted();
         refuseAnOverwrittenMasterKey(cluster);

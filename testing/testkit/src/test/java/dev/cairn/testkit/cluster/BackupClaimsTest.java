@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.backup.history.ClaimFiles;
 import dev.cairn.backup.history.DiskCounter;
 import dev.cairn.backup.history.HistoryFile;
+import dev.cairn.backup.history.MachineId;
 import dev.cairn.backup.history.OtherHistoryException;
 import dev.cairn.backup.history.StoreClaims;
 import dev.cairn.backup.storage.ExternalStorage;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import kvproto.cairnpb.ClaimRequest;
@@ -55,6 +57,8 @@ final class BackupClaimsTest {
     final MetaStore meta = new MemoryMetaStore();
     Path disks = dir.resolve("disks-" + tso.incrementAndGet());
     String host = "host";
+    Map<String, String> environment = Map.of();
+    Path machineIdFile = dir.resolve("machine-id");
     String pdAddress = "pd";
     Runnable afterNextIssue = () -> {};
     LogBackupTasks tasks;
@@ -92,6 +96,7 @@ final class BackupClaimsTest {
 
     void flush(long store, ExternalStorage storage) {
       var self = ClaimingStore.newBuilder().setId(store).setPlace(host).addPdAddresses(pdAddress);
+      self.setMachineId(MachineId.of(environment, env.disk(), machineIdFile));
       new StoreClaims(
               this::answer,
               self::build,
@@ -143,7 +148,8 @@ final class BackupClaimsTest {
   }
 
   @BeforeEach
-  void startLog() {
+  void startLog() throws IOException {
+    Files.writeString(dir.resolve("machine-id"), "first\n");
     original = new Cluster();
     original.restartPd();
     original.tasks.start(
@@ -208,6 +214,27 @@ final class BackupClaimsTest {
 
     clone.assertLogEnds("may be a clone");
     original.assertLogGoesOn();
+  }
+
+  @Test
+  void aCloneWithTheSameNamesOnOtherMachinesLeavesTheLogToo() throws IOException {
+    var onHosts = original.copy();
+    onHosts.machineIdFile = Files.writeString(dir.resolve("other-id"), "second\n");
+    var inPods = original.copy();
+    inPods.environment = Map.of(MachineId.VARIABLE, "claim");
+
+    onHosts.assertLogEnds("may be a clone");
+    inPods.assertLogEnds("may be a clone");
+    original.assertLogGoesOn();
+  }
+
+  @Test
+  void aMachineIdThatIsMissingForAWhileDoesNotEndTheLog() {
+    for (var name : List.of("missing", "machine-id")) {
+      original.restartPd();
+      original.machineIdFile = dir.resolve(name);
+      original.assertLogGoesOn();
+    }
   }
 
   @Test

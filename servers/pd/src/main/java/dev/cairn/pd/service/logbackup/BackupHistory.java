@@ -180,9 +180,13 @@ public final class BackupHistory {
   /// This finds a clone even if its original has not written since the copy.
   private boolean hasMoved(ClaimingStore store) {
     var known = recorded(store);
+    boolean isOtherMachine =
+        !known.getMachineId().isEmpty()
+            && !store.getMachineId().isEmpty()
+            && !known.getMachineId().equals(store.getMachineId());
     return known.getPdAddressesCount() > 0
         && store.getPdAddressesCount() > 0
-        && !known.getPlace().equals(store.getPlace())
+        && (isOtherMachine || !known.getPlace().equals(store.getPlace()))
         && (!hasStoreClaimed
             || Collections.disjoint(known.getPdAddressesList(), store.getPdAddressesList()));
   }

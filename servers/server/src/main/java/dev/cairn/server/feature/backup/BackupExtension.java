@@ -5,6 +5,7 @@ import dev.cairn.backup.cluster.ScheduleRunner;
 import dev.cairn.backup.full.FullBackupWorker;
 import dev.cairn.backup.full.SstScratch;
 import dev.cairn.backup.history.DiskCounter;
+import dev.cairn.backup.history.MachineId;
 import dev.cairn.backup.history.StoreClaims;
 import dev.cairn.backup.log.FlushResult;
 import dev.cairn.backup.log.LogBackupLimits;
@@ -173,15 +174,18 @@ public final class BackupExtension implements StoreExtension {
     var place =
         Suppliers.memoize(
             () -> host(running) + ":" + context.dataDir().toAbsolutePath().normalize());
+    var disk = context.unwatchedEnv().disk();
+    var machine = Suppliers.memoize(() -> MachineId.of(System.getenv(), disk, MachineId.FILE));
     return new StoreClaims(
         request -> PdClient.await(pd.logTask().claimStorage(request)),
         () ->
             ClaimingStore.newBuilder()
                 .setId(running.store().id())
                 .setPlace(place.get())
+                .setMachineId(machine.get())
                 .addAllPdAddresses(pd.memberAddresses())
                 .build(),
-        new DiskCounter(context.unwatchedEnv().disk(), context.dataDir().resolve("backup-claims")));
+        new DiskCounter(disk, context.dataDir().resolve("backup-claims")));
   }
 
   /// The host in the store's registered address. Its port may change with each start.
