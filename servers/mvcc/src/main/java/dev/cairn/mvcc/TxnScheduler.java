@@ -310,11 +310,8 @@ public final class TxnScheduler {
           // The Region's data was being deleted.
           reject(viewError);
         } else {
-          finish(
-              new TxnOutcome.Completed<>(
-                  command.errorResponse(
-                      KeyErrors.abort(unreadable.getMessage() + RecordException.ADVICE))),
-              List.of());
+          var error = KeyErrors.damaged(unreadable);
+          finish(new TxnOutcome.Completed<>(command.errorResponse(error)), List.of());
         }
       }
     }

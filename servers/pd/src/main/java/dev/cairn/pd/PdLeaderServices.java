@@ -507,6 +507,7 @@ final class PdLeaderServices implements LeadershipListener {
     scheduleRepeating(timer, TICK, tasks::tick);
     scheduleRepeating(timer, TICK, backups.schedules()::tick);
     scheduleRepeating(timer, TICK, lockResolver::tick);
+    scheduleRepeating(timer, TICK, () -> tasks.setDamagedTxns(lockResolver.damagedTxns()));
     return lockResolver;
   }
 

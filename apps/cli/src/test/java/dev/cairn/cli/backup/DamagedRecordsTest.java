@@ -11,6 +11,7 @@ import dev.cairn.client.Range;
 import dev.cairn.client.WatchOptions;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.net.placement.PdClient;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import kvproto.kvrpcpb.PrewriteRequest;
@@ -151,8 +152,41 @@ final class DamagedRecordsTest {
   }
 
   @Test
-  void aRangeDeletionOfManyValuesIsRepaired() {
+  void locksThatDependOnADamagedPrimaryStopNeitherTheLogNorABackup() throws InterruptedException {
+    run(Exit.OK, "log start --storage ~/log --flush-interval 1s");
+    cluster.put("secondary", "old");
+    var txn = new FullBackupFixture.Txn("primary", cluster.now(), 20_000, true);
+    cluster.prewrite(txn, "primary", "new");
+    cluster.prewrite(txn, "secondary", "new");
+    run(Exit.OK, "backup full --storage ~/full");
+    long commitTs = cluster.commit(txn, "primary");
+    overwrite("write", "primary", StoredKeys.version(stored("primary"), commitTs));
+    long later = cluster.put("later", "1");
 
+    assertThat(run(Exit.FAILED, "backup full --storage ~/during"))
+        .contains("incomplete", "primary", "secondary");
+    // PD looks for such locks once the checkpoint is 30 s late.
+    while (checkpoint() <= later) {
+      Thread.sleep(200);
+    }
+
+    var restore = "restore point --full ~/full --log ~/log --prefix a/ --to " + later;
+    assertThat(run(Exit.FAILED, restore)).contains("secondary", ALLOW);
+    run(Exit.OK, restore + " " + ALLOW);
+    assertThat(run(Exit.OK, "txn get a/later")).contains("1");
+
+    run(Exit.OK, "ctl region --check --repair");
+    run(Exit.OK, "backup full --storage ~/repaired");
+    run(Exit.OK, "log flush");
+    run(Exit.OK, "restore point --full ~/repaired --log ~/log --prefix b/ --to latest");
+  }
+
+  private long checkpoint() {
+    return PdClient.await(cluster.connection().pd().logTask().status()).getTask().getCheckpoint();
+  }
+
+  @Test
+  void aRangeDeletionOfManyValuesIsRepaired() {
     var request =
         PrewriteRequest.newBuilder()
             .setPrimaryLock(FullBackupFixture.bytes("old/0"))

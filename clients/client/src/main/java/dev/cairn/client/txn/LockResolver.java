@@ -5,6 +5,7 @@ import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.routing.ScanCursor;
 import dev.cairn.client.txn.RegionGroups.Next;
+import dev.cairn.net.txn.DamagedTxnException;
 import dev.cairn.net.txn.LockInfos;
 import dev.cairn.net.txn.TxnStatus;
 import dev.cairn.net.txn.TxnStatusResolver;
@@ -101,7 +102,7 @@ final class LockResolver {
             + KeyErrorMapper.formatKey(lock.getKey())
             + ": "
             + KeyErrorMapper.format(error),
-        null);
+        error.getCairnIsDamaged() ? new DamagedTxnException(error) : null);
   }
 
   private void removeLock(LockInfo lock, long commitTs, CallDeadline deadline) {

@@ -10,6 +10,8 @@ import dev.cairn.client.txn.ReadLockResolver;
 import dev.cairn.client.txn.Rpc;
 import dev.cairn.client.txn.TxnCluster;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.net.txn.DamagedTxnException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,8 +60,12 @@ final class BackupLocks implements AutoCloseable {
     try {
       commitTs = (inKeyspace ? apiV2 : apiV1).resolve(lock, backupTs, TIMEOUT);
     } catch (CairnException e) {
-      state.retryBecause(locked + ": " + e.getMessage());
-      return;
+      if (!(e.getCause() instanceof DamagedTxnException)) {
+        state.retryBecause(locked + ": " + e.getMessage());
+        return;
+      }
+      state.addUnresolvableKey(StoredKeys.of(lock.getKey().toByteArray()));
+      commitTs = OptionalLong.of(0);
     }
     if (commitTs.isEmpty()) {
       state.retryBecause(locked + ", which is still running");

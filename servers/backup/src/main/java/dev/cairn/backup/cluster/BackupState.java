@@ -1,5 +1,6 @@
 package dev.cairn.backup.cluster;
 
+import dev.cairn.backup.format.DamagedKeys;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.Position;
@@ -16,7 +17,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import kvproto.backup.BackupResponse;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.LockInfo;
@@ -30,6 +34,7 @@ final class BackupState {
   private final Clock clock;
   private final Map<Long, LockInfo> locks = new LinkedHashMap<>();
   private final NavigableMap<Key, Long> remaining = new TreeMap<>();
+  private final NavigableSet<Key> unresolvableKeys = new TreeSet<>();
   private RawFormat format;
   private long progressNanos;
   private String retryReason = "";
@@ -84,7 +89,7 @@ final class BackupState {
     }
   }
 
-  private static Segment segment(BackupResponse response) {
+  private Segment segment(BackupResponse response) {
     var range =
         new KeyRange(
             Key.of(response.getStartKey().toByteArray()),
@@ -101,12 +106,20 @@ final class BackupState {
                     file.getTotalBytes(),
                     false))
             .toList();
+    var damagedKeys =
+        Stream.concat(
+                snapshot.getDamagedKeysList().stream().map(key -> Key.of(key.toByteArray())),
+                unresolvableKeys.stream().filter(range::contains))
+            .distinct()
+            .sorted()
+            .limit(DamagedKeys.NAMED_MAX)
+            .toList();
     return new Segment(
         range,
         Position.ofSnapshot(snapshot.getEpochVersion(), snapshot.getAppliedIndex()),
         snapshot.getRawPairs(),
         files,
-        snapshot.getDamagedKeysList().stream().map(key -> Key.of(key.toByteArray())).toList());
+        damagedKeys);
   }
 
   private static RawFormat rawFormat(APIVersion version) {
@@ -141,6 +154,11 @@ final class BackupState {
     var taken = List.copyOf(locks.values());
     locks.clear();
     return taken;
+  }
+
+  /// Has the key's segment name it as damaged, because the outcome of its lock is unknown.
+  synchronized void addUnresolvableKey(Key key) {
+    unresolvableKeys.add(key);
   }
 
   synchronized void markProgress() {

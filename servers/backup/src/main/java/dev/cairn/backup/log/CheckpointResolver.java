@@ -1,6 +1,7 @@
 package dev.cairn.backup.log;
 
 import dev.cairn.engine.CorruptDataException;
+import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.Region;
@@ -14,8 +15,10 @@ import dev.cairn.store.Store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// Computes the checkpoints of Regions, by a [ResolvedTsRound]. Every commit up to a checkpoint has
@@ -32,7 +35,10 @@ final class CheckpointResolver {
   private final Executor pool;
 
   /// @param isComplete whether a checkpoint holds, given the Region as it was read
-  private record Target(Region region, Predicate<Region> isComplete) {}
+  /// @param passedTxns prepares the log for the transactions that the checkpoint may pass, and
+  ///   returns their start ts
+  private record Target(
+      Region region, Predicate<Region> isComplete, Function<Reads, Set<Long>> passedTxns) {}
 
   /// @param pool reads the engine
   CheckpointResolver(Store store, ConcurrencyManager locks, RawFormat format, Executor pool) {
@@ -44,18 +50,24 @@ final class CheckpointResolver {
 
   /// Leaves out the Regions that this store cannot read as their leader now.
   ///
+  /// @param damagedTxns their locks are buffered as lost versions, and hold no checkpoint
   /// @param now a new timestamp from PD
-  CompletableFuture<List<RegionCheckpoint>> resolve(List<Subscription> subscriptions, long now) {
+  CompletableFuture<List<RegionCheckpoint>> resolve(
+      List<Subscription> subscriptions, Set<Long> damagedTxns, long now) {
     return resolveAll(
         subscriptions.stream()
-            .map(subscription -> new Target(subscription.region(), subscription::isComplete))
+            .map(subscription ->
+                new Target(
+                    subscription.region(),
+                    subscription::isComplete,
+                    reads -> subscription.recordAsLost(damagedTxns, reads)))
             .toList(),
         now);
   }
 
   /// The checkpoint that any later snapshot of `region` reaches; empty if it cannot be read now.
   CompletableFuture<Optional<RegionCheckpoint>> resolve(Region region, long now) {
-    return resolveAll(List.of(new Target(region, _ -> true)), now)
+    return resolveAll(List.of(new Target(region, _ -> true, _ -> Set.of())), now)
         .thenApply(checkpoints -> checkpoints.stream().findFirst());
   }
 
@@ -78,7 +90,7 @@ final class CheckpointResolver {
             _ -> {
               for (int i = 0; i < some.size(); i++) {
                 if (reads.get(i).resultNow() instanceof ReadOutcome.Granted(var view)) {
-                  long ts = resolvedTs(round, view);
+                  long ts = resolvedTs(round, view, some.get(i));
                   if (ts != 0
                       && view.confirm() == null
                       && some.get(i).isComplete().test(view.region())) {
@@ -100,10 +112,11 @@ final class CheckpointResolver {
   }
 
   /// Returns 0 if a data file is corrupt.
-  private long resolvedTs(ResolvedTsRound round, RegionView view) {
+  private long resolvedTs(ResolvedTsRound round, RegionView view, Target target) {
     var range = view.region().range();
     try {
-      return round.readMemoryLocks(range).resolve(range, view.reads(), classifier);
+      var passed = target.passedTxns().apply(view.reads());
+      return round.readMemoryLocks(range).resolve(range, view.reads(), classifier, passed);
     } catch (CorruptDataException _) {
       return 0;
     }

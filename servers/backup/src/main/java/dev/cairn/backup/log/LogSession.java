@@ -270,7 +270,7 @@ final class LogSession implements Subscriptions.Scanner {
             .tick()
             .thenCompose(now ->
                 resolver
-                    .resolve(subscriptions.ready(), now)
+                    .resolve(subscriptions.ready(), deps.pd().damagedTxns(), now)
                     .thenCombine(definitions.sync(), (checkpoints, _) -> checkpoints))
             .thenComposeAsync(this::freezeAndUpload, onLoop)
             .thenComposeAsync(this::onDurable, onLoop)

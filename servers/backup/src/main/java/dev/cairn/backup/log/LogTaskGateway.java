@@ -5,6 +5,7 @@ import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.history.HistoryBreak;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import kvproto.cairnpb.GetDefinitionsResponse;
 
@@ -23,6 +24,11 @@ public interface LogTaskGateway {
   /// PD's definitions, or only their digest if it is `knownDigest`. Empty if PD offers none.
   default CompletableFuture<Optional<GetDefinitionsResponse>> definitions(ByteString knownDigest) {
     return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  /// The start ts of the transactions that a damaged record keeps locked, as of the last heartbeat.
+  default Set<Long> damagedTxns() {
+    return Set.of();
   }
 
   /// Precedes each change of a task's log; see [dev.cairn.backup.history.StoreClaims#claimLog]. A

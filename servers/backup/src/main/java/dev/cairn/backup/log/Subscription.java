@@ -1,8 +1,10 @@
 package dev.cairn.backup.log;
 
+import com.google.common.collect.Sets;
 import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.Position;
 import dev.cairn.backup.scan.SnapshotWriter;
+import dev.cairn.backup.scan.Versions;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Reads;
@@ -16,6 +18,7 @@ import dev.cairn.store.message.ApplyObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,9 @@ final class Subscription implements ApplyObserver {
   private @Nullable Snapshot snapshot;
   private List<Change> changes = new ArrayList<>();
   private long bufferedBytes;
+
+  /// The transactions whose locks were buffered as lost versions.
+  private volatile Set<Long> lostTxns = Set.of();
 
   /// What the subscriptions of a session share.
   ///
@@ -106,10 +112,27 @@ final class Subscription implements ApplyObserver {
 
   @Override
   public void onEntry(long index, List<List<Mutation>> writes, Reads reads) {
+    buffer(index, out -> writes.forEach(write -> context.decoder().decode(write, reads, out)));
+  }
+
+  /// Buffers a lost version for each key that these transactions have locked in order to change it.
+  /// Returns the transactions for which that is done. For one thread at a time.
+  Set<Long> recordAsLost(Set<Long> txns, Reads reads) {
+    var added = Sets.difference(txns, lostTxns);
+    if (!added.isEmpty()) {
+      // No entry has made this change. It must also count for a backup that has read past the lock.
+      buffer(Long.MAX_VALUE, out -> Versions.ofLocks(reads, region().range(), added, out));
+      lostTxns = Set.copyOf(Sets.union(txns, lostTxns));
+    }
+    return active ? lostTxns : Set.of();
+  }
+
+  /// Buffers all records of `source`, or ends the subscription.
+  private void buffer(long index, Consumer<Consumer<BackupRecord>> source) {
     var entry = new ChargedRecords();
     boolean buffered = false;
     try {
-      writes.forEach(write -> context.decoder().decode(write, reads, entry));
+      source.accept(entry);
       buffered = !entry.records.isEmpty() && append(index, entry);
     } catch (QuotaExceeded _) {
       overflowed = true;

@@ -4,6 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.mvcc.concurrency.WaiterManager;
 import dev.cairn.mvcc.read.Version;
 import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.RecordException;
 import java.util.List;
 import kvproto.kvrpcpb.AlreadyExist;
 import kvproto.kvrpcpb.Assertion;
@@ -30,6 +31,13 @@ public final class KeyErrors {
   /// The transaction must abort, for a reason without a dedicated field.
   public static KeyError abort(String message) {
     return KeyError.newBuilder().setAbort(message).build();
+  }
+
+  /// A record that the command needs cannot be read until it is repaired.
+  public static KeyError damaged(RecordException cause) {
+    return abort(cause.getMessage() + RecordException.ADVICE).toBuilder()
+        .setCairnIsDamaged(true)
+        .build();
   }
 
   /// A write conflict. Old clients match only the text.

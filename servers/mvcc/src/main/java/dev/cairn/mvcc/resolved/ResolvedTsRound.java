@@ -10,6 +10,7 @@ import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.PairClassifier;
 import java.util.Collection;
 import java.util.NavigableMap;
+import java.util.Set;
 
 /// Computes resolved timestamps. Nothing more commits at or below the resolved ts of a range.
 ///
@@ -63,12 +64,17 @@ public final class ResolvedTsRound {
     /// Reads the stored locks from the engine. A corrupt one can never commit, so it does not
     /// count.
     public long resolve(KeyRange range, Reads reads, PairClassifier classifier) {
+      return resolve(range, reads, classifier, Set.of());
+    }
+
+    /// @param ignored the start ts of transactions whose stored locks do not count either
+    public long resolve(KeyRange range, Reads reads, PairClassifier classifier, Set<Long> ignored) {
       long oldest = Timestamps.MAX;
       try (var cursor = reads.cursor(ColumnFamily.LOCK, range)) {
         for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
           if (classifier.hasTxnShape(ColumnFamily.LOCK, cursor.key())) {
             var lock = Lock.tryDecode(Key.of(cursor.key()), cursor.value());
-            oldest = lock == null ? oldest : limit(oldest, lock);
+            oldest = lock == null ? oldest : limit(oldest, lock, ignored);
           }
         }
       }
@@ -78,9 +84,13 @@ public final class ResolvedTsRound {
 
   /// Lowers `timestamp` to the start ts of each holder of `lock` that matches the filter.
   long limit(long timestamp, Lock lock) {
+    return limit(timestamp, lock, Set.of());
+  }
+
+  private long limit(long timestamp, Lock lock, Set<Long> ignored) {
     long limited = timestamp;
     for (var holder : lock.holders()) {
-      if (filter.matches(holder)) {
+      if (filter.matches(holder) && !ignored.contains(holder.startTs())) {
         limited = min(limited, holder.startTs());
       }
     }

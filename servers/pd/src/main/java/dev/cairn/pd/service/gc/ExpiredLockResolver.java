@@ -6,7 +6,9 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.tso.Timestamps;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -19,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /// Resolves expired locks while the log backup's checkpoint lags.
 ///
 /// A lock that a dead client left holds the checkpoint, and the checkpoint holds GC, which would
-/// otherwise resolve the lock. Live transactions are left alone. This runs whoever owns GC.
+/// otherwise resolve the lock. Live transactions are left alone. This runs whoever owns GC. It also
+/// finds the transactions whose locks cannot be resolved because of a damaged record.
 ///
 /// One thread calls [#tick] and [#close]; the scans run on a separate thread.
 public final class ExpiredLockResolver implements AutoCloseable {
@@ -36,6 +39,8 @@ public final class ExpiredLockResolver implements AutoCloseable {
   private final LongSupplier timestamps;
   private final Consumer<Throwable> onFailure;
   private final AtomicBoolean busy = new AtomicBoolean();
+  private final Set<Long> damagedInScan = new HashSet<>();
+  private volatile Set<Long> damaged = Set.of();
   private volatile boolean closed;
   private @Nullable ResolveLocksTask scan;
   private long lastScanEndTs;
@@ -74,9 +79,12 @@ public final class ExpiredLockResolver implements AutoCloseable {
         scan = null;
       } else if (scan == null && now - lastScanEndTs >= GRACE) {
         scan = new ResolveLocksTask(client, timestamps, now - GRACE, KeyRange.ALL, _ -> true);
+        damagedInScan.clear();
+        scan.skipDamaged(damagedInScan::add);
       }
       if (scan != null && scan.run(REGIONS_PER_BATCH, () -> !closed)) {
         scan = null;
+        publishDamaged();
         lastScanEndTs = timestamps.getAsLong();
       }
     } catch (IOException e) {
@@ -88,6 +96,21 @@ public final class ExpiredLockResolver implements AutoCloseable {
     } finally {
       busy.set(false);
     }
+  }
+
+  private void publishDamaged() {
+    if (!damaged.containsAll(damagedInScan)) {
+      log.atWarn()
+          .addKeyValue("transactions", damagedInScan.size())
+          .log(
+              "damaged records keep transactions locked, so the log backup records their keys as lost; run `cairn ctl region --check`");
+    }
+    damaged = Set.copyOf(damagedInScan);
+  }
+
+  /// The start ts of the damaged transactions that the last complete scan has found. Any thread.
+  public Set<Long> damagedTxns() {
+    return damaged;
   }
 
   /// Starts no more batches, and ends the running one after its current Region.

@@ -3,15 +3,18 @@ package dev.cairn.pd.service.gc;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.net.txn.DamagedTxnException;
 import dev.cairn.net.txn.LockInfos;
 import dev.cairn.net.txn.TxnStatus;
 import dev.cairn.net.txn.TxnStatusResolver;
 import dev.cairn.pd.service.safepoint.GcScope;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import kvproto.kvrpcpb.KeyError;
@@ -19,6 +22,7 @@ import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.ResolveLockRequest;
 import kvproto.kvrpcpb.ScanLockRequest;
 import kvproto.kvrpcpb.TxnInfo;
+import org.jspecify.annotations.Nullable;
 
 /// Scans the Regions of a GC scope once and resolves their locks up to a timestamp.
 ///
@@ -41,6 +45,7 @@ final class ResolveLocksTask {
   private Key nextKey;
   private boolean finished;
   private long resolvedUpTo;
+  private @Nullable LongConsumer damagedTxns;
 
   /// Creates a task for transactions with a start ts up to `maxStartTs`. It visits the Regions in
   /// `range` and resolves the locks whose key or primary key is `inScope`.
@@ -72,6 +77,12 @@ final class ResolveLocksTask {
         maxStartTs,
         scope.range(),
         key -> states.scopeOfKey(key.toByteArray()).equals(scope));
+  }
+
+  /// Lets the scan pass the transactions that a damaged record keeps locked, instead of failing at
+  /// them. `sink` receives their start ts.
+  void skipDamaged(LongConsumer sink) {
+    damagedTxns = sink;
   }
 
   /// Once the scan has finished, the timestamp up to which all locks are resolved. A live
@@ -125,7 +136,7 @@ final class ResolveLocksTask {
 
   private void resolveLocks(LockResolverClient.RegionLocation location, List<LockInfo> locks)
       throws IOException {
-    var request = ResolveLockRequest.newBuilder();
+    var decided = new ArrayList<TxnInfo>();
     var checkedTxns = new HashSet<Long>();
     for (var lock : locks) {
       if (!inScope.test(lock.getKey()) && !inScope.test(lock.getPrimaryLock())) {
@@ -137,19 +148,50 @@ final class ResolveLocksTask {
       }
       long now = timestamps.getAsLong();
       var resolver = new TxnStatusResolver<>(new TxnStatusRpcs(client), 0, now);
-      // An unexpired transaction is left alone: its primary key may not be prewritten yet.
-      if (LockInfos.hasExpired(lock, now)
-          && resolver.resolve(lock) instanceof TxnStatus.Decided(long commitTs)) {
-        request.addTxnInfos(TxnInfo.newBuilder().setTxn(lock.getLockVersion()).setStatus(commitTs));
-      } else {
-        long before = lock.getLockVersion() - 1;
-        resolvedUpTo = Long.compareUnsigned(before, resolvedUpTo) < 0 ? before : resolvedUpTo;
+      try {
+        // An unexpired transaction is left alone: its primary key may not be prewritten yet.
+        if (LockInfos.hasExpired(lock, now)
+            && resolver.resolve(lock) instanceof TxnStatus.Decided(long commitTs)) {
+          decided.add(
+              TxnInfo.newBuilder().setTxn(lock.getLockVersion()).setStatus(commitTs).build());
+        } else {
+          leave(lock.getLockVersion());
+        }
+      } catch (DamagedTxnException e) {
+        onDamaged(lock.getLockVersion(), e);
       }
     }
-    if (request.getTxnInfosCount() > 0) {
-      var response = client.resolveLock(location, request.build());
-      throwOnError(response.hasError(), response.getError());
+    if (!decided.isEmpty()) {
+      removeLocks(location, decided);
     }
+  }
+
+  private void removeLocks(LockResolverClient.RegionLocation location, List<TxnInfo> txns)
+      throws IOException {
+    var response =
+        client.resolveLock(location, ResolveLockRequest.newBuilder().addAllTxnInfos(txns).build());
+    if (!response.getError().getCairnIsDamaged()) {
+      throwOnError(response.hasError(), response.getError());
+    } else if (txns.size() == 1) {
+      onDamaged(txns.getFirst().getTxn(), new DamagedTxnException(response.getError()));
+    } else {
+      // The error does not name the transaction.
+      for (var txn : txns) {
+        removeLocks(location, List.of(txn));
+      }
+    }
+  }
+
+  private void onDamaged(long startTs, DamagedTxnException cause) throws DamagedTxnException {
+    if (damagedTxns == null) {
+      throw cause;
+    }
+    damagedTxns.accept(startTs);
+    leave(startTs);
+  }
+
+  private void leave(long startTs) {
+    resolvedUpTo = Long.compareUnsigned(startTs - 1, resolvedUpTo) < 0 ? startTs - 1 : resolvedUpTo;
   }
 
   private static void throwOnError(boolean hasError, KeyError error) throws IOException {

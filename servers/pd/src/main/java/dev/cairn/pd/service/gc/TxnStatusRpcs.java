@@ -3,6 +3,7 @@ package dev.cairn.pd.service.gc;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.net.txn.DamagedTxnException;
 import dev.cairn.net.txn.TxnStatusResolver;
 import java.io.IOException;
 import java.util.List;
@@ -34,6 +35,9 @@ record TxnStatusRpcs(LockResolverClient client) implements TxnStatusResolver.Rpc
 
   @Override
   public IOException refusal(LockInfo lock, KeyError error) {
+    if (error.getCairnIsDamaged()) {
+      return new DamagedTxnException(error);
+    }
     return new IOException(
         "cannot determine the status of transaction %s: %s"
             .formatted(Long.toUnsignedString(lock.getLockVersion()), error.toString().strip()));

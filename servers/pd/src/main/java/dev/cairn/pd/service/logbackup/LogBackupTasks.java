@@ -13,6 +13,7 @@ import dev.cairn.pd.metadata.kv.MetaView;
 import dev.cairn.pd.service.safepoint.GcBarrier;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import kvproto.cairnpb.LogTaskHeartbeatRequest;
 import kvproto.cairnpb.LogTaskInfo;
@@ -41,6 +42,7 @@ public final class LogBackupTasks {
   private final GcStateManager gc;
   private final LongSupplier timestamps;
   private volatile @Nullable Current current;
+  private volatile Set<Long> damagedTxns = Set.of();
 
   /// `task` is always durable.
   private record Current(LogTaskInfo task, TaskProgress progress) {}
@@ -174,7 +176,13 @@ public final class LogBackupTasks {
     }
     return Optional.ofNullable(current)
         .map(Current::task)
-        .map(task -> task.getPaused() ? TaskDefinitions.withoutCredentials(task) : task);
+        .map(task -> task.getPaused() ? TaskDefinitions.withoutCredentials(task) : task)
+        .map(task -> task.toBuilder().addAllDamagedTxns(damagedTxns).build());
+  }
+
+  /// Has the stores record the locks of these transactions as lost versions, and pass them.
+  public void setDamagedTxns(Set<Long> startTimestamps) {
+    damagedTxns = startTimestamps;
   }
 
   /// Brings the GC barrier in line with the task. Call it periodically.

@@ -47,6 +47,22 @@ final class ExpiredLockResolverTest {
   }
 
   @Test
+  void damagedTransactionsAreReportedAndTheOthersAreResolved() {
+    long startTs = now();
+    cluster.put("a", lock("bad-primary", startTs + 1, 3_000));
+    cluster.put("bad-secondary", lock("c", startTs + 2, 3_000));
+    cluster.put("d", lock("e", startTs + 3, 3_000));
+    cluster.put("x", lock("x", startTs + 4, 3_000));
+    cluster.damage("bad-primary");
+    cluster.damage("bad-secondary");
+
+    advanceSeconds(61);
+
+    assertThat(cluster.locked()).containsExactly("a", "bad-secondary");
+    assertThat(resolver.damagedTxns()).containsExactlyInAnyOrder(startTs + 1, startTs + 2);
+  }
+
+  @Test
   void scansAreSpacedAndStopWhileTheTaskIsPaused() {
     advanceSeconds(61);
     advanceSeconds(29);

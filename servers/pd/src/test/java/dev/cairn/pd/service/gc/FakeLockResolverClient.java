@@ -17,6 +17,7 @@ import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
 import kvproto.kvrpcpb.CheckSecondaryLocksResponse;
 import kvproto.kvrpcpb.CheckTxnStatusRequest;
 import kvproto.kvrpcpb.CheckTxnStatusResponse;
+import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.ResolveLockRequest;
@@ -28,10 +29,14 @@ import kvproto.kvrpcpb.TxnInfo;
 /// Fake Regions that hold only locks and transaction outcomes. The first starts at the empty key,
 /// and each other at the letter it is named after.
 final class FakeLockResolverClient implements LockResolverClient {
+  private static final KeyError DAMAGE =
+      KeyError.newBuilder().setAbort("unreadable").setCairnIsDamaged(true).build();
+
   private final TreeMap<Key, Region> regions = new TreeMap<>();
   private final TreeMap<String, LockInfo> locks = new TreeMap<>();
   private final Map<Long, Long> fates = new HashMap<>();
   private final TreeSet<String> resolved = new TreeSet<>();
+  private final TreeSet<String> damaged = new TreeSet<>();
   private String silent = "";
   private int scans;
 
@@ -70,6 +75,11 @@ final class FakeLockResolverClient implements LockResolverClient {
   /// Makes the Region that contains the key unresponsive. An empty string restores it.
   void makeUnresponsive(String key) {
     silent = key;
+  }
+
+  /// Makes the key's records unreadable.
+  void damage(String key) {
+    damaged.add(key);
   }
 
   List<String> locked() {
@@ -115,6 +125,9 @@ final class FakeLockResolverClient implements LockResolverClient {
     var key = request.getPrimaryKey().toStringUtf8();
     var lock = locks.get(key);
     var response = CheckTxnStatusResponse.newBuilder();
+    if (damaged.contains(key)) {
+      return response.setError(DAMAGE).build();
+    }
     if (lock != null && lock.getLockVersion() == request.getLockTs()) {
       boolean expired =
           (request.getLockTs() >>> 18) + lock.getLockTtl() < request.getCurrentTs() >>> 18;
@@ -138,6 +151,14 @@ final class FakeLockResolverClient implements LockResolverClient {
 
   @Override
   public ResolveLockResponse resolveLock(RegionLocation place, ResolveLockRequest request) {
+    for (var key : damaged) {
+      if (isIn(place, key)
+          && locks.containsKey(key)
+          && request.getTxnInfosList().stream()
+              .anyMatch(one -> one.getTxn() == locks.get(key).getLockVersion())) {
+        return ResolveLockResponse.newBuilder().setError(DAMAGE).build();
+      }
+    }
     for (TxnInfo one : request.getTxnInfosList()) {
       fates.put(one.getTxn(), one.getStatus());
       locks

@@ -16,6 +16,7 @@ import dev.cairn.net.placement.StoreToken;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import kvproto.cairnpb.GetDefinitionsResponse;
 import kvproto.cairnpb.LogRangeCheckpoint;
@@ -30,6 +31,7 @@ public final class PdLogTaskGateway implements LogTaskGateway {
   private final PdClient pd;
   private final StoreToken token;
   private final StoreClaims claims;
+  private volatile Set<Long> damagedTxns = Set.of();
 
   /// The caller owns `pd`. PD gives a task's credentials only in return for `token`.
   public PdLogTaskGateway(PdClient pd, StoreToken token, StoreClaims claims) {
@@ -42,8 +44,16 @@ public final class PdLogTaskGateway implements LogTaskGateway {
   public CompletableFuture<Optional<LogTask>> heartbeat(LogReport report) {
     return pd.logTask()
         .heartbeat(token.addTo(encode(report)))
-        // A log that has ended will never flush, so no range deletion must wait for it.
-        .thenApply(task -> task.filter(info -> !info.getEnded()).map(PdLogTaskGateway::decode));
+        .thenApply(task -> {
+          task.ifPresent(info -> damagedTxns = Set.copyOf(info.getDamagedTxnsList()));
+          // A log that has ended will never flush, so no range deletion must wait for it.
+          return task.filter(info -> !info.getEnded()).map(PdLogTaskGateway::decode);
+        });
+  }
+
+  @Override
+  public Set<Long> damagedTxns() {
+    return damagedTxns;
   }
 
   @Override

@@ -1,0 +1,14 @@
+package dev.cairn.net.txn;
+
+import java.io.IOException;
+import kvproto.kvrpcpb.KeyError;
+
+/// A transaction's locks cannot be resolved until a damaged record is repaired.
+public final class DamagedTxnException extends IOException {
+  private static final long serialVersionUID = 1L;
+
+  /// @param error the store's response, with `cairn_is_damaged`
+  public DamagedTxnException(KeyError error) {
+    super("locks cannot be resolved: " + error.getAbort());
+  }
+}
