@@ -17,7 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -34,7 +34,7 @@ final class BackupState {
   private final Clock clock;
   private final Map<Long, LockInfo> locks = new LinkedHashMap<>();
   private final NavigableMap<Key, Long> remaining = new TreeMap<>();
-  private final NavigableSet<Key> unresolvableKeys = new TreeSet<>();
+  private final Set<Key> unresolvableKeys = new TreeSet<>();
   private RawFormat format;
   private long progressNanos;
   private String retryReason = "";
@@ -109,7 +109,7 @@ final class BackupState {
     var damagedKeys =
         Stream.concat(
                 snapshot.getDamagedKeysList().stream().map(key -> Key.of(key.toByteArray())),
-                unresolvableKeys.stream().filter(range::contains))
+                unresolvableKeys.stream())
             .distinct()
             .sorted()
             .limit(DamagedKeys.NAMED_MAX)
@@ -156,9 +156,12 @@ final class BackupState {
     return taken;
   }
 
-  /// Has the key's segment name it as damaged, because the outcome of its lock is unknown.
+  /// Has all further segments name a key as damaged, because the outcome of its lock is unknown.
+  /// Any of them may lack a change of that transaction, also if the backup is resumed later.
   synchronized void addUnresolvableKey(Key key) {
-    unresolvableKeys.add(key);
+    if (unresolvableKeys.size() < DamagedKeys.NAMED_MAX) {
+      unresolvableKeys.add(key);
+    }
   }
 
   synchronized void markProgress() {

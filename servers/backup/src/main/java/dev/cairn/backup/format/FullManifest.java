@@ -111,6 +111,7 @@ public record FullManifest(
                 parts.stream().map(ManifestPart.Ref::damagedKeys),
                 segments.stream().map(Segment::damagedKeys))
             .flatMap(List::stream)
+            .distinct()
             .sorted()
             .toList();
     return keys.isEmpty()

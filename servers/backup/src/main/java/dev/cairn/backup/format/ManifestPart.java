@@ -69,6 +69,7 @@ public record ManifestPart(
       var damagedKeys =
           kept.stream()
               .flatMap(segment -> segment.damagedKeys().stream())
+              .distinct()
               .sorted()
               .limit(DamagedKeys.NAMED_MAX)
               .toList();

@@ -4,7 +4,6 @@ import com.google.common.collect.Sets;
 import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.Position;
 import dev.cairn.backup.scan.SnapshotWriter;
-import dev.cairn.backup.scan.Versions;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Reads;
@@ -42,9 +41,7 @@ final class Subscription implements ApplyObserver {
   private @Nullable Snapshot snapshot;
   private List<Change> changes = new ArrayList<>();
   private long bufferedBytes;
-
-  /// The transactions whose locks were buffered as lost versions.
-  private volatile Set<Long> lostTxns = Set.of();
+  private volatile DamagedLocks recorded = DamagedLocks.NONE;
 
   /// What the subscriptions of a session share.
   ///
@@ -115,16 +112,17 @@ final class Subscription implements ApplyObserver {
     buffer(index, out -> writes.forEach(write -> context.decoder().decode(write, reads, out)));
   }
 
-  /// Buffers a lost version for each key that these transactions have locked in order to change it.
-  /// Returns the transactions for which that is done. For one thread at a time.
-  Set<Long> recordAsLost(Set<Long> txns, Reads reads) {
-    var added = Sets.difference(txns, lostTxns);
-    if (!added.isEmpty()) {
-      // No entry has made this change. It must also count for a backup that has read past the lock.
-      buffer(Long.MAX_VALUE, out -> Versions.ofLocks(reads, region().range(), added, out));
-      lostTxns = Set.copyOf(Sets.union(txns, lostTxns));
+  /// Buffers the lost versions of these transactions' locks, and returns the transactions that a
+  /// checkpoint may now pass. For one thread at a time.
+  Set<Long> recordAsLost(Set<Long> damagedTxns, Reads reads) {
+    if (damagedTxns.isEmpty()) {
+      return Set.of();
     }
-    return active ? lostTxns : Set.of();
+    var found = DamagedLocks.scan(reads, region().range(), damagedTxns);
+    // No entry has made this change. It must also count for a backup that has read past the locks.
+    buffer(Long.MAX_VALUE, Sets.difference(found.lostVersions(), recorded.lostVersions())::forEach);
+    recorded = found;
+    return active ? found.txns() : Set.of();
   }
 
   /// Buffers all records of `source`, or ends the subscription.

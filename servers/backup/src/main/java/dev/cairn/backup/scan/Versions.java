@@ -1,15 +1,8 @@
 package dev.cairn.backup.scan;
 
 import dev.cairn.backup.format.BackupRecord;
-import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.tso.Timestamps;
-import dev.cairn.engine.Reads;
-import dev.cairn.mvcc.read.LockScan;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
-import dev.cairn.mvcc.resolved.LockFilter;
-import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -40,21 +33,5 @@ public final class Versions {
   public static BackupRecord.Version ofCorrupt(byte[] versionKey) {
     return new BackupRecord.Version(
         StoredKeys.key(versionKey), StoredKeys.timestamp(versionKey), null, false, true);
-  }
-
-  /// Passes to `out` a lost version for each key in `range` that one of the transactions `txns`
-  /// would change. It has the earliest commit ts that is possible, so a later commit replaces it.
-  public static void ofLocks(
-      Reads reads, KeyRange range, Set<Long> txns, Consumer<BackupRecord> out) {
-    LockScan.run(
-        reads,
-        range,
-        (key, lock) -> {
-          if (LockFilter.CHANGES.matches(lock) && txns.contains(lock.startTs())) {
-            long earliest = Timestamps.max(lock.startTs(), lock.forUpdateTs()) + 1;
-            out.accept(new BackupRecord.Version(key, earliest, null, false, true));
-          }
-          return true;
-        });
   }
 }

@@ -229,6 +229,16 @@ final class BackupClaimsTest {
   }
 
   @Test
+  void aStoreWithoutAMachineIdDoesNotHideAClone() throws IOException {
+    var clone = original.copy();
+    clone.machineIdFile = dir.resolve("missing");
+    clone.flush(1);
+    clone.environment = Map.of(MachineId.VARIABLE, "other");
+
+    clone.assertLogEnds("may be a clone");
+  }
+
+  @Test
   void aMachineIdThatIsMissingForAWhileDoesNotEndTheLog() {
     for (var name : List.of("missing", "machine-id")) {
       original.restartPd();

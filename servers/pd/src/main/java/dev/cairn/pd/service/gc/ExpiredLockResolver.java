@@ -75,7 +75,8 @@ public final class ExpiredLockResolver implements AutoCloseable {
     try {
       long now = timestamps.getAsLong();
       long interval = Timestamps.ofMillis(running.getFlushIntervalMs());
-      if (now - running.getCheckpoint() <= interval + GRACE) {
+      // The locks of damaged transactions cause no lag, but must be resolved after a repair.
+      if (now - running.getCheckpoint() <= interval + GRACE && damaged.isEmpty()) {
         scan = null;
       } else if (scan == null && now - lastScanEndTs >= GRACE) {
         scan = new ResolveLocksTask(client, timestamps, now - GRACE, KeyRange.ALL, _ -> true);

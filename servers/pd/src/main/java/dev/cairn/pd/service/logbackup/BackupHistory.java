@@ -50,6 +50,9 @@ public final class BackupHistory {
   /// Whether a store has claimed in this term.
   private boolean hasStoreClaimed;
 
+  /// Whether a store has claimed in this term from its recorded machine.
+  private boolean hasKnownMachineClaimed;
+
   public BackupHistory(
       MetaStore meta, LogBackupTasks tasks, LongSupplier timestamps, RandomSource random) {
     this.meta = meta;
@@ -92,8 +95,12 @@ public final class BackupHistory {
           "the backup storage has later writes than this cluster knows of, so the cluster went back to a copy of its disks or a clone of it has written there",
           false);
     }
+    boolean isKnownMachine =
+        !store.getMachineId().isEmpty()
+            && store.getMachineId().equals(recorded(store).getMachineId());
     var response = respond(request, withStore(store));
     hasStoreClaimed |= response.getClaimsCount() > 0;
+    hasKnownMachineClaimed |= isKnownMachine && response.getClaimsCount() > 0;
     return response.setDiskCounter(diskCounter(store)).build();
   }
 
@@ -172,6 +179,9 @@ public final class BackupHistory {
         store.toBuilder()
             .setHistoryId(current(meta).getId())
             .setDiskCounter(Math.max(store.getDiskCounter(), diskCounter(store)));
+    if (store.getMachineId().isEmpty()) {
+      updated.setMachineId(recorded(store).getMachineId());
+    }
     return new MetaBatch()
         .put(MetaKeys.claimingStore(store.getId()), updated.build().toByteArray());
   }
@@ -184,11 +194,13 @@ public final class BackupHistory {
         !known.getMachineId().isEmpty()
             && !store.getMachineId().isEmpty()
             && !known.getMachineId().equals(store.getMachineId());
-    return known.getPdAddressesCount() > 0
-        && store.getPdAddressesCount() > 0
-        && (isOtherMachine || !known.getPlace().equals(store.getPlace()))
-        && (!hasStoreClaimed
-            || Collections.disjoint(known.getPdAddressesList(), store.getPdAddressesList()));
+    if (known.getPdAddressesCount() == 0 || store.getPdAddressesCount() == 0) {
+      return false;
+    }
+    boolean hasPdMoved =
+        Collections.disjoint(known.getPdAddressesList(), store.getPdAddressesList());
+    return (isOtherMachine && (hasPdMoved || !hasKnownMachineClaimed))
+        || (!known.getPlace().equals(store.getPlace()) && (hasPdMoved || !hasStoreClaimed));
   }
 
   private void onMoved(ClaimingStore store) {

@@ -60,6 +60,13 @@ final class ExpiredLockResolverTest {
 
     assertThat(cluster.locked()).containsExactly("a", "bad-secondary");
     assertThat(resolver.damagedTxns()).containsExactlyInAnyOrder(startTs + 1, startTs + 2);
+
+    cluster.repair();
+    task.setCheckpoint(now());
+    advanceSeconds(30);
+
+    assertThat(cluster.locked()).isEmpty();
+    assertThat(resolver.damagedTxns()).isEmpty();
   }
 
   @Test

@@ -82,6 +82,10 @@ final class FakeLockResolverClient implements LockResolverClient {
     damaged.add(key);
   }
 
+  void repair() {
+    damaged.clear();
+  }
+
   List<String> locked() {
     return List.copyOf(locks.keySet());
   }
