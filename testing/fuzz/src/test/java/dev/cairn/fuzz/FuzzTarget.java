@@ -28,16 +28,16 @@ enum FuzzTarget {
   @SuppressWarnings("ImmutableEnumChecker") // the suppliers have no state
   private final Supplier<List<Decoder>> decoders;
 
-  private final int shortRuns;
+  private final int baseRuns;
 
-  FuzzTarget(Supplier<List<Decoder>> decoders, int shortRuns) {
-    this.shortRuns = shortRuns;
+  FuzzTarget(Supplier<List<Decoder>> decoders, int baseRuns) {
+    this.baseRuns = baseRuns;
     this.decoders = decoders;
   }
 
-  /// The number of inputs that a short run tries, in a second or two.
-  int shortRuns() {
-    return shortRuns;
+  /// The number of inputs that take a second or two.
+  int baseRuns() {
+    return baseRuns;
   }
 
   List<Decoder> decoders() {

@@ -13,18 +13,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Runs Jazzer on every target.
 final class FuzzTest {
-  /// How many times more inputs a long run tries.
+  /// A run tries so many times [FuzzTarget#baseRuns] inputs.
   private static final int LONG_FACTOR = Integer.getInteger("fuzz.factor", 30);
 
   @TempDir Path directory;
-
-  @Tag("full")
-  @ParameterizedTest
-  @EnumSource(names = {"RAFT_LOG", "LOG_ENTRIES", "BACKUP"})
-  void aShortRunWithAFixedSeedFindsNothing(FuzzTarget target, TestReporter reporter)
-      throws IOException, InterruptedException {
-    fuzz(target, 1, target.shortRuns(), reporter);
-  }
 
   @Tag("soak")
   @ParameterizedTest
@@ -34,14 +26,14 @@ final class FuzzTest {
     fuzz(
         target,
         Long.getLong("cairn.seed", 1),
-        Math.multiplyExact(LONG_FACTOR, target.shortRuns()),
+        Math.multiplyExact(LONG_FACTOR, target.baseRuns()),
         reporter);
   }
 
-  @Tag("full")
+  @Tag("soak")
   @Test
   void aPlantedBugIsFound() throws IOException, InterruptedException {
-    var run = FuzzRun.of(FuzzTarget.PLANTED_BUG, 1, FuzzTarget.PLANTED_BUG.shortRuns(), directory);
+    var run = FuzzRun.of(FuzzTarget.PLANTED_BUG, 1, FuzzTarget.PLANTED_BUG.baseRuns(), directory);
     assertThat(run.exitCode()).as(run.lastLines()).isNotZero();
     assertThat(run.findings())
         .as(run.lastLines())

@@ -41,14 +41,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
 /// Revokes certificates and replaces the CA of a [RevocationCluster]. The steps share one cluster,
-/// since its start takes most of the processor time.
+/// since its start takes most of the processor time. Only the soak tier replaces the CA and
+/// restarts servers.
 @Tag("seeded")
 final class RevocationIT {
   private static final List<String> PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
   private static final int WRITERS = 2;
 
   /// Limits the processor time of the load.
-  private static final Duration WRITE_PAUSE = Duration.ofMillis(TestSize.of(150, 20));
+  private static final Duration WRITE_PAUSE = Duration.ofMillis(20);
 
   @TempDir private Path home;
   private RevocationCluster cluster;
@@ -73,8 +74,10 @@ final class RevocationIT {
     try {
       keysInUseAreRefused();
       aLeakedKeyLosesEveryPort();
-      underWrites(this::keysAndTheAuthorityAreReplaced);
-      revocationsOutlastRestarts();
+      if (TestSize.IS_SOAK) {
+        underWrites(this::keysAndTheAuthorityAreReplaced);
+        revocationsOutlastRestarts();
+      }
     } catch (AssertionError | RuntimeException failure) {
       failure.addSuppressed(
           new AssertionError(

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.tikv.shade.com.google.protobuf.ByteString;
@@ -111,6 +112,7 @@ final class PlaygroundIT {
     }
   }
 
+  @Tag("soak")
   @Test
   void separateProcessesServeTheDashboardToo() {
     int pdPort = FreePorts.next();

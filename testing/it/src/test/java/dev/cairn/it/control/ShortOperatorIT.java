@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.backup.history.MachineId;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.TestSize;
 import dev.cairn.it.hosts.NetworkExtension;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The operator against a [FakeApiServer], with one PD and under load.
+/// The operator against a [FakeApiServer], with one PD and under load. The soak tier adds the
+/// warm-up of servers, an HTTP server and a new CA.
+@Tag("seeded")
 final class ShortOperatorIT {
   @RegisterExtension static final NetworkExtension NETWORK = new NetworkExtension();
   private static final String ADDED_STORE = OperatedCluster.hostName("db-store-3");
@@ -22,7 +26,8 @@ final class ShortOperatorIT {
   @Test
   void deploysGrowsShrinksAndChangesImageAndKeysWithoutAClientError() throws Exception {
     var network = NETWORK.network();
-    var images = Map.of("old", Builds.current(), "new", Builds.currentWithWarmUp());
+    var newImage = TestSize.IS_SOAK ? Builds.currentWithWarmUp() : Builds.current();
+    var images = Map.of("old", Builds.current(), "new", newImage);
     try (var api = new FakeApiServer(network.home());
         var cluster = new OperatedCluster(api, network, images)) {
       cluster.startOperator(Builds.current());
@@ -55,8 +60,10 @@ final class ShortOperatorIT {
         cluster.deleteSecretAndAwaitNewKey("db-client-app", "tls.key");
 
         load.verify();
-        addAndRemoveAnHttpServer(cluster);
-        listTokensWithANewCa(cluster);
+        if (TestSize.IS_SOAK) {
+          addAndRemoveAnHttpServer(cluster);
+          listTokensWithANewCa(cluster);
+        }
       } catch (AssertionError failure) {
         failure.addSuppressed(new AssertionError(cluster.operatorLog(60) + cluster.describePods()));
         throw failure;

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -69,6 +70,7 @@ final class DamagedFileIT {
     assertRecovers();
   }
 
+  @Tag("soak")
   @Test
   void aTruncatedRaftLogIsFound() {
     victim.process().stop(RealCluster.DEADLINE);

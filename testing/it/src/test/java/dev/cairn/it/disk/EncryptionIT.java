@@ -34,6 +34,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Searches the data directories for a marker that is in all keys and values, after the same load
 /// without and with encryption.
 @EnabledIf("dev.cairn.engine.rocks.RocksEncryption#isSupported")
+@Tag("soak")
 final class EncryptionIT {
   /// Encoded keys keep only eight bytes together.
   private static final String MARKER = "Zq7xW9Kv";

@@ -47,6 +47,7 @@ import org.eclipse.milo.opcua.stack.core.types.builtin.StatusCode;
 import org.eclipse.milo.opcua.stack.core.types.enumerated.MessageSecurityMode;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -137,6 +138,7 @@ final class GatewayIT {
     gateway.start();
   }
 
+  @Tag("soak")
   @Test
   void prometheusScrapesAllThreeSourcesWhichReconnect() throws Exception {
     startGatewayWithSecuredSources();

@@ -7,10 +7,12 @@ import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Servers that start before PD's host exists.
+@Tag("soak")
 final class LatePdIT {
   @RegisterExtension static final NetworkExtension HOSTS = new NetworkExtension();
 

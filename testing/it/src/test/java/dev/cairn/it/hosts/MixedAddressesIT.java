@@ -10,11 +10,13 @@ import dev.cairn.it.hosts.HostClusterBuilder.Addressing;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// One cluster with mutual TLS and a certificate per host. The first PD member and store listen on
 /// all addresses and advertise a name, the second use IPv6, and the third IPv4.
+@Tag("soak")
 final class MixedAddressesIT {
   @RegisterExtension static final NetworkExtension HOSTS = new NetworkExtension();
 

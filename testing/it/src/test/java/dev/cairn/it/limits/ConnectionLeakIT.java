@@ -25,9 +25,11 @@ import kvproto.pdpb.GetAllStoresRequest;
 import kvproto.pdpb.PDGrpc;
 import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A client leaks connections to a store and a PD that have few file descriptors.
+@Tag("soak")
 final class ConnectionLeakIT {
   private static final int DESCRIPTORS = 768;
 
