@@ -20,11 +20,14 @@ final class CallerLag {
   /// So many new calls show that the process is busy, and not merely paused.
   static final int OVERTAKING_CALLS_MIN = 256;
 
+  /// Counts the calls of all clients, since they share the process's cores. It may overflow.
+  private static final AtomicInteger CALLS = new AtomicInteger();
+
   private final long lagNanosMax;
   private final AtomicReference<@Nullable Probe> probe = new AtomicReference<>();
   private volatile boolean wasLate;
 
-  private record Probe(RawCall call, long sinceNanos, AtomicInteger overtakingCalls) {}
+  private record Probe(RawCall call, long sinceNanos, int callsBefore) {}
 
   CallerLag(Duration timeout) {
     this.lagNanosMax = timeout.toNanos() / TIMEOUT_DIVISOR;
@@ -32,9 +35,10 @@ final class CallerLag {
 
   /// Counts a new call, and returns whether to refuse it.
   boolean shouldRefuse(long now) {
+    int calls = CALLS.incrementAndGet();
     var current = probe.get();
     return current != null
-        && current.overtakingCalls.incrementAndGet() > OVERTAKING_CALLS_MIN
+        && calls - current.callsBefore > OVERTAKING_CALLS_MIN
         && now - current.sinceNanos > (wasLate ? lagNanosMax / REPEAT_DIVISOR : lagNanosMax);
   }
 
@@ -51,7 +55,7 @@ final class CallerLag {
   /// [#onResumed] must follow.
   void onResult(RawCall call, long now) {
     if (probe.get() == null) {
-      probe.compareAndSet(null, new Probe(call, now, new AtomicInteger()));
+      probe.compareAndSet(null, new Probe(call, now, CALLS.get()));
     }
   }
 

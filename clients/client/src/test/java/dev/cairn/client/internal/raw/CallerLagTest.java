@@ -36,6 +36,14 @@ final class CallerLagTest {
   }
 
   @Test
+  void theCallsOfOtherClientsShowThatTheProcessIsBusy() {
+    var other = new CallerLag(Duration.ofSeconds(1));
+    lag.onResult(call, 0);
+    assertThat(IntStream.range(0, 1_000)).noneMatch(_ -> other.shouldRefuse(100 * MILLI));
+    assertThat(refusedOf(1, 250)).isOne();
+  }
+
+  @Test
   void aPauseOfTheProcessRefusesNothing() {
     lag.onResult(call, 0);
     assertThat(refusedOf(CallerLag.OVERTAKING_CALLS_MIN, 5_000)).isZero();
