@@ -154,6 +154,9 @@ public final class OverloadBenchmark extends Benchmark {
     cluster.startPd(1, "");
     cluster.startStores(3, "--set memory-usage-limit=2GiB " + storeFlags, Map.of());
     cluster.awaitSettled();
+    // The load would cause this split at some time. Transfers then commit in two phases instead of
+    // one, so rates from before and after it cannot be compared.
+    cluster.run("ctl split --txn b");
     for (var server : workspace.servers()) {
       workspace.run(command("taskset", "-a -c -p 0-%d %d".formatted(CORES / 2 - 1, server.pid())));
     }
