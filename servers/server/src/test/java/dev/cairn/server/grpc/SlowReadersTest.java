@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.net.channel.FlowWindows;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.time.Duration;
@@ -31,6 +34,14 @@ final class SlowReadersTest {
 
   private final GrpcTestServer store = new GrpcTestServer();
 
+  /// Its window does not grow. A larger one would take whole unread responses from the store.
+  private final ManagedChannel slowChannel =
+      NettyChannelBuilder.forTarget(store.channel.authority())
+          .usePlaintext()
+          .flowControlWindow(FlowWindows.INITIAL_BYTES)
+          .maxInboundMessageSize(Integer.MAX_VALUE)
+          .build();
+
   @BeforeEach
   void putLargeValue() {
     for (int i = 0; i < 6; i++) {
@@ -49,6 +60,7 @@ final class SlowReadersTest {
   @AfterEach
   void assertMemoryReleased() {
     store.awaitMemoryReleased();
+    slowChannel.shutdownNow();
     store.close();
     assertThat(store.unexpected).isEmpty();
   }
@@ -89,7 +101,7 @@ final class SlowReadersTest {
     for (int i = 0; i < FIT; i++) {
       var call = new UnreadCall<RawGetRequest, RawGetResponse>();
       calls.add(call);
-      TikvGrpc.newStub(store.channel).rawGet(get(), call);
+      TikvGrpc.newStub(slowChannel).rawGet(get(), call);
     }
     await()
         .atMost(Duration.ofSeconds(30))
@@ -123,7 +135,7 @@ final class SlowReadersTest {
   @Test
   void unreadStreamResponsesAreBounded() {
     var unread = new UnreadCall<BatchCommandsRequest, BatchCommandsResponse>();
-    var stream = TikvGrpc.newStub(store.channel).batchCommands(unread);
+    var stream = TikvGrpc.newStub(slowChannel).batchCommands(unread);
     var message = BatchCommandsRequest.newBuilder();
     int requested = 3 * FIT;
     for (int i = 0; i < requested; i++) {
