@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 /// Resolves expired locks while the log backup's checkpoint lags.
 ///
 /// A lock that a dead client left holds the checkpoint, and the checkpoint holds GC, which would
-/// otherwise resolve the lock. Live transactions are left alone. This runs whoever owns GC. It also
-/// finds the transactions whose locks cannot be resolved because of a damaged record.
+/// otherwise resolve the lock. Live transactions are skipped. This runs whether PD or TiDB drives
+/// GC. It also finds the transactions whose locks cannot be resolved because of a damaged record.
 ///
 /// One thread calls [#tick] and [#close]; the scans run on a separate thread.
 public final class ExpiredLockResolver implements AutoCloseable {
