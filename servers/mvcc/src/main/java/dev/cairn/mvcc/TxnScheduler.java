@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import kvproto.kvrpcpb.KeyError;
@@ -60,6 +61,7 @@ public final class TxnScheduler {
   private final Loops.Pool diskPool;
   private final Loop timers;
   private final Latches latches = new Latches();
+  private final LongAdder shedLockWaits = new LongAdder();
   private final WaiterManager waiterManager;
   private final PessimisticLockTable pessimisticLocks;
   private final ConcurrencyManager concurrencyManager;
@@ -137,6 +139,11 @@ public final class TxnScheduler {
   /// The current lock waits.
   public List<WaiterManager.Edge> lockWaits() {
     return waiterManager.edges();
+  }
+
+  /// The number of requests that were refused because too many others waited for their key.
+  public long shedLockWaits() {
+    return shedLockWaits.sum();
   }
 
   /// Aborts the first waiter of a cycle that the cross-store deadlock detector found.
@@ -395,6 +402,11 @@ public final class TxnScheduler {
       return waitDeadlineNanos;
     }
 
+    @Override
+    public boolean isLastWait() {
+      return command.isLastWait();
+    }
+
     /// Passes the requests that arrived during the holder's commit, which would take the lock.
     @Override
     public void onWakeUp(Key key) {
@@ -407,6 +419,14 @@ public final class TxnScheduler {
     @Override
     public void onTimeout(LockInfo lock) {
       failWait(KeyError.newBuilder().setLocked(lock).build());
+    }
+
+    @Override
+    public void onShed() {
+      recordLockWaitEnd();
+      shedLockWaits.increment();
+      var busy = new RegionError.ServerBusy("lock wait queue is too long", BUSY_BACKOFF_MILLIS);
+      done.accept(new TxnOutcome.Refused<>(busy));
     }
 
     @Override

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /// Pessimistic locks, lock waits and deadlock detection.
 final class PessimisticLockTest {
+  private static final String CLIENT_GO = "leader_unknown";
+
   private final SingleRegionStore region = new SingleRegionStore();
 
   private static void withWait(PessimisticLockRequest.Builder lock) {
@@ -449,5 +451,50 @@ final class PessimisticLockTest {
             describe(
                 region.txn(20).forUpdate(41).lockForUpdate(PessimisticLockTest::withWait, "a")))
         .isEmpty();
+  }
+
+  private PendingResponse<PessimisticLockResponse> queueFrom(
+      String source, long startTs, long waitMillis) {
+    return region
+        .txn(startTs)
+        .lockForUpdate(
+            lock -> lock.setWaitTimeout(waitMillis).getContextBuilder().setRequestSource(source),
+            "a");
+  }
+
+  @Test
+  void clientGoHasTimeLeftToCheckAHolderThatKeepsTheLock() {
+    region.txn(10).locks("a");
+    var waiting = queueFrom(CLIENT_GO, 20, 1000);
+    region.advance(Duration.ofMillis(800));
+    assertThat(describe(waiting)).isEqualTo("locked by 10");
+    assertThat(waiting.get().getErrors(0).getLocked().getDurationToLastUpdateMs()).isZero();
+  }
+
+  @Test
+  void ofLateCallersOfClientGoTheOneWithMostTimeGetsTheLock() {
+    region.txn(10).locks("a");
+    var atDeadline = queueFrom(CLIENT_GO, 20, 2);
+    var late = queueFrom(CLIENT_GO, 30, 100);
+    region.txn(10).unlocks(10, "a");
+    assertThat(describe(late)).isEmpty();
+    assertThat(atDeadline.isPending()).isTrue();
+  }
+
+  @Test
+  void onlyTheLastWaitOfClientGoForAHotKeyIsShed() {
+    region.txn(10).locks("a");
+    var last = queueFrom(CLIENT_GO, 50, 1000);
+    var withTimeLeft = queueFrom(CLIENT_GO, 51, 5000);
+    var tidb = queueFrom("leader_external_Update", 52, 1000);
+    for (long holder = 10; holder < 20; holder++) {
+      queue(holder + 1, "a");
+      region.txn(holder).unlocks(holder, "a");
+      region.advance(Duration.ofMillis(100));
+    }
+    assertThat(last.regionError().message()).contains("lock wait queue is too long");
+    assertThat(describe(withTimeLeft)).isEqualTo("locked by 20");
+    assertThat(describe(tidb)).isEqualTo("locked by 20");
+    assertThat(region.transactions.shedLockWaits()).isEqualTo(1);
   }
 }

@@ -1,6 +1,7 @@
 package dev.cairn.server;
 
 import dev.cairn.base.env.SystemProcess;
+import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.net.status.RequestFailures.Kind;
 import dev.cairn.net.status.ShedLoadMonitor;
 import dev.cairn.server.admission.Bottleneck;
@@ -22,12 +23,14 @@ final class ActivityReporter {
   private final ShedLoadMonitor shed;
   private final String disk;
 
-  ActivityReporter(ServerContext context, GrpcMetrics metrics, SlowRequests slow) {
+  ActivityReporter(
+      ServerContext context, GrpcMetrics metrics, SlowRequests slow, TxnScheduler transactions) {
     this.context = context;
     this.metrics = metrics;
     this.slow = slow;
     this.shed =
-        new ShedLoadMonitor(context.metrics(), context.env().clock(), () -> shedTotals(context));
+        new ShedLoadMonitor(
+            context.metrics(), context.env().clock(), () -> shedTotals(context, transactions));
     var config = context.config();
     // A configured capacity is this store's alone.
     this.disk =
@@ -57,11 +60,12 @@ final class ActivityReporter {
     return report.build();
   }
 
-  private static Map<String, Long> shedTotals(ServerContext context) {
+  private static Map<String, Long> shedTotals(ServerContext context, TxnScheduler transactions) {
     var totals = new HashMap<String, Long>();
     for (var bottleneck : Bottleneck.values()) {
       totals.put(bottleneck.label(), context.shedLoad().total(bottleneck));
     }
+    totals.merge(Bottleneck.LOCK.label(), transactions.shedLockWaits(), Long::sum);
     var store = context.gate().store();
     if (store != null) {
       totals.merge(Bottleneck.DISK.label(), store.writesRejectedForOwnDebt(), Long::sum);

@@ -78,7 +78,7 @@ final class GrpcComponent implements AutoCloseable {
               env.clock(),
               openTracing(context, slowLog, opened).andThen(slow),
               access);
-      activity = new ActivityReporter(context, metrics, slow);
+      activity = new ActivityReporter(context, metrics, slow, txn.transactions());
       var relay =
           new ForwardingProxy(
               cluster.channels(), dependencies.addresses()::contains, reads.quota());

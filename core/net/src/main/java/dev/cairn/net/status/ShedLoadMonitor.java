@@ -43,7 +43,7 @@ public final class ShedLoadMonitor {
     CounterWithCallback.builder()
         .name("cairn_shed_requests_total")
         .help(
-            "Requests refused or dropped because of overload. The bottleneck is cpu, disk, replication, memory or unknown")
+            "Requests refused or dropped because of overload. The bottleneck is cpu, disk, replication, memory, lock or unknown")
         .labelNames("bottleneck")
         .callback(counter ->
             totals.get().forEach((name, total) -> counter.call(total.doubleValue(), name)))

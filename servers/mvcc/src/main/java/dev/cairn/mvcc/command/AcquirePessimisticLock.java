@@ -40,6 +40,13 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
   static final String SHARED_PRIMARY = "the primary key cannot have a shared lock";
   private static final long WAIT_TIMEOUT_MILLIS_MAX = WaiterManager.WAIT_TIMEOUT_MAX.toMillis();
 
+  /// How client-go's `request_source` ends unless the program names one, as TiDB does.
+  private static final String CLIENT_GO_SOURCE = "unknown";
+
+  /// A last wait leaves this part of its time for the commit, or for resolving a dead holder's
+  /// lock.
+  private static final int RESERVE_DIVISOR = 5;
+
   private final PessimisticLockRequest request;
   private final List<Key> keys;
   private final boolean forceLock;
@@ -80,7 +87,18 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
   public long waitTimeoutMillis() {
     long requested =
         request.getWaitTimeout() == 0 ? WAIT_TIMEOUT_MILLIS_MAX : request.getWaitTimeout();
-    return Math.clamp(requested, 0, WAIT_TIMEOUT_MILLIS_MAX);
+    long reserve = isLastWait() ? requested / RESERVE_DIVISOR : 0;
+    return Math.clamp(requested - reserve, 0, WAIT_TIMEOUT_MILLIS_MAX);
+  }
+
+  /// client-go asks to wait for all the time that its caller has left, and asks again if the wait
+  /// ends earlier. Cairn's client keeps a reserve by itself, and TiDB does not abandon a request.
+  @Override
+  public boolean isLastWait() {
+    long requested = request.getWaitTimeout();
+    return request.getContext().getRequestSource().endsWith(CLIENT_GO_SOURCE)
+        && requested > 0
+        && requested - requested / RESERVE_DIVISOR <= WAIT_TIMEOUT_MILLIS_MAX;
   }
 
   /// A transaction whose lock was lost can still commit if the key was not written meanwhile. That

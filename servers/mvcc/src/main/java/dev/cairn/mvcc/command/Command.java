@@ -31,6 +31,11 @@ public interface Command<R> {
     return 0;
   }
 
+  /// See [WaiterManager.Request#isLastWait].
+  default boolean isLastWait() {
+    return false;
+  }
+
   /// Its wait if its only key has this exclusive lock, or null if it would not wait.
   default WaiterManager.@Nullable Wait waitFor(LockInfo lock) {
     return null;

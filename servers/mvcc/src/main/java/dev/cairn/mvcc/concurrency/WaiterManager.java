@@ -8,6 +8,7 @@ import dev.cairn.base.tso.Timestamps;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// | a woken request ends, except with a write conflict | wakes the next, which gets the lock or finds its holder |
 /// | a request finds the key locked | all waiters now wait for that holder |
 /// | the holder stays unknown for [#WAKE_UP_DELAY] | wakes further waiters, twice as many each time |
+/// | a caller's last wait for a hot key times out | sheds the request |
 ///
 /// A wait that would close a cycle fails with a deadlock. This class detects cycles within the
 /// store; a [DeadlockListener] detects those across stores.
@@ -50,6 +52,12 @@ public final class WaiterManager {
   /// How long after a release a queue is trusted to know its key's lock. A leader change, for
   /// example, removes locks unnoticed.
   private static final Duration JOIN_WINDOW = Duration.ofMillis(100);
+
+  /// A key is hot if its lock was released this often while its queue was never empty, and last
+  /// within [#HOT_KEY_WINDOW].
+  private static final int HOT_KEY_RELEASES_MIN = 8;
+
+  private static final Duration HOT_KEY_WINDOW = Duration.ofMillis(300);
 
   private final Loop timers;
   private final Clock clock;
@@ -115,11 +123,17 @@ public final class WaiterManager {
     /// When its time for waits ends.
     long waitDeadlineNanos();
 
+    /// Whether its caller may give up soon after that, without releasing a lock that it has got.
+    boolean isLastWait();
+
     /// The lock may be free.
     void onWakeUp(Key key);
 
     /// The wait has timed out or was cancelled. `lock` is the last one seen on the key.
     void onTimeout(LockInfo lock);
+
+    /// Its last wait has ended because too many others wait for the key.
+    void onShed();
 
     void onDeadlock(List<Edge> cycle);
   }
@@ -173,6 +187,7 @@ public final class WaiterManager {
     /// The highest start ts that was woken since the last release.
     private long youngestWoken;
 
+    private long releases;
     private @Nullable Long releasedNanos;
     private Loop.@Nullable Timer delay;
 
@@ -185,17 +200,19 @@ public final class WaiterManager {
       long nanos = Math.max(1, waiter.request.waitDeadlineNanos() - clock.monotonicNanos());
       waiter.timer =
           timers.schedule(
-              Duration.ofNanos(nanos), () -> update(key, queue -> queue.timeOut(waiter)));
+              Duration.ofNanos(nanos), () -> update(key, queue -> queue.onDeadline(waiter)));
       if (isHolderKnown) {
         report(waiter);
       }
     }
 
     @Nullable LockInfo recentExclusiveLock() {
-      boolean isRecent =
-          releasedNanos != null && clock.monotonicNanos() - releasedNanos < JOIN_WINDOW.toNanos();
       var waiter = waiters.first();
-      return isRecent && !waiter.waitsForSharedLock() ? waiter.lock : null;
+      return wasReleasedWithin(JOIN_WINDOW) && !waiter.waitsForSharedLock() ? waiter.lock : null;
+    }
+
+    private boolean wasReleasedWithin(Duration window) {
+      return releasedNanos != null && clock.monotonicNanos() - releasedNanos < window.toNanos();
     }
 
     boolean mayHaveTurn(long startTs) {
@@ -220,6 +237,7 @@ public final class WaiterManager {
     void onRelease() {
       isHolderKnown = false;
       youngestWoken = 0;
+      releases++;
       releasedNanos = clock.monotonicNanos();
       boolean wasShared = false;
       for (var waiter : waiters) {
@@ -257,12 +275,25 @@ public final class WaiterManager {
           return waiter;
         }
       }
-      return waiters.first();
+      return waiters.first().request.isLastWait()
+          ? Collections.max(
+              waiters, Comparator.comparingLong(waiter -> waiter.request.waitDeadlineNanos() - now))
+          : waiters.first();
     }
 
     private void wake(Waiter waiter) {
       youngestWoken = Timestamps.max(youngestWoken, waiter.cause.startTs);
       end(waiter, () -> waiter.request.onWakeUp(key));
+    }
+
+    /// After a timeout the client would ask again, and could get the lock as its caller gives up.
+    private void onDeadline(Waiter waiter) {
+      boolean isHot = releases >= HOT_KEY_RELEASES_MIN && wasReleasedWithin(HOT_KEY_WINDOW);
+      if (isHot && waiter.request.isLastWait()) {
+        end(waiter, waiter.request::onShed);
+      } else {
+        timeOut(waiter);
+      }
     }
 
     /// Clients do not check the holder of a lock that has just changed hands.

@@ -12,6 +12,9 @@ public enum Bottleneck {
   REPLICATION,
   /// A [MemoryQuota] is exhausted.
   MEMORY,
+  /// Too many transactions wait for one key.
+  LOCK,
+
   /// No completed request shows a cause, as when a Region completes nothing.
   UNKNOWN;
 
