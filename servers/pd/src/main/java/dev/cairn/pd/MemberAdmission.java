@@ -62,6 +62,7 @@ final class MemberAdmission implements AutoCloseable {
         && membership.voters().contains(membership.self())) {
       links.locator().markEmpty();
     }
+    links.locator().checkLog(() -> raftLog.lastIndex(identity.group()));
     this.loop = env.loops().open("pd-locator", onFatal);
   }
 
@@ -158,6 +159,11 @@ final class MemberAdmission implements AutoCloseable {
               ErrorCode.MEMBER_OUTDATED,
               "PD '%s' knows that PD '%s' has run before, but %s has none of its votes and log entries: it was wiped, or is the wrong directory"
                   .formatted(witness, config.name(), config.dataDir()));
+      case Refusal.Restored(var witness, long last, long acknowledged) ->
+          new CairnException(
+              ErrorCode.MEMBER_OUTDATED,
+              "PD '%s' knows that PD '%s' has stored log entries up to index %d, but the log in %s ends at %d: it was wiped or restored from an old copy"
+                  .formatted(witness, config.name(), acknowledged, config.dataDir(), last));
       case Refusal.Superseded _ -> {
         log.warn("the cluster has continued without this member, after --force-new-cluster");
         yield identity.markRemoved(engine);

@@ -114,6 +114,10 @@ public final class LocalMembers implements AutoCloseable {
     return channels.channel(address);
   }
 
+  Channel peerChannel(String name) {
+    return channels.channel(URI.create(urls(name).peer()).getAuthority());
+  }
+
   /// Waits until each of these members has a leader and lists exactly them, with the URLs of their
   /// last start, in `GetMembers` and in the etcd member list.
   public void awaitMembers(String... names) {

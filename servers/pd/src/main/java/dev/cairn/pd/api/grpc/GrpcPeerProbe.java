@@ -78,7 +78,8 @@ record GrpcPeerProbe(ChannelPool channels) implements PeerProbe {
             greeting == null ? Greeting.ofFirstRelease(members.getFirst().id()) : greeting,
             members.getFirst(),
             members.subList(1, members.size()),
-            response.getCairnDuplicateAddress()));
+            response.getCairnDuplicateAddress(),
+            response.getCairnAcknowledgedIndex()));
   }
 
   /// Completes with an empty response on any failure.

@@ -38,19 +38,21 @@ final class PeerMemberService extends PDGrpc.PDImplBase {
   @Override
   public void getMembers(GetMembersRequest request, StreamObserver<GetMembersResponse> out) {
     var caller = GreetingFields.greeting(request);
+    long acknowledged =
+        caller == null ? 0 : membership.acknowledgedIndex(caller.group(), caller.member());
     // The calls that the greeting causes must outlive this one.
     Context.ROOT.run(() -> {
       var duplicate =
           caller == null ? CompletableFuture.completedFuture("") : locator.onGreeting(caller);
       var _ =
           duplicate.thenAccept(address -> {
-            out.onNext(response(address));
+            out.onNext(response(address, acknowledged));
             out.onCompleted();
           });
     });
   }
 
-  private GetMembersResponse response(String duplicateAddress) {
+  private GetMembersResponse response(String duplicateAddress, long acknowledgedIndex) {
     var own = self.get();
     var response =
         GreetingFields.toResponse(locator.greeting()).addMembers(PdpbCodec.toProto(own, ""));
@@ -66,6 +68,7 @@ final class PeerMemberService extends PDGrpc.PDImplBase {
         .setCairnSupportedLevel(levels.supported().number())
         .setCairnMarkedLevel(levels.marked().number())
         .setCairnDuplicateAddress(duplicateAddress)
+        .setCairnAcknowledgedIndex(acknowledgedIndex)
         .build();
   }
 }

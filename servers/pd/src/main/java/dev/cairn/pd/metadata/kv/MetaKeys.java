@@ -18,6 +18,7 @@ import java.util.HexFormat;
 /// former-member/<id>      pdpb.Member   a removed member's last record
 /// former-member/group/<id>   text   a Raft group that was forced to end: its peer addresses
 /// former-member/cluster-id   number   the first cluster id of these members
+/// former-member/acknowledged/<id>/<id>   number   by group and member: a log index that it has
 /// member-settings/<id>    text     key=value lines: a member's settings when it last led
 /// member-labels/<id>      text     see member.MemberLabels
 /// id/bound                number   lower ids may have been allocated
@@ -255,6 +256,14 @@ public final class MetaKeys {
   /// A removed member.
   public static Key formerMember(long id) {
     return Key.of("former-member/" + HexFormat.of().toHexDigits(id));
+  }
+
+  /// A committed log index that the member has stored. Saved metadata omits this prefix, also under
+  /// a leader of a release that does not know the key.
+  public static Key acknowledgedIndex(long group, long member) {
+    var hex = HexFormat.of();
+    return Key.of(
+        "former-member/acknowledged/" + hex.toHexDigits(group) + "/" + hex.toHexDigits(member));
   }
 
   public static Key formerGroup(long id) {

@@ -92,6 +92,11 @@ public final class Membership {
     return null;
   }
 
+  /// A committed log index that the member has stored, or 0 if none is recorded.
+  public long acknowledgedIndex(long group, long member) {
+    return MetaNumberCodec.read(view, MetaKeys.acknowledgedIndex(group, member), 0);
+  }
+
   /// The member's labels, ordered by key.
   public Map<String, String> labels(long id) {
     return MemberLabels.decode(view.get(MetaKeys.memberLabels(id)));

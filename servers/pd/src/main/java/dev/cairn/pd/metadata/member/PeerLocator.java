@@ -40,6 +40,7 @@ public final class PeerLocator {
   private final CompletableFuture<Refusal> refusal = new CompletableFuture<>();
   private volatile boolean active;
   private volatile boolean startedEmpty;
+  private volatile LongSupplier lastLogIndex = () -> Long.MAX_VALUE;
   private int ticks;
 
   /// `group` supplies the Raft group id, and `incarnation` is a random number other than 0.
@@ -96,6 +97,11 @@ public final class PeerLocator {
   /// its data directory shows. Call it before the peer port opens.
   public void markEmpty() {
     startedEmpty = true;
+  }
+
+  /// Compares this member's log with what the others know of it. Call it before [#survey].
+  public void checkLog(LongSupplier lastIndex) {
+    lastLogIndex = lastIndex;
   }
 
   /// Lets the other members use this process from now on.
@@ -179,6 +185,7 @@ public final class PeerLocator {
       refusal.complete(new Refusal.Duplicate(answer.duplicateAddress()));
     } else {
       checkNotWiped(answer);
+      checkNotRestored(answer);
       onPeer(new Location(address, answer), isRecorded);
     }
   }
@@ -197,6 +204,15 @@ public final class PeerLocator {
         && other.group() == group.getAsLong()
         && membership.clusterId() == 0) {
       refusal.complete(new Refusal.Wiped(answer.self().name()));
+    }
+  }
+
+  /// A committed entry is never replaced, so the log can end before one only if data was lost.
+  private void checkNotRestored(PeerAnswer answer) {
+    long last = lastLogIndex.getAsLong();
+    if (last < answer.acknowledgedIndex()) {
+      refusal.complete(
+          new Refusal.Restored(answer.self().name(), last, answer.acknowledgedIndex()));
     }
   }
 

@@ -10,4 +10,7 @@ public sealed interface Refusal {
 
   /// This member's log is empty, but the member named `witness` knows that it has run before.
   record Wiped(String witness) implements Refusal {}
+
+  /// This member's log ends before an index that the member named `witness` knows it had stored.
+  record Restored(String witness, long lastIndex, long acknowledgedIndex) implements Refusal {}
 }

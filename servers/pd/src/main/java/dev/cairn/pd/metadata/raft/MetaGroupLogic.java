@@ -15,7 +15,11 @@ import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
+import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.raft.Message;
+import dev.cairn.raft.PeerStatus;
 import dev.cairn.raft.Transition;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.SnapshotMeta;
@@ -36,6 +40,7 @@ import org.slf4j.LoggerFactory;
 final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, MemberChangeEntry> {
   private static final Logger log = LoggerFactory.getLogger(MetaGroupLogic.class);
   private static final int LEADER_LOOKUP_INTERVAL_TICKS = 10;
+  private static final int ACKNOWLEDGED_INTERVAL_TICKS = 100;
 
   /// Members that promise no lease run an older release, whose timers are fixed and allow this one.
   private static final Duration UNPROMISED_LEASE = Duration.ofMillis(700);
@@ -55,6 +60,7 @@ final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, M
   private int diskProbeTicks;
   private boolean diskProbePending;
   private boolean diskHung;
+  private long ticksAsLeader;
   private int ticksWithoutLeader;
   private int ticksWithoutQuorum;
   private boolean removed;
@@ -157,10 +163,26 @@ final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, M
       liveness.tick(status.peers(), status.lastIndex());
       if (leaderTerm == null) {
         group.watchApplied();
+      } else if (!members.isSoleVoter() && ++ticksAsLeader % ACKNOWLEDGED_INTERVAL_TICKS == 0) {
+        var _ = leaderTerm.submit(acknowledgedIndexes(status.peers()));
       }
     }
     checkQuorum();
     lookUpLeader();
+  }
+
+  /// Records how much of the committed log each member has, so that every other member can tell
+  /// when it comes back with less.
+  private MetaBatch acknowledgedIndexes(List<PeerStatus> peers) {
+    var batch = new MetaBatch();
+    for (var peer : peers) {
+      if (peer.match() > 0) {
+        batch.put(
+            MetaKeys.acknowledgedIndex(group.id(), peer.peer()),
+            MetaNumberCodec.encode(Math.min(peer.match(), group.applied())));
+      }
+    }
+    return batch;
   }
 
   /// A leader that can send but not receive must step down by the time its followers would have

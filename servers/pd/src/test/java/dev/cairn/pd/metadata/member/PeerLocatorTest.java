@@ -44,7 +44,8 @@ final class PeerLocatorTest {
       return CompletableFuture.completedFuture(
           Optional.ofNullable(network.get(address))
               .map(at ->
-                  new PeerAnswer(at, new Member(at.member(), "", List.of()), othersInAnswers, "")));
+                  new PeerAnswer(
+                      at, new Member(at.member(), "", List.of()), othersInAnswers, "", 0)));
     }
 
     @Override
