@@ -55,6 +55,9 @@ import org.jspecify.annotations.Nullable;
 public final class TxnScheduler {
   private static final long BUSY_BACKOFF_MILLIS = 50;
 
+  /// client-go sleeps for 1 to 2 s after ServerIsBusy, which is too long for a shorter lock wait.
+  private static final long SHED_WAIT_MILLIS_MIN = 400;
+
   private final ReplicatedKv kv;
   private final Clock clock;
   private final Loops.Pool pool;
@@ -405,6 +408,11 @@ public final class TxnScheduler {
     @Override
     public boolean isLastWait() {
       return command.isLastWait();
+    }
+
+    @Override
+    public boolean canBeShed() {
+      return command.isLastWait() && command.waitTimeoutMillis() >= SHED_WAIT_MILLIS_MIN;
     }
 
     /// Passes the requests that arrived during the holder's commit, which would take the lock.

@@ -487,11 +487,16 @@ final class PessimisticLockTest {
     var last = queueFrom(CLIENT_GO, 50, 1000);
     var withTimeLeft = queueFrom(CLIENT_GO, 51, 5000);
     var tidb = queueFrom("leader_external_Update", 52, 1000);
+    var brief = new PendingResponse<PessimisticLockResponse>();
     for (long holder = 10; holder < 20; holder++) {
       queue(holder + 1, "a");
       region.txn(holder).unlocks(holder, "a");
+      if (holder == 19) {
+        brief = queueFrom(CLIENT_GO, 53, 50);
+      }
       region.advance(Duration.ofMillis(100));
     }
+    assertThat(describe(brief)).isEqualTo("locked by 20");
     assertThat(last.regionError().message()).contains("lock wait queue is too long");
     assertThat(describe(withTimeLeft)).isEqualTo("locked by 20");
     assertThat(describe(tidb)).isEqualTo("locked by 20");

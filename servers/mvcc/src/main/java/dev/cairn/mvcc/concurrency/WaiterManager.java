@@ -126,6 +126,9 @@ public final class WaiterManager {
     /// Whether its caller may give up soon after that, without releasing a lock that it has got.
     boolean isLastWait();
 
+    /// Whether it is a last wait that a refusal would not prolong by much.
+    boolean canBeShed();
+
     /// The lock may be free.
     void onWakeUp(Key key);
 
@@ -289,7 +292,7 @@ public final class WaiterManager {
     /// After a timeout the client would ask again, and could get the lock as its caller gives up.
     private void onDeadline(Waiter waiter) {
       boolean isHot = releases >= HOT_KEY_RELEASES_MIN && wasReleasedWithin(HOT_KEY_WINDOW);
-      if (isHot && waiter.request.isLastWait()) {
+      if (isHot && waiter.request.canBeShed()) {
         end(waiter, waiter.request::onShed);
       } else {
         timeOut(waiter);
