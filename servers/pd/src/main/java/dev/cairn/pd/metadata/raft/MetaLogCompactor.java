@@ -9,6 +9,11 @@ import dev.cairn.multiraft.group.Group;
 /// Thread: the group's poller.
 final class MetaLogCompactor {
   private static final int CHECK_INTERVAL_TICKS = 100;
+
+  /// After a crash, a member answers greetings from its flushed metadata. So this bounds the age of
+  /// a restored copy of another member that it fails to recognize.
+  private static final int FLUSH_INTERVAL_TICKS = 6 * CHECK_INTERVAL_TICKS;
+
   private static final long RETAINED_ENTRIES = 10_000;
   private static final long RETAINED_BYTES_MAX = 32L << 20;
   private static final long DROPPED_ENTRIES_MIN = 1_000;
@@ -28,6 +33,9 @@ final class MetaLogCompactor {
     ticks++;
     if (ticks % CHECK_INTERVAL_TICKS != 0) {
       return;
+    }
+    if (ticks % FLUSH_INTERVAL_TICKS == 0) {
+      snapshots.scheduleFlush();
     }
     long id = group.id();
     long retained = log.sizeBytes(id) > RETAINED_BYTES_MAX ? 0 : RETAINED_ENTRIES;
