@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 /// region state  = 0x01 0x03 region(8, big-endian) 0x01
 /// apply state   = 0x01 0x03 region(8, big-endian) 0x02
 /// restored at   = 0x01 0x03 region(8, big-endian) 0x03
+/// measurement   = 0x01 0x03 region(8, big-endian) 0x04
 /// ```
 public final class LocalKeys {
   private static final byte LOCAL = 0x01;
@@ -24,6 +25,7 @@ public final class LocalKeys {
   private static final byte REGION_STATE = 0x01;
   private static final byte APPLY_STATE = 0x02;
   private static final byte RESTORED_AT = 0x03;
+  private static final byte MEASUREMENT = 0x04;
 
   /// The key of the store's identity.
   static final byte[] STORE_IDENT = {LOCAL, IDENT};
@@ -56,6 +58,10 @@ public final class LocalKeys {
 
   static byte[] restoredAt(long region) {
     return key(region, RESTORED_AT);
+  }
+
+  static byte[] measurement(long region) {
+    return key(region, MEASUREMENT);
   }
 
   static boolean isRegionState(byte[] key) {

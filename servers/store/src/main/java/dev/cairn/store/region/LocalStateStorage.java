@@ -142,10 +142,11 @@ public final class LocalStateStorage {
     batch.put(ColumnFamily.RAFT, LocalKeys.restoredAt(region), state.encode());
   }
 
-  /// Deletes the Region's apply state and snapshot position, when its data is deleted.
+  /// Deletes the Region's apply state, snapshot position and measurement, when its data is deleted.
   public static void deleteApplied(WriteBatch batch, long region) {
     batch.delete(ColumnFamily.RAFT, LocalKeys.applyState(region));
     batch.delete(ColumnFamily.RAFT, LocalKeys.restoredAt(region));
+    batch.delete(ColumnFamily.RAFT, LocalKeys.measurement(region));
   }
 
   /// Deletes all metadata of the Region.

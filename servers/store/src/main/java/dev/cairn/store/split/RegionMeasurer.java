@@ -1,29 +1,54 @@
 package dev.cairn.store.split;
 
-import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.Engine;
+import dev.cairn.store.region.RegionMeasurement;
 import dev.cairn.store.region.RegionSize;
-import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// Measures a Region that is not being written, and reads its pairs again only if a compaction has
-/// changed its size on disk. Thread-safe.
+/// Measures a Region, and reads its pairs again only if it was written or its size on disk has
+/// changed. For the time before a restart, it goes by that size alone. Thread-safe.
 final class RegionMeasurer {
-  private volatile @Nullable Measurement last;
+  /// The engine's estimate of a smaller Region is too rough to show a change.
+  private static final long SAVED_BYTES_MIN = 1 << 20;
 
-  record Measurement(KeyRange range, long storedBytes, RegionSize size, List<Key> buckets) {}
+  /// Writes to other Regions change the estimate a little, since Regions share files and blocks.
+  private static final int TOLERANCE_DIVISOR = 32;
 
-  Measurement measure(Engine engine, KeyRange range, long bucketBytes) {
-    long stored = RegionSize.storedBytes(engine, range);
-    var known = last;
-    if (known == null || known.storedBytes != stored || !known.range.equals(range)) {
-      var size = RegionSize.measure(engine, range);
-      known =
-          new Measurement(
-              range, stored, size, RegionSize.buckets(engine, range, size, bucketBytes));
-      last = known;
+  private final long region;
+  private final AtomicBoolean mayHaveChanged = new AtomicBoolean();
+  private @Nullable RegionMeasurement last;
+  private boolean isFirstCall = true;
+
+  RegionMeasurer(long region) {
+    this.region = region;
+  }
+
+  /// Reports that the data may have changed. Never blocks.
+  void onChange() {
+    mayHaveChanged.set(true);
+  }
+
+  synchronized RegionMeasurement measure(Engine engine, KeyRange range, long bucketBytes) {
+    if (mayHaveChanged.getAndSet(false)) {
+      last = null;
+    } else if (isFirstCall) {
+      last = RegionMeasurement.load(engine, region);
     }
-    return known;
+    isFirstCall = false;
+    long stored = RegionSize.storedBytes(engine, range);
+    if (last == null
+        || Math.abs(last.storedBytes() - stored) > stored / TOLERANCE_DIVISOR
+        || last.bucketBytes() != bucketBytes
+        || !last.range().equals(range)) {
+      var size = RegionSize.measure(engine, range);
+      var buckets = RegionSize.buckets(engine, range, size, bucketBytes);
+      last = new RegionMeasurement(range, stored, bucketBytes, size, buckets);
+      if (stored >= SAVED_BYTES_MIN) {
+        last.save(engine, region);
+      }
+    }
+    return last;
   }
 }

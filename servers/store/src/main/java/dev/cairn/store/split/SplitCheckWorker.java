@@ -10,6 +10,7 @@ import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.peer.LocalPeer;
 import dev.cairn.store.peer.PeerConfig;
+import dev.cairn.store.region.RegionMeasurement;
 import dev.cairn.store.region.RegionSize;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -70,7 +71,7 @@ public final class SplitCheckWorker {
     }
   }
 
-  private List<Key> splitKeys(RegionMeasurer.Measurement measured, int minParts) {
+  private List<Key> splitKeys(RegionMeasurement measured, int minParts) {
     var range = measured.range();
     var size = measured.size();
     var limits = config.split().get();

@@ -16,27 +16,32 @@ public final class SplitChecker {
   private final PeerConfig config;
   private final SplitCheckWorker worker;
   private final SplitCheckTrigger trigger;
+  private final RegionMeasurer measurer;
   private long ticks;
-
-  /// Replaced whenever the data may have changed.
-  private RegionMeasurer measurer = new RegionMeasurer();
 
   public SplitChecker(LocalPeer peer, SplitCheckWorker worker) {
     this.peer = peer;
     this.config = peer.services().config();
     this.worker = worker;
+    this.measurer = new RegionMeasurer(peer.group().id());
     this.trigger = new SplitCheckTrigger(config.split(), peer.services().clock());
   }
 
   public void onCommitted(List<Entry> entries) {
     trigger.onCommitted(entries);
-    measurer = new RegionMeasurer();
+    for (var entry : entries) {
+      // A new leader's entry is empty.
+      if (entry.data().length > 0) {
+        measurer.onChange();
+        return;
+      }
+    }
   }
 
   /// Marks the size as unknown, because the range or its data has changed.
   public void invalidate() {
     trigger.invalidate();
-    measurer = new RegionMeasurer();
+    measurer.onChange();
   }
 
   public boolean isSizeKnown() {

@@ -15,13 +15,42 @@ final class RegionMeasurerTest {
   void aRegionIsReadAgainOnlyAfterItsSizeOnDiskHasChanged() {
     try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
         var batch = engine.batch()) {
-      var measurer = new RegionMeasurer();
+      var measurer = new RegionMeasurer(1);
       var first = measurer.measure(engine, KeyRange.ALL, 0);
       assertThat(measurer.measure(engine, KeyRange.ALL, 0)).isSameAs(first);
 
       batch.put(ColumnFamily.DEFAULT, DataKeys.encode(new byte[1]), new byte[100]);
       engine.write(batch);
       assertThat(measurer.measure(engine, KeyRange.ALL, 0).size().keys()).isOne();
+    }
+  }
+
+  @Test
+  void aRestartUsesTheSavedMeasurementWhileItFits() {
+    try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL)) {
+      putPairs(engine, 0, 64);
+      var saved = new RegionMeasurer(1).measure(engine, KeyRange.ALL, 1 << 20);
+      assertThat(saved.buckets()).isNotEmpty();
+
+      putPairs(engine, 64, 65);
+      assertThat(new RegionMeasurer(1).measure(engine, KeyRange.ALL, 1 << 20)).isEqualTo(saved);
+      var restarted = new RegionMeasurer(1);
+      restarted.onChange();
+      assertThat(restarted.measure(engine, KeyRange.ALL, 1 << 20).size().keys()).isEqualTo(65);
+
+      assertThat(new RegionMeasurer(1).measure(engine, KeyRange.ALL, 0).buckets()).isEmpty();
+      putPairs(engine, 65, 70);
+      assertThat(new RegionMeasurer(1).measure(engine, KeyRange.ALL, 0).size().keys())
+          .isEqualTo(70);
+    }
+  }
+
+  private static void putPairs(MemoryEngine engine, int from, int to) {
+    try (var batch = engine.batch()) {
+      for (int i = from; i < to; i++) {
+        batch.put(ColumnFamily.DEFAULT, DataKeys.encode(new byte[] {(byte) i}), new byte[64 << 10]);
+      }
+      engine.write(batch);
     }
   }
 }
