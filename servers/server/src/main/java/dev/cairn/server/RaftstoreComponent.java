@@ -53,7 +53,14 @@ final class RaftstoreComponent implements AutoCloseable {
     var pd = dependencies.cluster().pd();
     var storage = dependencies.storage();
     try (var opened = new Teardown()) {
-      var snapshots = snapshotLimits(context, dependencies, opened);
+      var rate =
+          new SnapshotRate(
+              () -> settings.get().server().snapIoMaxBytesPerSec().bytes(),
+              Runtime.getRuntime().availableProcessors());
+      var snapshots =
+          new SnapshotLimits(
+              new ByteRateLimiter(rate::bytesPerSecond),
+              context.config().server().concurrentRecvSnapLimit());
       var transport =
           new GrpcTransport(
               () -> clusterId,
@@ -95,6 +102,9 @@ final class RaftstoreComponent implements AutoCloseable {
       store.corruption().setFileRanges(CorruptFileRepair.damagedRanges(storage.dataFiles()));
       store.health().setWarmCondition(context.isWarm());
       store.start();
+      var rateLoop = env.loops().open("snapshot-rate", context.onFatal());
+      opened.push("snapshot rate", rateLoop::close);
+      rate.start(rateLoop, dependencies.requests(), store.metrics()::appendCounts);
       startRepair(context, storage, store, opened);
       startBlobFiles(context, dependencies, opened);
       context.gate().open(store, receiver);
@@ -107,20 +117,6 @@ final class RaftstoreComponent implements AutoCloseable {
   static AddressBook addressBook(ServerContext context, PdClient pd, TransactionComponent txn) {
     return new PdAddressBook(
         pd, context.env().clock(), () -> txn.maxTsLimit().isOlderThan(PD_SILENCE));
-  }
-
-  private static SnapshotLimits snapshotLimits(
-      ServerContext context, Dependencies dependencies, Teardown opened) {
-    var rate =
-        new SnapshotRate(
-            () -> context.settings().get().server().snapIoMaxBytesPerSec().bytes(),
-            Runtime.getRuntime().availableProcessors());
-    var loop = context.env().loops().open("snapshot-rate", context.onFatal());
-    opened.push("snapshot rate", loop::close);
-    rate.start(loop, dependencies.requests());
-    return new SnapshotLimits(
-        new ByteRateLimiter(rate::bytesPerSecond),
-        context.config().server().concurrentRecvSnapLimit());
   }
 
   private static void startBlobFiles(

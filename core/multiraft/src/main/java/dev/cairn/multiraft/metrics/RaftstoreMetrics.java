@@ -6,6 +6,7 @@ import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBucket;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -113,6 +114,13 @@ public final class RaftstoreMetrics {
   /// The samples of the append histogram.
   public List<HistogramDataPointSnapshot> appendDurations() {
     return append.collect().getDataPoints();
+  }
+
+  /// The number of appends in each bucket of that histogram.
+  public List<Long> appendCounts() {
+    return appendDurations().getFirst().getClassicBuckets().stream()
+        .map(ClassicHistogramBucket::getCount)
+        .toList();
   }
 
   /// Returns the start time to pass to a method that records a duration.

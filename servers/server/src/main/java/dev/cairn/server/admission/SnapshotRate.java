@@ -13,8 +13,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /// Chooses the rate of a store's snapshot transfers: as high as possible while the 99th percentile
-/// of client requests stays within twice its value without transfers. Reads and writes are judged
-/// separately.
+/// of client requests stays within twice its value without transfers. Reads, writes and Raft log
+/// appends are judged separately. The appends stand for the writes of other stores' leaders, which
+/// wait for this store while a replica is missing.
 ///
 /// [#update] runs on one thread, and [#bytesPerSecond] on any.
 public final class SnapshotRate {
@@ -42,6 +43,8 @@ public final class SnapshotRate {
   private final AtomicBoolean wasUsed = new AtomicBoolean();
   private final Latency reads = new Latency();
   private final Latency writes = new Latency();
+  private final Latency appends = new Latency();
+  private final List<Latency> latencies = List.of(reads, writes, appends);
   private int updatesUntilQuiet;
   private volatile long rate;
 
@@ -60,29 +63,32 @@ public final class SnapshotRate {
   }
 
   /// Follows the requests until the loop is closed.
-  public void start(Loop loop, Supplier<RequestCounts> requests) {
+  ///
+  /// @param appendCounts the log's appends so far, in latency buckets like those of the requests
+  public void start(
+      Loop loop, Supplier<RequestCounts> requests, Supplier<List<Long>> appendCounts) {
     loop.schedule(
         INTERVAL,
         () -> {
-          update(requests.get());
-          start(loop, requests);
+          update(requests.get(), appendCounts.get());
+          start(loop, requests, appendCounts);
         });
   }
 
-  void update(RequestCounts totals) {
+  void update(RequestCounts totals, List<Long> appendTotals) {
     reads.update(totals.reads());
     writes.update(totals.writes());
+    appends.update(appendTotals);
     boolean isTransferring = wasUsed.getAndSet(false);
     updatesUntilQuiet = isTransferring ? QUIET_UPDATES : Math.max(0, updatesUntilQuiet - 1);
     long current = rate;
     if (updatesUntilQuiet == 0) {
-      reads.learn();
-      writes.learn();
+      latencies.forEach(Latency::learn);
       rate = initial;
-    } else if (reads.isSlow() || writes.isSlow()) {
+    } else if (latencies.stream().anyMatch(Latency::isSlow)) {
       rate = Math.max(lowest, current / 2);
     } else if (isTransferring) {
-      long highest = reads.isUnknown() || writes.isUnknown() ? initial : limit.getAsLong();
+      long highest = latencies.stream().anyMatch(Latency::isUnknown) ? initial : limit.getAsLong();
       rate = Math.max(lowest, Math.min(highest, (long) (current * INCREASE)));
     }
   }
@@ -102,7 +108,7 @@ public final class SnapshotRate {
 
     void update(List<Long> newTotals) {
       long[] counts =
-          IntStream.range(0, totals.size())
+          IntStream.range(0, newTotals.size())
               .mapToLong(i -> newTotals.get(i) - totals.get(i))
               .toArray();
       totals = newTotals;

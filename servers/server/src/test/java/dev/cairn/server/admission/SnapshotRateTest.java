@@ -13,13 +13,15 @@ final class SnapshotRateTest {
   private static final int NORMAL_BUCKET = 7;
 
   private final List<Long> writes = new ArrayList<>(Collections.nCopies(RequestTotals.BUCKETS, 0L));
+  private boolean isFollower;
   private long limit = 1L << 30;
   private SnapshotRate rate = new SnapshotRate(() -> limit, 32);
 
   private void second(int bucket, int requests) {
     writes.set(bucket, writes.get(bucket) + requests);
-    rate.update(
-        new RequestCounts(Collections.nCopies(RequestTotals.BUCKETS, 0L), List.copyOf(writes)));
+    var none = Collections.nCopies(RequestTotals.BUCKETS, 0L);
+    var totals = List.copyOf(writes);
+    rate.update(new RequestCounts(none, isFollower ? none : totals), isFollower ? totals : none);
   }
 
   /// Returns the mean rate of a transfer that doubles the latency above `harmless`.
@@ -62,5 +64,12 @@ final class SnapshotRateTest {
     assertThat(rate.bytesPerSecond()).isEqualTo(25L << 20);
     assertThat(transfer(0, 1_000)).isEqualTo(8L << 20);
     assertThat(transfer(Long.MAX_VALUE, 1_000)).isEqualTo(limit);
+  }
+
+  @Test
+  void aStoreWithoutRequestsFollowsTheLatencyOfItsLog() {
+    isFollower = true;
+    second(NORMAL_BUCKET, 1_000);
+    assertThat(transfer(400L << 20, 1_000)).isBetween(250L << 20, 400L << 20);
   }
 }
