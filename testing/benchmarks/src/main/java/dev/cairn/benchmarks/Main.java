@@ -17,6 +17,7 @@ import dev.cairn.benchmarks.ready.ReadyBenchmark;
 import dev.cairn.benchmarks.regions.ManyRegionsBenchmark;
 import dev.cairn.benchmarks.regions.MergeBenchmark;
 import dev.cairn.benchmarks.regions.SplitBenchmark;
+import dev.cairn.benchmarks.size.LongOutageBenchmark;
 import dev.cairn.benchmarks.size.RepairBenchmark;
 import dev.cairn.benchmarks.size.StoreSizeBenchmark;
 import dev.cairn.benchmarks.sql.SqlBenchmark;
@@ -53,6 +54,7 @@ import picocli.CommandLine.Option;
       BrBenchmark.class,
       PauseBenchmark.class,
       RepairBenchmark.class,
+      LongOutageBenchmark.class,
       DistanceBenchmark.class,
       LongLinksBenchmark.class,
       StoreSizeBenchmark.class,

@@ -2,6 +2,7 @@ package dev.cairn.benchmarks.overload;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.cairn.benchmarks.harness.Load;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.KeyValue;
 import dev.cairn.client.KvTransaction;
@@ -10,7 +11,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /// The calls of the scenarios.
-final class Operations {
+public final class Operations {
   static final int SEATS = 5;
   static final Range TAKEN_SEATS = Range.prefix("seat/");
 
@@ -20,12 +21,22 @@ final class Operations {
   private Operations() {}
 
   /// Writes the pairs that [#scan] reads.
-  static void load(CairnClient client) {
+  public static void load(CairnClient client) {
     for (int first = 0; first < KEYS; first += LOADED_PER_BATCH) {
       var pairs =
           IntStream.range(first, first + LOADED_PER_BATCH)
               .mapToObj(i -> KeyValue.of(("r" + i).getBytes(UTF_8), value(256)));
       client.raw().batchPut(pairs.toList());
+    }
+  }
+
+  /// One call of a mix: 40% gets, 30% puts, 20% transfers and 10% scans.
+  public static void mixed(CairnClient client) {
+    switch (ThreadLocalRandom.current().nextInt(10)) {
+      case 0 -> scan(client);
+      case 1, 2 -> transfer(client);
+      case 3, 4, 5 -> put(client);
+      default -> Load.expectValue(client.raw().get(key("r").getBytes(UTF_8)));
     }
   }
 
