@@ -105,6 +105,14 @@ final class NativeOptions implements AutoCloseable {
     families.values().forEach(family -> family.setDisableAutoCompactions(true));
   }
 
+  /// Undoes [#partition] for one column family.
+  void keepIndexWhole(ColumnFamily name) {
+    var family = Objects.requireNonNull(families.get(name));
+    var table = (BlockBasedTableConfig) family.tableFormatConfig();
+    family.setTableFormatConfig(
+        table.setIndexType(IndexType.kBinarySearch).setPartitionFilters(false));
+  }
+
   /// Keeps the database's files in memory, until this is closed.
   void keepFilesInMemory() {
     memory = new RocksMemEnv(database.getEnv());

@@ -141,6 +141,9 @@ public final class RocksEngine implements Engine {
         new RocksErrorMapper(directory, true),
         settings -> {
           settings.prepareForRepair(relaxChecks);
+          if (!IndexPartitioning.isNeeded(disk, directory, options)) {
+            settings.keepIndexWhole(ColumnFamily.DEFAULT);
+          }
           if (disk instanceof MemoryDisk) {
             settings.keepFilesInMemory();
           }
