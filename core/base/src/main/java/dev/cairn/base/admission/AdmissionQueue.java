@@ -104,7 +104,14 @@ public final class AdmissionQueue {
     /// Ends the permit. Only the first call counts.
     public void release(Result result) {
       long now = clock.getAsLong();
-      if (callLocked(() -> end(this, result, now))) {
+      boolean hasWaiters;
+      lock.lock();
+      try {
+        hasWaiters = end(this, result, now);
+      } finally {
+        lock.unlock();
+      }
+      if (hasWaiters) {
         dispatch();
       }
     }
@@ -167,16 +174,24 @@ public final class AdmissionQueue {
   /// Admits work, or returns null if it has to [wait][#enqueue].
   public @Nullable Permit tryAcquire(long region, int cost) {
     long now = clock.getAsLong();
-    return this.<@Nullable Permit>callLocked(() -> {
+    lock.lock();
+    try {
       boolean mustWait = countedCost >= limit.get() || hasBacklog() || blocked(region) != null;
       return mustWait ? null : start(region, cost, false, now);
-    });
+    } finally {
+      lock.unlock();
+    }
   }
 
   /// Admits work that must not wait, even beyond the limit.
   public Permit force(long region, int cost) {
     long now = clock.getAsLong();
-    return callLocked(() -> start(region, cost, true, now));
+    lock.lock();
+    try {
+      return start(region, cost, true, now);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /// Queues work. `callback` is called once, now or later: with a permit, or with null if the work
@@ -237,7 +252,11 @@ public final class AdmissionQueue {
   private void count(RegionLoad region, long change) {
     region.countedCost += change;
     countedCost += change;
-    isFull = countedCost >= limit.get();
+    boolean isAtLimit = countedCost >= limit.get();
+    // A volatile write costs more than a read.
+    if (isFull != isAtLimit) {
+      isFull = isAtLimit;
+    }
   }
 
   /// Returns whether any waiter may get its turn now.
@@ -403,6 +422,7 @@ public final class AdmissionQueue {
         });
   }
 
+  /// Not for the paths that every request takes, where the lambda is a measurable cost.
   private <T extends @Nullable Object> T callLocked(Supplier<T> section) {
     lock.lock();
     try {

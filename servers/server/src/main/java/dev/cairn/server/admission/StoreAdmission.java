@@ -25,6 +25,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when a store starts each request, with one [AdmissionQueue] for writes, one for point
@@ -136,6 +137,17 @@ public final class StoreAdmission {
     }
   }
 
+  /// Whether a point read outside a transaction may start without [#admit]. If it does not finish
+  /// on the calling thread, [#countPointRead] must follow.
+  public boolean canStartPointRead(Context context) {
+    return context.getCairnShedCalls() == 0 && !pointReads.isFull();
+  }
+
+  /// Counts a point read that is running already.
+  public Permit countPointRead(Context context) {
+    return pointReads.force(context.getRegionId(), 1);
+  }
+
   /// They count only if requests wait here. Otherwise the cause is the client or the network.
   private void countClientRefusals(Demand demand) {
     var bottleneck = bottleneck(demand);
@@ -160,7 +172,7 @@ public final class StoreAdmission {
     var end = new CompletableFuture<Result>();
     request.start(end::complete);
     if (!end.isDone()) {
-      var _ = end.thenAccept(pointReads.force(demand.context().getRegionId(), 1)::release);
+      var _ = end.thenAccept(countPointRead(demand.context())::release);
     }
   }
 

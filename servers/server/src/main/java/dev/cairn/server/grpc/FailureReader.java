@@ -15,6 +15,7 @@ import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.BatchGetResponse;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.KvPair;
+import kvproto.kvrpcpb.RawGetResponse;
 import kvproto.kvrpcpb.ScanResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,12 @@ final class FailureReader {
 
   /// The first failure in `response`, or null.
   @Nullable Failure read(Message response) {
+    // Spares the cheapest request the reflective calls.
+    if (response instanceof RawGetResponse get
+        && !get.hasRegionError()
+        && get.getError().isEmpty()) {
+      return null;
+    }
     if (regionError != null && response.hasField(regionError)) {
       return of((Error) response.getField(regionError));
     }

@@ -12,6 +12,7 @@ import dev.cairn.server.admission.Demand.Stage;
 import dev.cairn.server.admission.StoreAdmission;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.error.Refusals;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import kvproto.kvrpcpb.BatchGetRequest;
 import kvproto.kvrpcpb.Context;
@@ -20,6 +21,7 @@ import kvproto.kvrpcpb.GetRequest;
 import kvproto.kvrpcpb.PessimisticLockRequest;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.RawCoprocessorRequest;
+import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.ScanRequest;
 
 /// Runs a handler when [StoreAdmission] allows it. Call it within [Stages#during].
@@ -66,6 +68,35 @@ public final class AdmittedHandler<Q extends Message, R extends Message>
 
   @Override
   public void handle(Q request, ResponseCallback<R> callback) {
+    if (request instanceof RawGetRequest get && admission.canStartPointRead(get.getContext())) {
+      startRawGet(request, callback);
+    } else {
+      admit(request, callback);
+    }
+  }
+
+  /// A cached raw get is so cheap that classifying it would add a twentieth to its cost.
+  private void startRawGet(Q request, ResponseCallback<R> callback) {
+    var end = new CompletableFuture<R>();
+    handler.handle(
+        request,
+        ResponseCallback.cancellable(
+            callback::isCancelled,
+            response -> {
+              end.complete(response);
+              callback.send(response);
+            }));
+    if (!end.isDone()) {
+      var permit = admission.countPointRead(context(request));
+      var _ = end.thenAccept(response -> permit.release(resultOf(response)));
+    }
+  }
+
+  private Result resultOf(R response) {
+    return response.hasField(regionError) ? Result.OTHER : Result.SERVED;
+  }
+
+  private void admit(Q request, ResponseCallback<R> callback) {
     var stages = Invariant.present(Stages.current(), "stages of a request");
     var weight = rpc.cost().weight().apply(request);
     var kind = kind(request, weight);
@@ -143,7 +174,7 @@ public final class AdmittedHandler<Q extends Message, R extends Message>
           ResponseCallback.cancellable(
               callback::isCancelled,
               response -> {
-                onEnd.accept(response.hasField(regionError) ? Result.OTHER : Result.SERVED);
+                onEnd.accept(resultOf(response));
                 callback.send(response);
               });
       try {

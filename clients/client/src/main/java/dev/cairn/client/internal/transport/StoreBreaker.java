@@ -40,6 +40,9 @@ final class StoreBreaker {
   /// Whether [#endOpenStateEarly] has been used since the breaker was last closed.
   private volatile boolean hasEndedEarly;
 
+  /// Only failures in a row open the breaker, so only a success after a failure has to be recorded.
+  private volatile boolean hasLastFailed;
+
   StoreBreaker(CircuitBreakerPolicy policy, Clock clock, Consumer<BreakerState> onTransition) {
     this.onTransition = onTransition;
     if (policy.openDuration().isZero()) {
@@ -122,8 +125,12 @@ final class StoreBreaker {
   }
 
   void onSuccess(long permit) {
+    if (!hasLastFailed) {
+      return;
+    }
     runLocked(() -> {
       if (breaker != null && permit == generation.get()) {
+        hasLastFailed = false;
         breaker.onSuccess(0, TimeUnit.NANOSECONDS);
       }
     });
@@ -135,6 +142,7 @@ final class StoreBreaker {
       if (breaker == null || permit != generation.get()) {
         return false;
       }
+      hasLastFailed = true;
       breaker.onError(0, TimeUnit.NANOSECONDS, new IOException("the store did not respond"));
       return true;
     });
