@@ -18,8 +18,8 @@ final class RegionMeasurer {
 
   private final long region;
   private final AtomicBoolean mayHaveChanged = new AtomicBoolean();
-  private @Nullable RegionMeasurement last;
-  private boolean isFirstCall = true;
+  private volatile @Nullable RegionMeasurement last;
+  private volatile boolean isFirstCall = true;
 
   RegionMeasurer(long region) {
     this.region = region;
@@ -30,7 +30,7 @@ final class RegionMeasurer {
     mayHaveChanged.set(true);
   }
 
-  synchronized RegionMeasurement measure(Engine engine, KeyRange range, long bucketBytes) {
+  RegionMeasurement measure(Engine engine, KeyRange range, long bucketBytes) {
     if (mayHaveChanged.getAndSet(false)) {
       last = null;
     } else if (isFirstCall) {
@@ -38,17 +38,19 @@ final class RegionMeasurer {
     }
     isFirstCall = false;
     long stored = RegionSize.storedBytes(engine, range);
-    if (last == null
-        || Math.abs(last.storedBytes() - stored) > stored / TOLERANCE_DIVISOR
-        || last.bucketBytes() != bucketBytes
-        || !last.range().equals(range)) {
+    var known = last;
+    if (known == null
+        || Math.abs(known.storedBytes() - stored) > stored / TOLERANCE_DIVISOR
+        || known.bucketBytes() != bucketBytes
+        || !known.range().equals(range)) {
       var size = RegionSize.measure(engine, range);
       var buckets = RegionSize.buckets(engine, range, size, bucketBytes);
-      last = new RegionMeasurement(range, stored, bucketBytes, size, buckets);
+      known = new RegionMeasurement(range, stored, bucketBytes, size, buckets);
+      last = known;
       if (stored >= SAVED_BYTES_MIN) {
-        last.save(engine, region);
+        known.save(engine, region);
       }
     }
-    return last;
+    return known;
   }
 }
