@@ -55,9 +55,6 @@ import org.jspecify.annotations.Nullable;
 public final class TxnScheduler {
   private static final long BUSY_BACKOFF_MILLIS = 50;
 
-  /// client-go sleeps for 1 to 2 s after ServerIsBusy, which is too long for a shorter lock wait.
-  private static final long SHED_WAIT_MILLIS_MIN = 400;
-
   private final ReplicatedKv kv;
   private final Clock clock;
   private final Loops.Pool pool;
@@ -412,7 +409,7 @@ public final class TxnScheduler {
 
     @Override
     public boolean canBeShed() {
-      return command.isLastWait() && command.waitTimeoutMillis() >= SHED_WAIT_MILLIS_MIN;
+      return command.canBeShed();
     }
 
     /// Passes the requests that arrived during the holder's commit, which would take the lock.
@@ -431,10 +428,8 @@ public final class TxnScheduler {
 
     @Override
     public void onShed() {
-      recordLockWaitEnd();
       shedLockWaits.increment();
-      var busy = new RegionError.ServerBusy("lock wait queue is too long", BUSY_BACKOFF_MILLIS);
-      done.accept(new TxnOutcome.Refused<>(busy));
+      failWait(KeyErrors.lockQueueTooLong());
     }
 
     @Override

@@ -7,6 +7,7 @@ import static kvproto.kvrpcpb.PessimisticLockKeyResultType.LockResultNormal;
 import static kvproto.kvrpcpb.PessimisticLockWakeUpMode.WakeUpModeForceLock;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.concurrency.WaiterManager;
 import java.time.Duration;
@@ -497,9 +498,35 @@ final class PessimisticLockTest {
       region.advance(Duration.ofMillis(100));
     }
     assertThat(describe(brief)).isEqualTo("locked by 20");
-    assertThat(last.regionError().message()).contains("lock wait queue is too long");
+    assertIsShed(last);
     assertThat(describe(withTimeLeft)).isEqualTo("locked by 20");
     assertThat(describe(tidb)).isEqualTo("locked by 20");
     assertThat(region.transactions.shedLockWaits()).isEqualTo(1);
+  }
+
+  @Test
+  void theShortWaitAfterALongOneAndAWriteConflictIsShed() {
+    region.txn(10).locks("a");
+    queueFrom(CLIENT_GO, 51, 5000);
+    var askingAgain =
+        region
+            .txn(50)
+            .forUpdate(Timestamps.ofMillis(700))
+            .lockForUpdate(
+                lock -> lock.setWaitTimeout(300).getContextBuilder().setRequestSource(CLIENT_GO),
+                "a");
+    for (long holder = 10; holder < 20; holder++) {
+      queue(holder + 1, "a");
+      region.txn(holder).unlocks(holder, "a");
+      region.advance(Duration.ofMillis(25));
+    }
+    assertIsShed(askingAgain);
+  }
+
+  /// client-go repeats a request after a Region error, a conflict or a lock, until its deadline.
+  private static void assertIsShed(PendingResponse<PessimisticLockResponse> response) {
+    var error = response.get().getErrors(0);
+    assertThat(error.getRetryable()).contains("lock wait queue is too long");
+    assertThat(error.toBuilder().clearRetryable().build().getAllFields()).isEmpty();
   }
 }

@@ -47,6 +47,9 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
   /// lock.
   private static final int RESERVE_DIVISOR = 5;
 
+  /// A transaction that only tries a lock briefly expects a timeout, so it is not shed.
+  private static final long SHED_AGE_MILLIS_MIN = 500;
+
   private final PessimisticLockRequest request;
   private final List<Key> keys;
   private final boolean forceLock;
@@ -99,6 +102,15 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
     return request.getContext().getRequestSource().endsWith(CLIENT_GO_SOURCE)
         && requested > 0
         && requested - requested / RESERVE_DIVISOR <= WAIT_TIMEOUT_MILLIS_MAX;
+  }
+
+  /// The transaction's age counts, because it asks again for a shorter wait after a write conflict.
+  @Override
+  public boolean canBeShed() {
+    long age =
+        Timestamps.physicalMillis(request.getForUpdateTs())
+            - Timestamps.physicalMillis(request.getStartVersion());
+    return isLastWait() && age + request.getWaitTimeout() >= SHED_AGE_MILLIS_MIN;
   }
 
   /// A transaction whose lock was lost can still commit if the key was not written meanwhile. That

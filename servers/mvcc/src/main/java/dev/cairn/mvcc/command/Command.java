@@ -36,6 +36,11 @@ public interface Command<R> {
     return false;
   }
 
+  /// See [WaiterManager.Request#canBeShed].
+  default boolean canBeShed() {
+    return false;
+  }
+
   /// Its wait if its only key has this exclusive lock, or null if it would not wait.
   default WaiterManager.@Nullable Wait waitFor(LockInfo lock) {
     return null;

@@ -40,6 +40,14 @@ public final class KeyErrors {
         .build();
   }
 
+  /// A lock wait was shed. client-go returns this error at once. After ServerIsBusy it would sleep
+  /// until its caller's deadline, and then take the store for unreachable.
+  public static KeyError lockQueueTooLong() {
+    return KeyError.newBuilder()
+        .setRetryable("lock wait queue is too long; run the transaction again")
+        .build();
+  }
+
   /// A write conflict. Old clients match only the text.
   public static KeyError conflict(
       Key key, long startTs, byte[] primary, Version version, WriteConflict.Reason reason) {

@@ -126,7 +126,7 @@ public final class WaiterManager {
     /// Whether its caller may give up soon after that, without releasing a lock that it has got.
     boolean isLastWait();
 
-    /// Whether it is a last wait that a refusal would not prolong by much.
+    /// Whether it is a last wait that should end with an error if its key is hot.
     boolean canBeShed();
 
     /// The lock may be free.
