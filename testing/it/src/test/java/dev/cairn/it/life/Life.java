@@ -113,8 +113,10 @@ final class Life {
   }
 
   private void recoverPdFromMember() {
+    long beginTs = site.now();
     site.maintain().forceNewPdCluster();
     site.recoverPd("--from-old-member");
+    workload.adoptPlaceholders(beginTs);
     schedule.awaitProtection();
   }
 
@@ -122,8 +124,10 @@ final class Life {
     var file = sandbox.newPath("metadata");
     site.run("ctl metadata save " + file);
     write();
+    long beginTs = site.now();
     site.maintain().replacePdWithEmptyOne();
     site.recoverPd("--from-file " + file);
+    workload.adoptPlaceholders(beginTs);
     site.recoverPd("--resume");
     schedule.awaitProtection();
   }
@@ -132,6 +136,7 @@ final class Life {
   private void recoverPdFromStores() throws IOException {
     var keyspaces = new TreeMap<>(model.current().keyspaces());
     keyspaces.remove(State.DEFAULT);
+    long beginTs = site.now();
     site.maintain().replacePdWithEmptyOne();
     site.recoverPd(
         keyspaces.entrySet().stream()
@@ -139,7 +144,7 @@ final class Life {
             .collect(Collectors.joining(" ")));
     keyspaces.values().removeIf(State.Keyspace::isEnabled);
     keyspaces.keySet().forEach(workload::archive);
-    workload.adoptPlaceholders();
+    workload.adoptPlaceholders(beginTs);
     site.recoverPd("--resume");
     schedule.set(storage());
   }
@@ -157,7 +162,8 @@ final class Life {
   private void goBackTo(Copy old) throws IOException {
     long lastTs = site.now();
     site.maintain().goBackTo(old.disks());
-    if (sandbox.below(2) == 0) {
+    boolean recovers = sandbox.below(2) == 0;
+    if (recovers) {
       site.recoverPd("--from-old-member");
     }
     long now = site.now();
@@ -167,6 +173,9 @@ final class Life {
     restores.abandon(point -> point.source().model() == model && point.ts() > old.ts());
     schedule = new Schedule(site, model, old.storage());
     workload = new Workload(sandbox, site, model, schedule);
+    if (recovers) {
+      workload.adoptPlaceholders(Math.min(lastTs, now));
+    }
     schedule.awaitProtection();
   }
 

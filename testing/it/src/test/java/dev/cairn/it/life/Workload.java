@@ -119,9 +119,9 @@ record Workload(Sandbox sandbox, Site site, Model model, Schedule schedule) {
     });
   }
 
-  /// An unused id between two keyspaces has the Region bounds of an empty keyspace, so a recovery
-  /// from the stores may create one.
-  void adoptPlaceholders() {
+  /// An unused id between two keyspaces has the Region bounds of an empty keyspace, so any recovery
+  /// of PD may create one.
+  void adoptPlaceholders(long recoveryBeginTs) {
     var ids = model.current().keyspaces().values().stream().map(State.Keyspace::id).toList();
     var names = site.keyspaces().keySet();
     for (int before : ids) {
@@ -129,7 +129,8 @@ record Workload(Sandbox sandbox, Site site, Model model, Schedule schedule) {
       var name = "recovered-" + id;
       if (!ids.contains(id) && ids.contains(id + 1) && names.contains(name)) {
         sandbox.note("  the recovery created " + name);
-        change(state -> state.with(name, new State.Keyspace(id, true)));
+        var next = model.current().with(name, new State.Keyspace(id, true));
+        model.changed(next, recoveryBeginTs, site.now(), schedule.isPaused());
       }
     }
   }
