@@ -13,6 +13,7 @@ import dev.cairn.mvcc.concurrency.WaiterManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import kvproto.kvrpcpb.PessimisticLockRequest;
 import kvproto.kvrpcpb.PessimisticLockResponse;
@@ -505,22 +506,20 @@ final class PessimisticLockTest {
   }
 
   @Test
-  void theShortWaitAfterALongOneAndAWriteConflictIsShed() {
+  void theShortRestOfALongWaitIsShed() {
     region.txn(10).locks("a");
-    queueFrom(CLIENT_GO, 51, 5000);
-    var askingAgain =
-        region
-            .txn(50)
-            .forUpdate(Timestamps.ofMillis(700))
-            .lockForUpdate(
-                lock -> lock.setWaitTimeout(300).getContextBuilder().setRequestSource(CLIENT_GO),
-                "a");
+    Consumer<PessimisticLockRequest.Builder> rest =
+        lock -> lock.setWaitTimeout(300).getContextBuilder().setRequestSource(CLIENT_GO);
+    var afterConflict = region.txn(50).forUpdate(Timestamps.ofMillis(700)).lockForUpdate(rest, "a");
+    var afterTimeout =
+        region.txn(51).lockForUpdate(rest.andThen(lock -> lock.setLockTtl(21_000)), "a");
     for (long holder = 10; holder < 20; holder++) {
       queue(holder + 1, "a");
       region.txn(holder).unlocks(holder, "a");
       region.advance(Duration.ofMillis(25));
     }
-    assertIsShed(askingAgain);
+    assertIsShed(afterConflict);
+    assertIsShed(afterTimeout);
   }
 
   /// client-go repeats a request after a Region error, a conflict or a lock, until its deadline.

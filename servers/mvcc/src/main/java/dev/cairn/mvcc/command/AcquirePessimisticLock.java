@@ -47,8 +47,11 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
   /// lock.
   private static final int RESERVE_DIVISOR = 5;
 
-  /// A transaction that only tries a lock briefly expects a timeout, so it is not shed.
+  /// A young transaction that only tries a lock briefly expects a timeout, so it is not shed.
   private static final long SHED_AGE_MILLIS_MIN = 500;
+
+  /// By default, client-go asks for a lock TTL of this plus the age of its transaction.
+  private static final long CLIENT_GO_TTL_MILLIS = 20_000;
 
   private final PessimisticLockRequest request;
   private final List<Key> keys;
@@ -104,12 +107,14 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
         && requested - requested / RESERVE_DIVISOR <= WAIT_TIMEOUT_MILLIS_MAX;
   }
 
-  /// The transaction's age counts, because it asks again for a shorter wait after a write conflict.
+  /// The transaction's age counts, because it asks for the rest of its wait after a conflict or a
+  /// timeout. Only a conflict gives it a new for_update_ts.
   @Override
   public boolean canBeShed() {
-    long age =
+    long ageAtForUpdateTs =
         Timestamps.physicalMillis(request.getForUpdateTs())
             - Timestamps.physicalMillis(request.getStartVersion());
+    long age = Math.max(ageAtForUpdateTs, request.getLockTtl() - CLIENT_GO_TTL_MILLIS);
     return isLastWait() && age + request.getWaitTimeout() >= SHED_AGE_MILLIS_MIN;
   }
 
