@@ -9,6 +9,10 @@ final class FullHeap {
   private static final int PIECE_BYTES = 4 << 10;
   private static final int PIECES_PER_STEP = 128;
 
+  /// With generational Shenandoah, `System.gc()` can return at the end of a cycle that began before
+  /// the call, which frees nothing that was reachable then.
+  private static final int COLLECTIONS_MAX = 5;
+
   private FullHeap() {}
 
   // The parent test reads the output; the arrays only need to stay reachable.
@@ -33,7 +37,10 @@ final class FullHeap {
     }
     System.out.println(finding.message());
     kept.clear();
-    System.gc();
-    System.out.println(check.look().isReady());
+    for (int i = 0; i < COLLECTIONS_MAX && !finding.isReady(); i++) {
+      System.gc();
+      finding = check.look();
+    }
+    System.out.println(finding.isReady());
   }
 }
