@@ -61,7 +61,8 @@ public final class RegionMap {
     return delegates.get(region);
   }
 
-  /// Publishes a read delegate. For an initialized peer it replaces the Region's claim.
+  /// Publishes a read delegate. For an initialized peer it replaces the Region's claim, unless that
+  /// reaches beyond it: a peer may publish its old range after it has accepted a snapshot.
   public void put(ReadDelegate delegate) {
     link(delegate);
     publishListeners.forEach(listener -> listener.accept(delegate));
@@ -71,8 +72,10 @@ public final class RegionMap {
     var old = delegates.put(delegate.region().id(), delegate);
     unlink(old);
     if (delegate.role().initialized()) {
-      byStart.put(delegate.region().range().start(), delegate.region());
-      claims.remove(delegate.region().id());
+      var region = delegate.region();
+      byStart.put(region.range().start(), region);
+      claims.computeIfPresent(
+          region.id(), (_, claim) -> region.range().contains(claim) ? null : claim);
     }
     announceChange(old, delegate);
   }

@@ -153,6 +153,7 @@ public final class SnapshotHandler {
 
   /// Thread: the one that installs snapshots.
   private void onDurable(SnapshotMeta meta, List<LocalPeerState> replacedSources) {
+    deps.overlaps().onReplaced(replacedSources);
     group.reportInstalled(meta);
     for (var source : replacedSources) {
       services.multiRaft().send(source.region().id(), new LifecycleMessage.DataReleased());
@@ -205,8 +206,8 @@ public final class SnapshotHandler {
     onApplyProgress();
   }
 
-  /// Frees the range of a yielding peer once everything is applied. A merge target that waits for
-  /// its source need not finish, since the source yields as well.
+  /// Hands a yielding peer to the snapshot once everything is applied. A merge target that waits
+  /// for its source need not finish, since the source yields as well.
   public void onApplyProgress() {
     if (!yielding) {
       return;

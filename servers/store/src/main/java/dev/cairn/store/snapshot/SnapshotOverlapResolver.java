@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -21,6 +22,10 @@ public final class SnapshotOverlapResolver {
   private final LongConsumer requestStop;
   private final ReentrantLock lock = new ReentrantLock();
   private final List<PendingSnapshot> pendingSnapshots = new ArrayList<>();
+
+  /// The Regions of the stopped peers whose data a snapshot has yet to delete.
+  private final Set<Long> handedOver = new HashSet<>();
+
   private volatile boolean hasPending;
 
   private record PendingSnapshot(
@@ -53,20 +58,49 @@ public final class SnapshotOverlapResolver {
     onRangesChanged();
   }
 
-  /// Frees the range of a peer that has stopped on request.
+  /// Hands a peer that has stopped on request to the first snapshot that waits for it. Its range
+  /// stays claimed until [#onReplaced]: that snapshot deletes all of it, but may cover only a part.
   void onPeerStopped(LocalPeerState peer) {
     long region = peer.region().id();
+    boolean isAwaited;
     lock.lock();
     try {
-      pendingSnapshots.stream()
-          .filter(pending -> pending.absorbed().contains(region))
-          .filter(pending -> regions.overlapping(pending.snapshotRegion()).contains(region))
-          .forEach(pending -> pending.stopped().add(peer));
+      if (handedOver.contains(region)) {
+        return;
+      }
+      var first =
+          pendingSnapshots.stream()
+              .filter(pending -> pending.absorbed().contains(region))
+              .filter(pending -> regions.overlapping(pending.snapshotRegion()).contains(region))
+              .findFirst();
+      isAwaited = first.isPresent();
+      if (isAwaited) {
+        first.orElseThrow().stopped().add(peer);
+        handedOver.add(region);
+        regions.claim(peer.region());
+      }
+      regions.remove(region);
     } finally {
       lock.unlock();
     }
-    regions.remove(region);
-    regions.release(region);
+    if (isAwaited) {
+      onRangesChanged();
+    } else {
+      regions.release(region);
+    }
+  }
+
+  /// Frees the ranges of stopped peers, once a snapshot has durably deleted their data.
+  void onReplaced(List<LocalPeerState> sources) {
+    for (var source : sources) {
+      regions.release(source.region().id());
+      lock.lock();
+      try {
+        handedOver.remove(source.region().id());
+      } finally {
+        lock.unlock();
+      }
+    }
   }
 
   /// Checks the waiting snapshots again, after a range was freed or changed its owner.
@@ -79,13 +113,14 @@ public final class SnapshotOverlapResolver {
     lock.lock();
     try {
       for (var pending : List.copyOf(pendingSnapshots)) {
-        var overlapping = regions.overlapping(pending.snapshotRegion());
+        var overlapping = new TreeSet<>(regions.overlapping(pending.snapshotRegion()));
+        pending.stopped().forEach(peer -> overlapping.remove(peer.region().id()));
         if (overlapping.isEmpty()) {
           pendingSnapshots.remove(pending);
           ready.add(pending);
         }
         overlapping.stream()
-            .filter(pending.absorbed()::contains)
+            .filter(region -> pending.absorbed().contains(region) && !handedOver.contains(region))
             .filter(pending.stopRequested()::add)
             .forEach(toStop::add);
       }

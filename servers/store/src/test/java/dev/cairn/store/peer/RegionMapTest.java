@@ -2,6 +2,7 @@ package dev.cairn.store.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.SystemEnv;
@@ -20,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Tests the events that observers receive.
+/// Tests claims, and the events that observers receive.
 final class RegionMapTest {
   private static final Peer SELF = new Peer(2, 12, Peer.Role.VOTER);
   private static final Peer OTHER = new Peer(3, 13, Peer.Role.VOTER);
@@ -59,6 +60,24 @@ final class RegionMapTest {
             },
             loop::execute)
         .join();
+  }
+
+  @Test
+  void aSnapshotKeepsItsClaimUntilThePeerPublishesThatRange() {
+    var left = new KeyRange(Key.EMPTY, Key.of("m"));
+    var right = new KeyRange(Key.of("m"), Key.EMPTY);
+    var role = new ReadDelegate.PeerRole(SELF, 5, OTHER, true, 0);
+    var old = new ReadDelegate(new Region(1, right, new Epoch(1, 1), List.of(SELF)), role, data);
+    var other = new Region(2, left, new Epoch(1, 3), List.of());
+    regions.put(old);
+    regions.claim(new Region(1, KeyRange.ALL, new Epoch(1, 2), List.of(SELF)));
+
+    regions.put(old);
+    assertThat(regions.tryClaim(other, List.of())).isFalse();
+
+    publish(2, 5, OTHER);
+    regions.put(new ReadDelegate(new Region(1, right, new Epoch(1, 3), List.of(SELF)), role, data));
+    assertThat(regions.tryClaim(other, List.of())).isTrue();
   }
 
   @Test
