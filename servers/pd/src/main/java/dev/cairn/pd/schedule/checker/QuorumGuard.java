@@ -145,7 +145,8 @@ public final class QuorumGuard implements StepGuard {
         : new Verdict.Wait("the leader transfer target is not live");
   }
 
-  /// The live voter, other than `leaving`, whose store leads the fewest Regions.
+  /// The live voter, other than `leaving`, whose store leads the fewest Regions. Unreliable stores
+  /// come last.
   private @Nullable Peer pickTransferTarget(RegionInfo region, Peer leaving) {
     List<Peer> live =
         region.voters().stream()
@@ -155,6 +156,7 @@ public final class QuorumGuard implements StepGuard {
         .min(
             Comparator.comparingInt((Peer peer) ->
                     isOnRemainingStore(peer) && informer.mayLead(region, peer.store()) ? 0 : 1)
+                .thenComparing(peer -> informer.isUnreliable(peer.store()))
                 .thenComparingInt(peer -> informer.leaderCount(peer.store()))
                 .thenComparingLong(Peer::store))
         .orElse(null);

@@ -39,6 +39,12 @@ public interface StoreSetInformer {
                 other.isLive() && other.stats().slowScore() > 0 && other.stats().hasHealthyDisks());
   }
 
+  /// Whether the store fails its health checks, or has done so repeatedly. It gets a leader that
+  /// must move only if no other store can take it.
+  default boolean isUnreliable(long id) {
+    return false;
+  }
+
   /// Whether the store has stopped sending heartbeats but is not yet Down.
   default boolean isDisconnected(long id) {
     var store = store(id);

@@ -169,6 +169,11 @@ sealed class SchedulerCluster implements SchedulerClusterView permits RangeClust
   }
 
   @Override
+  public boolean isUnreliable(long id) {
+    return coordinator.health().delaysLeaders(id) || !coordinator.health().passesChecks(id);
+  }
+
+  @Override
   public boolean isEvicted(StoreInfo store) {
     return coordinator.schedulers().blocksLeaderTransferIn(store.id())
         || coordinator.health().offlineStores().contains(store.id());

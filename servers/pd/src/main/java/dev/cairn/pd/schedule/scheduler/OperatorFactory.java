@@ -30,12 +30,14 @@ final class OperatorFactory {
     return Operator.of(region, kind, description, steps);
   }
 
-  /// The eligible follower whose store has the fewest leaders, or null.
+  /// The eligible follower whose store has the fewest leaders, or null. Unreliable stores come
+  /// last.
   static @Nullable Peer pickTransferTarget(SchedulerClusterView view, RegionInfo region) {
     return region.voters().stream()
         .filter(peer -> !region.isLeader(peer) && canLead(view, region, peer))
         .min(
-            Comparator.comparingInt((Peer peer) ->
+            Comparator.comparing((Peer peer) -> view.isUnreliable(peer.store()))
+                .thenComparingInt(peer ->
                     view.storeTotals(peer.store()).leaders()
                         + view.influence(peer.store()).leaders())
                 .thenComparingLong(Peer::store))

@@ -3,6 +3,8 @@ package dev.cairn.pd.schedule.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.pd.health.HealthConfig;
+import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.schedule.operator.OperatorStep;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -69,6 +71,29 @@ final class FlappingStoreTest {
     assertThat(leadersAfter(stableSeconds)).isPositive();
     outages(1);
     assertThat(delay().isPresent()).isEqualTo(isDelayed);
+  }
+
+  @Test
+  void theLeadersOfAStoppingStoreGoToTheOtherFollower() {
+    outages(4);
+    cluster.report(1, 1, true);
+    assertThat(leadersAfter(60)).isZero();
+    assertThat(cluster.leaders()).containsExactly(0, 30, 0);
+  }
+
+  @Test
+  void aLeaderWhoseReplicaIsRemovedGoesToTheOtherFollower() {
+    outages(4);
+    assertThat(leadersAfter(30)).isZero();
+    var region = cluster.regions().getFirst();
+    var steps = OperatorStep.movePeer(region.leader(), 9_000, cluster.addStore());
+    var move = Operator.of(region, Operator.Kind.REGION, "balance-region", steps);
+    cluster.driver().withCoordinator(scheduling -> scheduling.operators().start(move));
+
+    cluster.run(Duration.ofSeconds(20));
+
+    assertThat(cluster.regions().getFirst().region().peer(region.leader().id())).isNull();
+    assertThat(cluster.leaders().get(2)).isZero();
   }
 
   @Test
