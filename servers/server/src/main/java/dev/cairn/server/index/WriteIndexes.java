@@ -32,6 +32,9 @@ public final class WriteIndexes implements AutoCloseable {
   private static final int BATCH_RECORDS = 4_096;
   private static final Duration PAUSE = Duration.ofMillis(50);
 
+  /// Compactions free no space while new files are read, so this limits that to about ten minutes.
+  private static final long NEW_FILE_BATCHES_MAX = Duration.ofMinutes(10).dividedBy(PAUSE);
+
   /// A bound further ahead, as from one rollback with a wrong ts, would make the cache useless.
   private static final long AHEAD_MAX = Timestamps.ofMillis(Duration.ofHours(1).toMillis());
 
@@ -44,6 +47,7 @@ public final class WriteIndexes implements AutoCloseable {
   private final WriteSummarySaver saver;
   private final @Nullable WriteSummary summary;
   private @Nullable SstReader newFiles;
+  private long newFileBatches;
 
   /// @param now an approximate current timestamp
   public WriteIndexes(RocksEngine engine, LatestWriteCache cache, GarbageIndex garbage, long now) {
@@ -85,6 +89,11 @@ public final class WriteIndexes implements AutoCloseable {
   }
 
   private void readNewFiles(WriteSummary saved, Loop loop, IntSupplier speed) {
+    if (++newFileBatches > NEW_FILE_BATCHES_MAX) {
+      log.atInfo().log("too many data files are new; reading all write records instead");
+      ignoreSummary(loop, speed);
+      return;
+    }
     try {
       if (newFiles == null) {
         newFiles = files.readNewerThan(saved.fileNumber());
@@ -97,14 +106,19 @@ public final class WriteIndexes implements AutoCloseable {
       if (saver.records() <= cache.capacity()) {
         readAll(loop, () -> 1);
       }
+      close();
     } catch (CairnException unreadable) {
       log.atWarn()
           .setCause(unreadable)
           .log("cannot index a new data file; reading all write records instead");
-      garbage.markAllDue();
-      readAll(loop, speed);
+      ignoreSummary(loop, speed);
     }
+  }
+
+  private void ignoreSummary(Loop loop, IntSupplier speed) {
     close();
+    garbage.markAllDue();
+    readAll(loop, speed);
   }
 
   /// Returns whether there may be more records.

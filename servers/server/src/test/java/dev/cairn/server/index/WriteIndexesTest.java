@@ -17,6 +17,8 @@ import dev.cairn.mvcc.read.LatestWriteCache;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.store.region.DataKeys;
 import dev.cairn.store.region.LocalKeys;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -39,6 +41,7 @@ final class WriteIndexesTest {
   private GarbageIndex garbage;
   private WriteIndexes indexes;
   private int batches;
+  private int speed = 1;
 
   @BeforeEach
   void saveASummary() {
@@ -73,7 +76,7 @@ final class WriteIndexesTest {
         loop,
         () -> {
           batches++;
-          return 1;
+          return speed;
         },
         () -> 0);
   }
@@ -128,6 +131,30 @@ final class WriteIndexesTest {
     assertLatestWrite("a", 300);
     assertLatestWrite("unflushed", 400);
     assertThat(cache.highestTs()).hasValue(400);
+  }
+
+  @Test
+  void newFilesThatTakeLongToReadDoNotKeepCompactionsFromFreeingSpace() throws IOException {
+    put("old1", 200);
+    engine.flush();
+    speed = 0;
+    start(CACHE_BYTES);
+    finishLoading();
+    engine.compaction(ColumnFamily.WRITE, KeyRange.ALL, Compaction.Options.DEFAULT).run();
+    long pinned = dataFiles();
+
+    loop.advance(Duration.ofMinutes(11));
+    assertThat(dataFiles()).isLessThan(pinned);
+
+    speed = 1;
+    finishLoading();
+    assertLatestWrite("old1", 200);
+  }
+
+  private long dataFiles() throws IOException {
+    try (var files = Files.list(directory.resolve("db"))) {
+      return files.filter(file -> file.toString().endsWith(".sst")).count();
+    }
   }
 
   @Test
