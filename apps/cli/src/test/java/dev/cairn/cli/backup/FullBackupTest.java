@@ -12,6 +12,8 @@ import dev.cairn.backup.format.FullManifest.Keyspace;
 import dev.cairn.backup.full.ProgressFile;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.backup.FullBackupFixture.Txn;
@@ -23,7 +25,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import kvproto.pdpb.AdvanceTxnSafePointRequest;
 import kvproto.pdpb.DeleteGlobalGCBarrierRequest;
@@ -66,6 +70,10 @@ final class FullBackupTest {
 
   /// Backs up one Region at a time, and runs `action` after the first.
   private void backupWith(long bytesPerSecond, Runnable action) {
+    backupWith(cluster.env(), bytesPerSecond, action);
+  }
+
+  private void backupWith(Env env, long bytesPerSecond, Runnable action) {
     var first = new AtomicBoolean(true);
     var progress =
         new ProgressListener() {
@@ -82,7 +90,7 @@ final class FullBackupTest {
     var options =
         new FullBackup.Options(
             new StorageConfig(location.toString(), ""), bytesPerSecond, 1, Duration.ofMinutes(1));
-    FullBackup.run(cluster.connection(), cluster.env(), options, progress);
+    FullBackup.run(cluster.connection(), env, options, progress);
   }
 
   private void interruptedBackup() {
@@ -215,22 +223,62 @@ final class FullBackupTest {
     assertThat(cluster.cairn(Exit.OK, "ctl", "gc")).doesNotContain("full-backup");
   }
 
+  /// The listing fails at its end, so only a renewal during it can have set the barrier.
+  @Test
+  void aLongListingBeforeAResumeRenewsTheBarrier() throws IOException {
+    start(RawFormat.V1);
+    cluster.cairn(Exit.OK, "ctl", "split", "--txn", "c");
+    interruptedBackup();
+    deleteBarrier();
+    Files.writeString(location.resolve("foreign"), "x");
+    var env = cluster.env();
+    var minutes = new AtomicLong();
+    var fastClock =
+        new Clock() {
+          @Override
+          public long monotonicNanos() {
+            return TimeUnit.MINUTES.toNanos(minutes.addAndGet(2));
+          }
+
+          @Override
+          public long wallMillis() {
+            return env.clock().wallMillis();
+          }
+        };
+    var fastEnv = new Env(fastClock, env.random(), env.disk(), env.loops());
+
+    assertThatThrownBy(() -> backupWith(fastEnv, 0, () -> {})).hasMessageContaining("not empty");
+    assertThat(cluster.cairn(Exit.OK, "ctl", "gc")).contains("full-backup");
+  }
+
+  private PDGrpc.PDBlockingStub pd() {
+    return PDGrpc.newBlockingStub(cluster.connection().channels().channel(cluster.pdAddress()));
+  }
+
+  /// Returns the header for further requests.
+  private RequestHeader deleteBarrier() {
+    var progress =
+        ProgressFile.read(Storages.open(new StorageConfig(location.toString(), ""), cluster.env()));
+    var header = RequestHeader.newBuilder().setClusterId(progress.clusterId()).build();
+    pd().deleteGlobalGCBarrier(
+            DeleteGlobalGCBarrierRequest.newBuilder()
+                .setHeader(header)
+                .setBarrierId("full-backup-" + progress.run())
+                .build());
+    return header;
+  }
+
   @Test
   void refusesToResumeOnceGcHasPassed() {
     start(RawFormat.V1);
     cluster.cairn(Exit.OK, "ctl", "split", "--txn", "c");
     interruptedBackup();
-    var progress =
-        ProgressFile.read(Storages.open(new StorageConfig(location.toString(), ""), cluster.env()));
-    var pd = PDGrpc.newBlockingStub(cluster.connection().channels().channel(cluster.pdAddress()));
-    var header = RequestHeader.newBuilder().setClusterId(progress.clusterId());
-    pd.deleteGlobalGCBarrier(
-        DeleteGlobalGCBarrierRequest.newBuilder()
-            .setHeader(header)
-            .setBarrierId("full-backup-" + progress.run())
-            .build());
-    pd.advanceTxnSafePoint(
-        AdvanceTxnSafePointRequest.newBuilder().setHeader(header).setTarget(cluster.now()).build());
+    var header = deleteBarrier();
+    pd().advanceTxnSafePoint(
+            AdvanceTxnSafePointRequest.newBuilder()
+                .setHeader(header)
+                .setTarget(cluster.now())
+                .build());
     assertThat(backup(Exit.FAILED)).contains("cannot resume", "GC has passed");
   }
 

@@ -5,6 +5,7 @@ import dev.cairn.backup.format.DefinitionsFile;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Keyspace;
 import dev.cairn.backup.full.ManifestBuilder;
+import dev.cairn.backup.full.ProgressFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
@@ -132,9 +133,9 @@ public final class FullBackup {
       ExternalStorage storage,
       ProgressListener progress,
       Map<Long, Long> regionMebibytes) {
-    var location = new BackupLocation(storage);
-    var earlier = location.inspect();
     long clusterId = PdClient.await(cluster.pd().clusterId());
+    var unclaimed = beforeClaim(cluster, env, storage, clusterId);
+    var earlier = unclaimed.inspect();
     if (earlier != null && earlier.clusterId() != clusterId) {
       throw new StorageException(
           "%s holds an unfinished backup of cluster %s, not of this cluster, %s; use another location"
@@ -146,7 +147,7 @@ public final class FullBackup {
     // A timestamp is unique, so it also identifies this run.
     long run = PdClient.await(cluster.pd().timestamp());
     var manifest =
-        earlier == null ? new ManifestBuilder(clusterId, run, run) : location.resume(earlier, run);
+        earlier == null ? new ManifestBuilder(clusterId, run, run) : unclaimed.resume(earlier, run);
     boolean resumed = !manifest.isEmpty();
     var start = manifest.progress();
     var gcHold = new GcHold(cluster.pd(), pdRetries(cluster), env.clock(), run, start.backupTs());
@@ -155,8 +156,25 @@ public final class FullBackup {
       gcHold.releaseOf(earlier.run());
     }
     var state = new BackupState(manifest, progress, env.clock());
-    var backup = new FullBackup(cluster, env, options, location, gcHold, state);
+    var backup = new FullBackup(cluster, env, options, renewing(gcHold, storage), gcHold, state);
     return new Result(backup.complete(regionMebibytes), resumed);
+  }
+
+  /// The location, whose use renews the barrier of the unfinished backup there.
+  private static BackupLocation beforeClaim(
+      ClusterConnection cluster, Env env, ExternalStorage storage, long clusterId) {
+    var found = ProgressFile.read(storage);
+    if (found == null || found.clusterId() != clusterId) {
+      return new BackupLocation(storage);
+    }
+    var retries = pdRetries(cluster);
+    return renewing(
+        new GcHold(cluster.pd(), retries, env.clock(), found.run(), found.backupTs()), storage);
+  }
+
+  /// Listing a very large backup can take longer than a barrier lasts.
+  private static BackupLocation renewing(GcHold gcHold, ExternalStorage storage) {
+    return new BackupLocation(new ObservedStorage(storage, gcHold::renewIfDue, () -> {}));
   }
 
   private FullManifest complete(Map<Long, Long> regionMebibytes) {

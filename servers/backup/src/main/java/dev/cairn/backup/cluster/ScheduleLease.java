@@ -9,8 +9,6 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.Deadline;
 import java.time.Duration;
-import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import kvproto.cairnpb.BackupRunGrant;
 import kvproto.cairnpb.BackupRunReport;
@@ -178,71 +176,5 @@ final class ScheduleLease {
   /// Like [#watch], but it changes `storage` only under the lease, and is a [StrictStorage].
   ExternalStorage guard(ExternalStorage storage) {
     return new StrictStorage(new ObservedStorage(storage, this::recordActivity, this::check));
-  }
-
-  private record ObservedStorage(
-      ExternalStorage storage, Runnable beforeCall, Runnable beforeChange)
-      implements ExternalStorage {
-    @Override
-    public void write(String name, byte[] data) {
-      beginChange();
-      storage.write(name, data);
-    }
-
-    @Override
-    public void writeChecked(String name, byte[] data, Runnable check) {
-      beginChange();
-      storage.writeChecked(name, data, check);
-    }
-
-    @Override
-    public byte @Nullable [] read(String name) {
-      beforeCall.run();
-      return storage.read(name);
-    }
-
-    @Override
-    public List<String> list(String directory) {
-      beforeCall.run();
-      return storage.list(directory);
-    }
-
-    @Override
-    public void forEachName(String directory, Consumer<String> action) {
-      beforeCall.run();
-      storage.forEachName(
-          directory,
-          name -> {
-            beforeCall.run();
-            action.accept(name);
-          });
-    }
-
-    @Override
-    public void delete(String name) {
-      beginChange();
-      storage.delete(name);
-    }
-
-    @Override
-    public void prune(String directory) {
-      beginChange();
-      storage.prune(directory);
-    }
-
-    private void beginChange() {
-      beforeCall.run();
-      beforeChange.run();
-    }
-
-    @Override
-    public String location() {
-      return storage.location();
-    }
-
-    @Override
-    public void close() {
-      storage.close();
-    }
   }
 }
