@@ -17,6 +17,7 @@ import dev.cairn.raft.role.PreCandidate;
 import dev.cairn.raft.role.RoleKind;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /// One peer of a Raft group, like etcd's `RawNode`: the application calls it and processes its
 /// [Output]. This is the module's entry point and only dispatches.
@@ -421,10 +422,23 @@ public final class RaftNode {
   /// The index up to which this node has no entry left to send: for a leader the lowest match
   /// index, otherwise the last index.
   public long replicatedToAll() {
+    return lowestMatch(_ -> true);
+  }
+
+  /// The same, without the peers that are being probed or wait for a snapshot. Those may be down
+  /// for long, so their entries are not worth keeping in memory.
+  public long replicatedToPipelinedPeers() {
+    return lowestMatch(
+        peer -> peer.peer() == state.self() || peer.progress() instanceof Progress.Replicating);
+  }
+
+  private long lowestMatch(Predicate<PeerProgress> isCounted) {
     long index = log.lastIndex();
     if (state.role() instanceof Leader leader) {
       for (PeerProgress progress : leader.progress().all()) {
-        index = Math.min(index, progress.match());
+        if (isCounted.test(progress)) {
+          index = Math.min(index, progress.match());
+        }
       }
     }
     return index;

@@ -137,7 +137,7 @@ final class ReadyHandler {
     } else {
       services.worker().enqueue(group.id(), task);
     }
-    group.log().releaseThrough(Math.min(group.applied(), node.replicatedToAll()));
+    group.log().releaseThrough(Math.min(group.applied(), node.replicatedToPipelinedPeers()));
   }
 
   private boolean mayDeferApply(List<Entry> committed) {

@@ -57,6 +57,19 @@ class ReplicationStoryTest {
   }
 
   @Test
+  void noEntriesAreKeptReadyForAnUnreachablePeer() {
+    Cluster cluster = Cluster.of(1, 2, 3);
+    cluster.elect(1);
+    long everywhere = cluster.propose(1, "a");
+    cluster.isolate(3);
+    long last = cluster.propose(1, "b");
+    assertThat(cluster.node(1).replicatedToPipelinedPeers()).isEqualTo(everywhere);
+    cluster.node(1).reportUnreachable(3);
+    assertThat(cluster.node(1).replicatedToPipelinedPeers()).isEqualTo(last);
+    assertThat(cluster.node(1).replicatedToAll()).isEqualTo(everywhere);
+  }
+
+  @Test
   void manyProposalsBetweenTwoOutputsTravelInOneAppend() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
