@@ -4,6 +4,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.cli.backup.BackupCommand;
 import dev.cairn.cli.backup.LogBackupCommand;
 import dev.cairn.cli.backup.RestoreCommand;
+import dev.cairn.cli.backup.UndoCommand;
 import dev.cairn.cli.bench.BenchCommand;
 import dev.cairn.cli.cluster.CertCommand;
 import dev.cairn.cli.cluster.ClusterCommand;
@@ -104,6 +105,7 @@ public final class Main implements Runnable {
           new Subcommand("backup", BackupCommand.class),
           new Subcommand("log", LogBackupCommand.class),
           new Subcommand("restore", RestoreCommand.class),
+          new Subcommand("undo", UndoCommand.class),
           new Subcommand("pd-recover", PdRecoverCommand.class),
           new Subcommand("bench", BenchCommand.class),
           new Subcommand("drill", DrillCommand.class),

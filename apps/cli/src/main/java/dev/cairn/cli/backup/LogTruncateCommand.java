@@ -5,6 +5,7 @@ import dev.cairn.backup.restore.LogTruncation;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.terminal.CliCommand;
+import dev.cairn.cli.terminal.TimeArgument;
 import java.time.ZoneId;
 import java.util.List;
 import picocli.CommandLine.Command;

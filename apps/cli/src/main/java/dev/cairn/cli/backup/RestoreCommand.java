@@ -19,6 +19,7 @@ import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.cli.terminal.TimeArgument;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.OptionalLong;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Option;
       "Restores a full backup, or the state at a point in time.",
       "",
       "The target must be empty: the whole cluster, the ranges of a backup of BR, or the keys under"
-          + " --prefix. Keep clients away"
+          + " --into-prefix and --only-prefix. Keep clients away"
           + " from it until the restore has finished. A backup that is incomplete or damaged"
           + " leaves no keys, and the result is verified. Repeat an interrupted command to continue it.",
       ""
@@ -45,7 +46,8 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  cairn restore full --storage /backups/monday",
-      "  cairn restore full --storage /backups/monday --prefix monday/",
+      "  cairn restore full --storage /backups/monday --into-prefix monday/",
+      "  cairn restore full --storage /backups/monday --only-prefix order/",
       "  cairn restore point --storage s3://backups/prod --to '2026-03-01 14:30:00'",
       "  cairn restore point --full /backups/monday --log /backups/log --to '2026-03-01 14:30:00'"
     },
@@ -174,7 +176,7 @@ public final class RestoreCommand extends CommandGroup {
           "give either --storage, or --full and --log");
       require(clusterId == 0 || !scheduleUrl.isEmpty(), "--cluster-id needs --storage");
       var env = SystemEnv.create();
-      var given = to.equals("latest") ? null : TimeArgument.parse(to, ZoneId.systemDefault());
+      var given = to.equals("latest") ? null : time();
       if (scheduleUrl.isEmpty()) {
         return restore(
             env, flags.config(fullUrl), flags.config(logUrl), given, LogIndexReader::read);
@@ -198,6 +200,13 @@ public final class RestoreCommand extends CommandGroup {
       }
       note("Using the full backup " + choice.full() + " and the log " + log.config());
       return restore(env, choice.full(), log.config(), given, _ -> log.index());
+    }
+
+    /// A rerun with a relative time keeps the time of the first run.
+    private TimeArgument time() {
+      var time = TimeArgument.parse(to, ZoneId.systemDefault());
+      var unfinished = TimeArgument.isRelative(to) ? flags.unfinished() : null;
+      return unfinished == null ? time : new TimeArgument(unfinished.restoredTs(), time.zone());
     }
 
     /// A rerun keeps the full backup of the first run, although a newer one may exist by now.
@@ -244,7 +253,7 @@ public final class RestoreCommand extends CommandGroup {
                 }
                 time = new TimeArgument(latest(job, window), zone);
               }
-              var point = new RestoreSource.Point(time.tso(), given == null);
+              var point = new RestoreSource.Point(time.tso(), given == null, flags.filter());
               note("Reading the log up to " + time.describe());
               return checked(
                   RestoreSource.point(

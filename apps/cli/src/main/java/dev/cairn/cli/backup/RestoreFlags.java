@@ -1,13 +1,17 @@
 package dev.cairn.cli.backup;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.cairn.backup.cluster.PrefixFilter;
 import dev.cairn.backup.cluster.RestoreJob;
 import dev.cairn.backup.cluster.RestoreTask;
 import dev.cairn.backup.restore.BackupSource;
+import dev.cairn.backup.restore.FilteredSource;
+import dev.cairn.backup.restore.KeyFilter;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -15,6 +19,7 @@ import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.cli.terminal.TimeArgument;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
@@ -38,11 +43,17 @@ final class RestoreFlags {
   @Mixin private final StorageFlags storage = new StorageFlags();
 
   @Option(
-      names = "--prefix",
+      names = {"--into-prefix", "--prefix"},
       paramLabel = "PREFIX",
       description =
-          "Restore every key under this prefix, beside existing data. \\xHH stands for any byte. In API V2 the prefix follows the keyspace id.")
+          "Put this prefix in front of every restored key, to restore beside existing data. \\xHH stands for any byte. In API V2 the prefix follows the keyspace id.")
   private @Nullable String prefix;
+
+  @Option(
+      names = "--only-prefix",
+      paramLabel = "PREFIX",
+      description = "Restore only the keys that have this prefix in the backup, in any keyspace.")
+  private @Nullable String onlyPrefix;
 
   @Option(
       names = "--concurrency",
@@ -80,14 +91,17 @@ final class RestoreFlags {
     }
   }
 
-  /// The prefix; empty for none.
-  Key prefix() {
-    if ("".equals(prefix)) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, "--prefix must not be empty");
+  /// Selects the keys to restore.
+  KeyFilter filter() {
+    return PrefixFilter.of(parse(onlyPrefix, "--only-prefix"));
+  }
+
+  /// Empty for a flag that is not given.
+  private static Key parse(@Nullable String text, String flag) {
+    if ("".equals(text)) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, flag + " must not be empty");
     }
-    return prefix == null
-        ? Key.EMPTY
-        : Key.of(new KeyText(false).parse(prefix, "--prefix").toByteArray());
+    return text == null ? Key.EMPTY : Key.of(new KeyText(false).bytes(text, flag));
   }
 
   private RestoreJob.Options options() {
@@ -97,7 +111,9 @@ final class RestoreFlags {
     }
     var timeout = cluster.timeout();
     var retryTimeout = timeout.compareTo(RETRY_TIMEOUT_MIN) > 0 ? timeout : RETRY_TIMEOUT_MIN;
-    return new RestoreJob.Options(prefix(), concurrency, retryTimeout, forceTimestamp)
+    return new RestoreJob.Options(
+            parse(prefix, "--into-prefix (or --prefix)"), concurrency, retryTimeout, forceTimestamp)
+        .withOnlyPrefix(parse(onlyPrefix, "--only-prefix"))
         .withOverwrite(overwrite);
   }
 
@@ -119,7 +135,9 @@ final class RestoreFlags {
             new RecordedJob(connection.pd(), "restore", storage.config(url).location(), progress)) {
       var admin = new HttpPdAdmin(new PdHttpClient(cluster.pd(), http));
       var job = new RestoreJob(connection, admin, env, options, recorded);
-      result = job.run(openSource.apply(job));
+      var source = openSource.apply(job);
+      warnIfMeantAsFilter(console, source, options);
+      result = job.run(source);
       recorded.succeeded();
     }
     result.warnings().forEach(warning -> console.note("warning: " + warning));
@@ -130,6 +148,19 @@ final class RestoreFlags {
             ? toJson(result, time, seconds)
             : toText(result, time, seconds) + describe(result.definitions()));
     return Exit.OK;
+  }
+
+  private static void warnIfMeantAsFilter(
+      Console console, BackupSource source, RestoreJob.Options options) {
+    var into = options.prefix();
+    if (!into.isEmpty()
+        && options.onlyPrefix().isEmpty()
+        && new FilteredSource(source, new PrefixFilter(into)).hasKeys()) {
+      console.note(
+          ("warning: the backup itself has keys under \"%s\". This command selects no keys: it restores all, with that prefix added."
+                  + " To get those keys back, use --only-prefix or 'cairn undo' instead")
+              .formatted(Printable.of(into.bytes())));
+    }
   }
 
   private static String toText(RestoreJob.Result result, TimeArgument time, double seconds) {

@@ -1,6 +1,5 @@
 package dev.cairn.cli.cluster;
 
-import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -10,7 +9,7 @@ final class Confirmation {
   private boolean yes;
 
   /// Shows the plan, and throws unless it is confirmed. Returns false for a dry run.
-  boolean obtain(TopologyCommand command, List<String> changes) throws IOException {
+  boolean obtain(TopologyCommand command, List<String> changes) {
     command.showPlan(changes);
     if (!command.dryRun
         && !yes

@@ -103,7 +103,7 @@ final class DestroyCommand extends TopologyCommand {
         : settings.name();
   }
 
-  private void confirm(String expected) throws IOException {
+  private void confirm(String expected) {
     var answer =
         name != null
             ? name

@@ -1,15 +1,10 @@
 package dev.cairn.cli.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.DurationConverter;
 import dev.cairn.cluster.ssh.TopologyFile;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -46,10 +41,8 @@ abstract class TopologyCommand extends CliCommand {
   }
 
   /// Returns an empty answer at the end of the input.
-  final String ask(String question) throws IOException {
-    note(question);
-    var answer = new BufferedReader(new InputStreamReader(console().in(), UTF_8)).readLine();
-    return answer == null ? "" : answer.strip();
+  final String ask(String question) {
+    return console().ask(question);
   }
 
   /// Prints a line, unless it repeats the one before.

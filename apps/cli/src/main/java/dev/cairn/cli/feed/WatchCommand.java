@@ -2,6 +2,7 @@ package dev.cairn.cli.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Suppliers;
 import com.google.common.primitives.Longs;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -11,6 +12,8 @@ import dev.cairn.cli.raw.DataFlags;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.cli.terminal.TimeArgument;
+import dev.cairn.cli.terminal.TimeFlag;
 import dev.cairn.client.Range;
 import dev.cairn.client.RawWatch;
 import dev.cairn.client.RawWatchOptions;
@@ -19,6 +22,7 @@ import dev.cairn.client.WatchOptions;
 import dev.cairn.tools.transfer.ChangeLines;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -67,9 +71,10 @@ public final class WatchCommand extends CliCommand {
 
   @Option(
       names = "--from",
-      paramLabel = "TIMESTAMP",
+      paramLabel = "TIME",
       converter = Checkpoint.Converter.class,
-      description = "Start after this checkpoint or PD timestamp. Default: now.")
+      description =
+          "Start after this checkpoint or time: " + TimeArgument.FORMS + ". Default: now.")
   private @Nullable Checkpoint from;
 
   @Option(
@@ -80,9 +85,10 @@ public final class WatchCommand extends CliCommand {
 
   @Option(
       names = "--until",
-      paramLabel = "TIMESTAMP",
-      description = "Exit after the changes up to this PD timestamp. Default: never.")
-  private @Nullable Long until;
+      paramLabel = "TIME",
+      converter = TimeFlag.Converter.class,
+      description = "Exit after the changes up to this time. Default: never.")
+  private @Nullable TimeFlag until;
 
   @Option(names = "--snapshot", description = "First print the keys that exist at the start.")
   private boolean snapshot;
@@ -95,8 +101,9 @@ public final class WatchCommand extends CliCommand {
   private boolean isWaiting;
 
   /// @param source null for a plain timestamp
-  private record Checkpoint(long timestamp, @Nullable String source) {
-    WatchOptions options() {
+  private record Checkpoint(TimeFlag time, @Nullable String source) {
+    WatchOptions options(LongSupplier nowTs) {
+      long timestamp = time.resolve(nowTs);
       return source == null ? WatchOptions.from(timestamp) : WatchOptions.from(timestamp, source);
     }
 
@@ -104,11 +111,13 @@ public final class WatchCommand extends CliCommand {
       @Override
       public Checkpoint convert(String text) {
         int at = text.indexOf('@');
-        var timestamp = Longs.tryParse(at < 0 ? text : text.substring(0, at));
-        if (timestamp == null) {
-          throw new TypeConversionException("'" + text + "' is not TIMESTAMP or TIMESTAMP@SOURCE");
+        if (at < 0) {
+          return new Checkpoint(new TimeFlag.Converter().convert(text), null);
         }
-        return new Checkpoint(timestamp, at < 0 ? null : text.substring(at + 1));
+        if (Longs.tryParse(text.substring(0, at)) == null) {
+          throw new TypeConversionException("'" + text + "' is not TIMESTAMP@SOURCE");
+        }
+        return new Checkpoint(new TimeFlag(text.substring(0, at)), text.substring(at + 1));
       }
     }
   }
@@ -116,20 +125,24 @@ public final class WatchCommand extends CliCommand {
   @Override
   public Integer call() {
     var range = Range.prefix(new KeyText(hex).bytes(prefix, "PREFIX"));
-    long end = until == null ? Long.MAX_VALUE : UnixTimes.refuse(until);
+    var nowTs = Suppliers.memoize(this::clusterTs);
+    long end = until == null ? Long.MAX_VALUE : UnixTimes.refuse(until.resolve(nowTs::get));
     if (raw) {
       watchRaw(range, end);
     } else {
-      watch(range, end);
+      watch(range, from == null ? WatchOptions.fromNow() : from.options(nowTs::get), end);
     }
     return Exit.OK;
   }
 
-  private void watch(Range range, long end) {
-    var options =
-        (from == null ? WatchOptions.fromNow() : from.options())
-            .withBufferBytes(buffer.bytes())
-            .withLargeCommitsInParts();
+  private long clusterTs() {
+    try (var client = data.connect()) {
+      return client.txn().timestamp();
+    }
+  }
+
+  private void watch(Range range, WatchOptions start, long end) {
+    var options = start.withBufferBytes(buffer.bytes()).withLargeCommitsInParts();
     options = snapshot ? options.withSnapshot() : options;
     options = progress ? options.withProgress() : options;
     try (var client = data.connect();

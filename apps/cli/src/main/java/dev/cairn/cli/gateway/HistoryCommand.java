@@ -5,14 +5,17 @@ import com.google.common.base.Suppliers;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.cli.terminal.TimeArgument;
 import dev.cairn.gateway.mapping.Reading;
 import dev.cairn.gateway.mapping.Series;
 import dev.cairn.gateway.storage.DeviceStore;
 import dev.cairn.gateway.storage.OtlpStore;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -65,12 +68,12 @@ final class HistoryCommand extends CliCommand {
     public Time convert(String text) {
       try {
         if (text.contains(":")) {
-          var time = Instant.parse(text);
+          var time = parseDate(text);
           return _ -> time;
         }
-        var age = DurationText.parse(text);
+        var age = DurationText.parse(text.startsWith("-") ? text.substring(1) : text);
         return now -> now.get().minus(age);
-      } catch (DateTimeException | IllegalArgumentException e) {
+      } catch (CairnException | IllegalArgumentException e) {
         var invalid =
             new TypeConversionException(
                 "expected a time such as 2026-03-01T14:30:00Z or an age such as 15m, not '"
@@ -78,6 +81,15 @@ final class HistoryCommand extends CliCommand {
                     + "'");
         invalid.initCause(e);
         throw invalid;
+      }
+    }
+
+    /// Readings have nanoseconds, which a timestamp would lose.
+    private static Instant parseDate(String text) {
+      try {
+        return Instant.parse(text);
+      } catch (DateTimeException _) {
+        return Timestamps.toInstant(TimeArgument.parse(text, ZoneId.systemDefault()).tso());
       }
     }
   }

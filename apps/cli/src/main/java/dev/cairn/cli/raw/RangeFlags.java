@@ -28,7 +28,7 @@ public final class RangeFlags {
   public RangeFlags() {}
 
   /// Whether the flags name both ends in one way. An unset shell variable does not pass.
-  boolean isBounded() {
+  public boolean isBounded() {
     return prefix == null
         ? !from.isEmpty() && !to.isEmpty()
         : !prefix.isEmpty() && from.isEmpty() && to.isEmpty();

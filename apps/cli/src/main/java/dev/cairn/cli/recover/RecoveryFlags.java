@@ -6,6 +6,8 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.tso.UnixTimes;
 import dev.cairn.cli.server.ConfigSourceBuilder;
+import dev.cairn.cli.terminal.TimeArgument;
+import dev.cairn.cli.terminal.TimeFlag;
 import dev.cairn.net.recovery.RecoveryApi;
 import dev.cairn.net.recovery.RecoveryRequest;
 import dev.cairn.net.recovery.StoreSurvey;
@@ -43,9 +45,13 @@ final class RecoveryFlags {
 
   @Option(
       names = "--timestamp",
-      paramLabel = "TS",
-      description = "New timestamps exceed this one, as well as all that the stores hold.")
-  private long timestamp;
+      paramLabel = "TIME",
+      converter = TimeFlag.Converter.class,
+      description =
+          "New timestamps exceed this time, as well as all that the stores hold: "
+              + TimeArgument.FORMS
+              + ".")
+  private @Nullable TimeFlag timestamp;
 
   @Option(
       names = {"--from-old-member", "-from-old-member"},
@@ -115,7 +121,7 @@ final class RecoveryFlags {
               fromOldMember,
               cluster,
               allocId,
-              UnixTimes.refuse(timestamp),
+              timestamp == null ? 0 : UnixTimes.refuse(timestamp.resolve(TimeArgument::localTs)),
               Set.copyOf(goneStores),
               names,
               allowMissingRanges,

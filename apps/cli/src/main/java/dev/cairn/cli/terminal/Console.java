@@ -2,10 +2,12 @@ package dev.cairn.cli.terminal;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -53,6 +55,17 @@ public record Console(PrintWriter out, PrintWriter err, InputStream in, OutputSt
   public void note(String line) {
     err.println(line);
     err.flush();
+  }
+
+  /// Prints a question, and returns the next line of input; empty at its end.
+  public String ask(String question) {
+    note(question);
+    try {
+      var answer = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
+      return answer == null ? "" : answer.strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read standard input", e);
+    }
   }
 
   /// Writes a result unchanged.

@@ -5,6 +5,7 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.DataFlags;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.raw.RangeFlags;
+import dev.cairn.cli.raw.SnapshotFlag;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.CairnClient;
@@ -46,6 +47,7 @@ public final class ExportCommand extends CliCommand {
   @Mixin private final DataFlags data = new DataFlags();
   @Mixin private final ModeFlags modes = new ModeFlags();
   @Mixin private final RangeFlags ranges = new RangeFlags();
+  @Mixin private final SnapshotFlag at = new SnapshotFlag();
 
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Parameters(
@@ -59,12 +61,6 @@ public final class ExportCommand extends CliCommand {
 
   @Option(names = "--hex", description = "Read --from, --to and --prefix as hexadecimal.")
   private boolean hex;
-
-  @Option(
-      names = "--at",
-      paramLabel = "TIMESTAMP",
-      description = "With --txn: export the snapshot at this PD timestamp. Default: now.")
-  private @Nullable Long at;
 
   @Option(
       names = "--with-ttl",
@@ -103,7 +99,7 @@ public final class ExportCommand extends CliCommand {
     if (mode == null) {
       throw usageError("specify --raw or --txn");
     }
-    if (mode == DataMode.RAW && at != null) {
+    if (mode == DataMode.RAW && at.isGiven()) {
       throw usageError("--at requires --txn");
     }
     if (mode == DataMode.TXN && withTtl != null) {
@@ -127,11 +123,15 @@ public final class ExportCommand extends CliCommand {
       }
       return;
     }
-    var snapshot = at == null ? client.txn().snapshot() : client.txn().snapshotAt(at);
+    var snapshot = at.snapshot(client);
     try (var connection = data.cluster().connect(1);
         var _ =
             ServiceSafePoint.hold(
-                connection, data.keyspace(client), snapshot.timestamp(), this::note)) {
+                connection,
+                data.keyspace(client),
+                ServiceSafePoint.Holder.ofOneRun("export"),
+                snapshot.timestamp(),
+                this::note)) {
       exporter.exportSnapshot(snapshot, range);
     }
   }

@@ -5,12 +5,14 @@ import dev.cairn.cli.raw.GetArguments;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.raw.PutArguments;
 import dev.cairn.cli.raw.ScanArguments;
+import dev.cairn.cli.raw.SnapshotFlag;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.CairnClient;
 import dev.cairn.client.KvSnapshot;
 import dev.cairn.client.KvTransaction;
-import dev.cairn.client.Transactions;
+import dev.cairn.client.Range;
 import dev.cairn.server.trace.OtlpTraceExporter;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
@@ -36,7 +38,8 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  cairn txn put greeting 'hello, world'",
       "  cairn txn get greeting",
-      "  cairn txn get greeting --at 449370113941962753   read at a past timestamp",
+      "  cairn txn get greeting --at -5m                  read the value of five minutes ago",
+      "  cairn txn delete --prefix session/",
       "  cairn txn demo                                   a transfer, step by step"
     },
     subcommands = {
@@ -69,17 +72,17 @@ public final class TxnCommand extends CommandGroup {
       return new KeyText(hex);
     }
 
-    int with(ToIntFunction<Transactions> work) {
+    int with(ToIntFunction<CairnClient> work) {
       if (otlpEndpoint.isEmpty()) {
         try (var client = data.connect()) {
-          return work.applyAsInt(client.txn());
+          return work.applyAsInt(client);
         }
       }
       try (var collector = new OtlpTraceExporter(otlpEndpoint, "cairn-txn", "");
           var client = data.builder().tracer(collector.tracer()).connect()) {
         var rootSpan = collector.tracer().spanBuilder("cairn txn").startSpan();
         try (var _ = rootSpan.makeCurrent()) {
-          return work.applyAsInt(client.txn());
+          return work.applyAsInt(client);
         } finally {
           rootSpan.end();
         }
@@ -87,8 +90,8 @@ public final class TxnCommand extends CommandGroup {
     }
 
     int write(Consumer<KvTransaction> change) {
-      return with(transactions -> {
-        transactions.execute(change);
+      return with(client -> {
+        client.txn().execute(change);
         return Exit.OK;
       });
     }
@@ -97,15 +100,10 @@ public final class TxnCommand extends CommandGroup {
   /// The flags of the commands that read.
   private static final class ReadFlags {
     @Mixin private final Flags flags = new Flags();
-
-    @Option(
-        names = "--at",
-        paramLabel = "TIMESTAMP",
-        description = "Read the snapshot at this PD timestamp. Default: now.")
-    private @Nullable Long at;
+    @Mixin private final SnapshotFlag at = new SnapshotFlag();
 
     int with(ToIntFunction<KvSnapshot> work) {
-      return flags.with(txn -> work.applyAsInt(at == null ? txn.snapshot() : txn.snapshotAt(at)));
+      return flags.with(client -> work.applyAsInt(at.snapshot(client)));
     }
   }
 
@@ -141,18 +139,37 @@ public final class TxnCommand extends CommandGroup {
   }
 
   /// `cairn txn delete`.
-  @Command(name = "delete", description = "Deletes a key, if it exists, in one transaction.")
+  @Command(
+      name = "delete",
+      description = {
+        "Deletes a key, if it exists, in one transaction; or all keys with a prefix.",
+        "A prefix takes one transaction for each batch of keys. Keys that are written meanwhile stay."
+      })
   static final class Delete extends CliCommand {
     @Mixin private final Flags flags = new Flags();
 
-    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(paramLabel = "KEY", description = "Key to delete.")
-    private String key = "";
+    @Parameters(arity = "0..1", paramLabel = "KEY", description = "Key to delete.")
+    private @Nullable String key;
+
+    @Option(
+        names = "--prefix",
+        paramLabel = "KEY",
+        description = "Delete all keys with this prefix.")
+    private @Nullable String prefix;
 
     @Override
     public Integer call() {
-      var keyBytes = flags.text().bytes(key, "KEY");
-      return flags.write(transaction -> transaction.delete(keyBytes));
+      if (key != null && prefix == null) {
+        var keyBytes = flags.text().bytes(key, "KEY");
+        return flags.write(transaction -> transaction.delete(keyBytes));
+      }
+      if (key != null || prefix == null) {
+        throw usageError("specify either KEY or --prefix");
+      }
+      byte[] start = flags.text().bytes(prefix, "--prefix");
+      require(start.length > 0, "--prefix must not be empty");
+      var deletion = new PrefixDeletion(flags.data, Range.prefix(start), console());
+      return flags.with(deletion::run);
     }
   }
 

@@ -142,7 +142,7 @@ final class RestoreCommandTest {
 
       cluster.rawPut("b", "live", 0);
       cluster.rawPut("old0", "just after the prefix", 0);
-      assertThat(restore(cluster, Exit.FAILED, backup)).contains("not empty", "--prefix");
+      assertThat(restore(cluster, Exit.FAILED, backup)).contains("not empty", "--into-prefix");
       for (var prefix : List.of("old/", "exactly8", "a/longer/prefix/")) {
         restore(cluster, Exit.OK, backup, "--prefix", prefix);
         assertThat(cluster.txnGet(prefix + "x")).isEqualTo(LONG_VALUE);

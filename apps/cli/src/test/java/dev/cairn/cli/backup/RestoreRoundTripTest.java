@@ -176,7 +176,7 @@ final class RestoreRoundTripTest {
                   beforeDestruction,
                   "--prefix",
                   "p"))
-          .contains("verified 3 keys", "outside the --prefix: quota keyspace/1");
+          .contains("verified 3 keys", "outside the prefix: quota keyspace/1");
     }
   }
 }

@@ -24,23 +24,41 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A failure is only a warning: the reads of a snapshot fail once GC has passed it.
 public final class ServiceSafePoint implements AutoCloseable {
-  private static final Duration TTL = Duration.ofMinutes(5);
   private static final Duration RENEWAL = Duration.ofSeconds(30);
 
-  private final ByteString id = ByteString.copyFromUtf8("cairn-export-" + UUID.randomUUID());
   private final ScheduledExecutorService renewer = Executors.newSingleThreadScheduledExecutor();
   private final ClusterConnection cluster;
   private final @Nullable String keyspace;
+  private final Holder holder;
   private final long timestamp;
   private final Consumer<String> warnings;
+
+  /// Who sets a safe point.
+  ///
+  /// @param job the kind of work, such as "export"
+  /// @param run tells it apart from other work of that kind
+  /// @param ttl how long the safe point outlasts a process that is killed
+  public record Holder(String job, String run, Duration ttl) {
+    /// For work that is never resumed.
+    public static Holder ofOneRun(String job) {
+      return new Holder(job, UUID.randomUUID().toString(), Duration.ofMinutes(5));
+    }
+
+    /// The service id in PD.
+    public ByteString id() {
+      return ByteString.copyFromUtf8("cairn-" + job + "-" + run);
+    }
+  }
 
   private ServiceSafePoint(
       ClusterConnection cluster,
       @Nullable String keyspace,
+      Holder holder,
       long timestamp,
       Consumer<String> warnings) {
     this.cluster = cluster;
     this.keyspace = keyspace;
+    this.holder = holder;
     this.timestamp = timestamp;
     this.warnings = warnings;
   }
@@ -49,9 +67,10 @@ public final class ServiceSafePoint implements AutoCloseable {
   public static ServiceSafePoint hold(
       ClusterConnection cluster,
       @Nullable String keyspace,
+      Holder holder,
       long timestamp,
       Consumer<String> warnings) {
-    var point = new ServiceSafePoint(cluster, keyspace, timestamp, warnings);
+    var point = new ServiceSafePoint(cluster, keyspace, holder, timestamp, warnings);
     point.renew();
     long seconds = RENEWAL.toSeconds();
     var _ = point.renewer.scheduleWithFixedDelay(point::renew, seconds, seconds, TimeUnit.SECONDS);
@@ -60,17 +79,16 @@ public final class ServiceSafePoint implements AutoCloseable {
 
   private void renew() {
     try {
-      update(TTL);
+      update(holder.ttl());
     } catch (CairnException e) {
       warnings.accept(
-          "cairn: cannot hold back garbage collection, so the export fails if GC passes its"
-              + " snapshot: "
-              + ErrorLine.of(e));
+          "cairn: cannot hold back garbage collection, so the %s fails if GC passes its snapshot: %s"
+              .formatted(holder.job(), ErrorLine.of(e)));
     }
   }
 
   private void update(Duration ttl) {
-    update(cluster, keyspace, id, timestamp, ttl);
+    update(cluster, keyspace, holder.id(), timestamp, ttl);
   }
 
   /// Sets a service's safe point once. A TTL of zero removes it.
@@ -115,6 +133,11 @@ public final class ServiceSafePoint implements AutoCloseable {
     var _ = PdClient.await(cluster.pd().call(call));
   }
 
+  /// Stops the renewals, instead of [#close]. The safe point stays for the holder's TTL.
+  public void leaveToExpire() {
+    renewer.close();
+  }
+
   @Override
   public void close() {
     // Waits for a running renewal, which would otherwise set the safe point again.
@@ -123,8 +146,8 @@ public final class ServiceSafePoint implements AutoCloseable {
       update(Duration.ZERO);
     } catch (CairnException e) {
       warnings.accept(
-          "cairn: cannot remove the export's GC safe point, which expires within %d minutes: %s"
-              .formatted(TTL.toMinutes(), ErrorLine.of(e)));
+          "cairn: cannot remove the %s's GC safe point, which expires within %d minutes: %s"
+              .formatted(holder.job(), holder.ttl().toMinutes(), ErrorLine.of(e)));
     }
   }
 }

@@ -18,6 +18,8 @@ import kvproto.kvrpcpb.DeleteRangeRequest;
 import kvproto.kvrpcpb.DeleteRangeResponse;
 import kvproto.kvrpcpb.GetRequest;
 import kvproto.kvrpcpb.GetResponse;
+import kvproto.kvrpcpb.MvccGetByKeyRequest;
+import kvproto.kvrpcpb.MvccGetByKeyResponse;
 import kvproto.kvrpcpb.PessimisticLockRequest;
 import kvproto.kvrpcpb.PessimisticLockResponse;
 import kvproto.kvrpcpb.PessimisticRollbackRequest;
@@ -101,6 +103,11 @@ public final class Rpc<Q, R> {
           TikvGrpc.getKvScanLockMethod(),
           ScanLockResponse::hasRegionError,
           ScanLockResponse::getRegionError);
+  static final Rpc<MvccGetByKeyRequest, MvccGetByKeyResponse> HISTORY =
+      new Rpc<>(
+          TikvGrpc.getMvccGetByKeyMethod(),
+          MvccGetByKeyResponse::hasRegionError,
+          MvccGetByKeyResponse::getRegionError);
   static final Rpc<DeleteRangeRequest, DeleteRangeResponse> DELETE_RANGE =
       new Rpc<>(
           TikvGrpc.getKvDeleteRangeMethod(),

@@ -14,6 +14,8 @@ import dev.cairn.client.routing.ScanCursor;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Set;
 import kvproto.kvrpcpb.DeleteRangeRequest;
 
 /// Begins transactions on one cluster. Thread-safe.
@@ -118,6 +120,12 @@ public final class TxnClient {
         config.timeout(),
         timestamp,
         Snapshot.GC_LIFE_TIME_MIN.minus(age));
+  }
+
+  /// Not a public API. Returns those of `keys` that were put or deleted after `timestamp`. The
+  /// caller must hold their locks, and then check that GC has not passed `timestamp`.
+  public Set<ByteString> writtenAfter(long timestamp, Collection<ByteString> keys) {
+    return new LaterWrites(sender, timestamp, sender.deadlineIn(config.timeout())).among(keys);
   }
 
   /// Not a public API. Resolves the locks of finished or expired transactions in the first Region

@@ -1,6 +1,8 @@
 package dev.cairn.backup.cluster;
 
+import com.google.common.hash.Hashing;
 import dev.cairn.backup.restore.BackupSource;
+import dev.cairn.backup.restore.FilteredSource;
 import dev.cairn.backup.storage.UnusableDataException;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
@@ -58,31 +60,43 @@ public final class RestoreJob {
   /// @param forceTimestamp whether PD's timestamp may advance by more than a day
   /// @param checkFirstBytes a source up to this size is verified before anything is written
   /// @param overwrite whether a resumed restore may discard what clients have written
+  /// @param onlyPrefix restores only the keys that have it in the backup; empty for all
   public record Options(
       Key prefix,
       int concurrency,
       Duration retryTimeout,
       boolean forceTimestamp,
       long checkFirstBytes,
-      boolean overwrite) {
+      boolean overwrite,
+      Key onlyPrefix) {
     /// With a size whose first pass takes a few seconds.
     public Options(Key prefix, int concurrency, Duration retryTimeout, boolean forceTimestamp) {
       this(prefix, concurrency, retryTimeout, forceTimestamp, 256 << 20);
     }
 
-    /// Without `overwrite`.
+    /// For all keys, without `overwrite`.
     public Options(
         Key prefix,
         int concurrency,
         Duration retryTimeout,
         boolean forceTimestamp,
         long checkFirstBytes) {
-      this(prefix, concurrency, retryTimeout, forceTimestamp, checkFirstBytes, false);
+      this(prefix, concurrency, retryTimeout, forceTimestamp, checkFirstBytes, false, Key.EMPTY);
     }
 
     public Options withOverwrite(boolean allowed) {
       return new Options(
-          prefix, concurrency, retryTimeout, forceTimestamp, checkFirstBytes, allowed);
+          prefix, concurrency, retryTimeout, forceTimestamp, checkFirstBytes, allowed, onlyPrefix);
+    }
+
+    public Options withOnlyPrefix(Key only) {
+      return new Options(
+          prefix, concurrency, retryTimeout, forceTimestamp, checkFirstBytes, overwrite, only);
+    }
+
+    /// Whether the target is not limited to a prefix. Otherwise the cluster may have clients.
+    boolean isWhole() {
+      return prefix.isEmpty() && onlyPrefix.isEmpty();
     }
   }
 
@@ -140,7 +154,9 @@ public final class RestoreJob {
 
   /// Starts or continues the restore of `source`.
   public Result run(BackupSource source) {
-    return new Run(source).complete();
+    var only = options.onlyPrefix();
+    return new Run(only.isEmpty() ? source : new FilteredSource(source, new PrefixFilter(only)))
+        .complete();
   }
 
   /// One run of the command.
@@ -165,7 +181,7 @@ public final class RestoreJob {
       this.source = source;
       parts = source.parts();
       bytes = RestoreLoader.size(parts);
-      keys = new RestoreKeys(format, options.prefix(), source.extent());
+      keys = new RestoreKeys(format, options.prefix(), options.onlyPrefix(), source.extent());
       stores = checkStores(source, bytes > options.checkFirstBytes());
       warnings = new ArrayList<>(source.warnings());
       nowSeconds = expiryTime(format, warnings);
@@ -217,7 +233,7 @@ public final class RestoreJob {
       if (!isResumed) {
         requireEmpty(ranges, nowSeconds);
         advanceTimestamp(task.commitTs());
-        if (options.prefix().isEmpty()) {
+        if (options.isWhole()) {
           startHistory(ranges);
         }
         journal.begin(task);
@@ -230,6 +246,9 @@ public final class RestoreJob {
             verified.orElseGet(() -> verify(ranges, isResumed && options.overwrite()).value());
         journal.markVerified(task, checksum);
         var definitions = finish();
+        if (survey.keyCount() == 0 && !options.onlyPrefix().isEmpty()) {
+          warnings.add("the backup has no keys with the --only-prefix");
+        }
         if (loader.expiredPairs() > 0) {
           warnings.add(
               String.format(
@@ -311,7 +330,7 @@ public final class RestoreJob {
     }
 
     private void restoreKeyspaces() {
-      keyspaces.apply(options.prefix().isEmpty());
+      keyspaces.apply(options.isWhole());
       warnings.addAll(
           keyspaces.reserveIds(
               new DefinitionsClient(cluster.pd(), journal.retries()),
@@ -358,13 +377,13 @@ public final class RestoreJob {
       var finisher = new RestoreFinisher(cluster, journal.retries(), warnings::add);
       var definitions = source.definitions();
       int restored = 0;
-      if (options.prefix().isEmpty()) {
+      if (options.isWhole()) {
         restored = finisher.restore(definitions);
         if (source.coversTransactions()) {
           finisher.discardHistory(task.commitTs());
         }
       } else {
-        finisher.skip(definitions.items(), "they would apply outside the --prefix");
+        finisher.skip(definitions.items(), "they would apply outside the prefix");
       }
 
       journal.finish(task);
@@ -377,7 +396,7 @@ public final class RestoreJob {
   /// log backup would keep the versions.
   private boolean canUndo(RestoreDescribeResponse stores) {
     return stores.getIngestBytes() > 0
-        && options.prefix().isEmpty()
+        && options.isWhole()
         && !new LogTaskAdmin(cluster.pd()).status().hasTask();
   }
 
@@ -435,7 +454,7 @@ public final class RestoreJob {
             source.timestamp(),
             HexFormat.of().formatHex(options.prefix().bytes()),
             Math.max(timestamp(), origin.newestTs() + 1),
-            origin.digest());
+            origin.digest() ^ digest(options.onlyPrefix()));
     if (earlier != null && !earlier.isSameRestore(task)) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
@@ -445,11 +464,18 @@ public final class RestoreJob {
     return earlier == null ? task : earlier;
   }
 
+  /// Makes restores with different filters different tasks.
+  private static long digest(Key onlyPrefix) {
+    return onlyPrefix.isEmpty() ? 0 : Hashing.sha256().hashBytes(onlyPrefix.bytes()).asLong();
+  }
+
   private void requireEmpty(List<KeyRange> ranges, LongSupplier nowSeconds) {
     var advice =
-        options.prefix().isEmpty()
-            ? "restore into a new cluster, or beside the existing data with --prefix"
-            : "choose a --prefix that no key starts with";
+        options.isWhole()
+            ? "restore into a new cluster, or beside the existing data with --into-prefix"
+            : options.prefix().isEmpty()
+                ? "restore beside the existing keys with --into-prefix, or change them with 'cairn undo'"
+                : "choose an --into-prefix that no key starts with";
     ranges.forEach(range -> target.requireEmpty(range, nowSeconds.getAsLong(), advice));
   }
 

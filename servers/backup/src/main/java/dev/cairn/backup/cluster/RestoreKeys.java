@@ -18,8 +18,9 @@ import java.util.List;
 /// and the keyspace id, or the mode byte alone for the modes that have no keyspace.
 ///
 /// @param prefix empty to keep the keys
+/// @param onlyPrefix what the restored keys begin with in the backup; empty for all keys
 /// @param extent the ranges that were backed up
-record RestoreKeys(RawFormat format, Key prefix, List<KeyRange> extent) {
+record RestoreKeys(RawFormat format, Key prefix, Key onlyPrefix, List<KeyRange> extent) {
   static final int KEYSPACE_HEAD_BYTES = 4;
   private static final int GROUP_BYTES = 8;
 
@@ -29,9 +30,17 @@ record RestoreKeys(RawFormat format, Key prefix, List<KeyRange> extent) {
       return stored;
     }
     if (!isEncoded(isRaw)) {
-      return Key.of(withPrefix(stored.bytes(), 0));
+      return Key.of(insert(prefix, stored.bytes(), 0));
     }
-    return StoredKeys.of(withPrefix(StoredKeys.clientKey(stored), headLength(stored)));
+    return StoredKeys.of(insert(prefix, StoredKeys.clientKey(stored), headLength(stored)));
+  }
+
+  /// Whether a stored key of the backup has the `onlyPrefix`.
+  boolean isSelected(Key stored, boolean isRaw) {
+    byte[] key = isEncoded(isRaw) ? StoredKeys.clientKey(stored) : stored.bytes();
+    int from = headLength(stored);
+    int to = from + onlyPrefix.length();
+    return to <= key.length && Arrays.equals(key, from, to, onlyPrefix.bytes(), 0, to - from);
   }
 
   /// The length of a stored key as its client sees it.
@@ -58,7 +67,7 @@ record RestoreKeys(RawFormat format, Key prefix, List<KeyRange> extent) {
     return mode == 'r' || mode == 'x' ? KEYSPACE_HEAD_BYTES : 1;
   }
 
-  private byte[] withPrefix(byte[] key, int at) {
+  private static byte[] insert(Key prefix, byte[] key, int at) {
     return ByteBuffer.allocate(key.length + prefix.length())
         .put(key, 0, at)
         .put(prefix.bytes())
@@ -68,19 +77,20 @@ record RestoreKeys(RawFormat format, Key prefix, List<KeyRange> extent) {
 
   /// Disjoint ranges that hold every key that can be written for a backup with these heads.
   List<KeyRange> targetRanges(Collection<Key> heads) {
-    if (prefix.isEmpty()) {
+    var common = Key.of(insert(prefix, onlyPrefix.bytes(), 0));
+    if (common.isEmpty()) {
       return extent;
     }
-    var raw = new KeyRange(prefix, end(prefix.bytes(), prefix.length()));
+    var raw = new KeyRange(common, end(common.bytes(), common.length()));
     return switch (format) {
       case V1TTL -> List.of(raw);
       case V1 -> {
-        var encoded = encodedRange(prefix.bytes());
+        var encoded = encodedRange(common.bytes());
         yield raw.contains(encoded) ? List.of(raw) : List.of(raw, encoded);
       }
       case V2 ->
           heads.stream()
-              .map(head -> encodedRange(withPrefix(head.bytes(), head.length())))
+              .map(head -> encodedRange(insert(common, head.bytes(), head.length())))
               .toList();
     };
   }

@@ -12,8 +12,8 @@ import java.util.HexFormat;
 /// @param restoredTs the point in time that is restored
 /// @param prefix in hexadecimal; empty for none
 /// @param commitTs the timestamp at which transactional keys are written
-/// @param digest see `BackupSource.Origin`. JSON omits a 0, as earlier releases do not know the
-///   key.
+/// @param digest that of `BackupSource.Origin`, combined with the filter's. JSON omits a 0, as
+///   earlier releases do not know the key.
 public record RestoreTask(
     long clusterId,
     long backupTs,

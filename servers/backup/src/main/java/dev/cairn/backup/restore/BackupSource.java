@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /// parallel.
 ///
 /// Thread-safe. Calls block, and throw `StorageException` if a file is missing or invalid.
-public sealed interface BackupSource permits RestoreSource, BrSource {
+public sealed interface BackupSource permits RestoreSource, BrSource, FilteredSource {
   /// A range to restore. Its bounds were Region bounds or follow `RegionBounds`.
   ///
   /// @param dataBytes about the bytes of its keys and values; exact for Cairn's full backups

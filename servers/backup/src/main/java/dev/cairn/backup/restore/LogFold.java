@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 /// version that may be older than the segment's.
 final class LogFold {
   private final FullBackupReader full;
+  private final KeyFilter filter;
   private final FoldRules rules;
   private final WinnerTable winners;
   private final List<BackupSource.Part> parts = new ArrayList<>();
@@ -38,11 +39,13 @@ final class LogFold {
   private final RawGaps rawGaps;
   private boolean hasLostVersions;
 
-  private LogFold(FullBackupReader full, LogBackupIndex index, long ts, Engine scratch) {
+  private LogFold(
+      FullBackupReader full, LogBackupIndex index, RestoreSource.Point point, Engine scratch) {
     this.full = full;
-    this.rules = new FoldRules(full, ts);
+    this.filter = point.filter();
+    this.rules = new FoldRules(full, point.ts());
     this.winners = new WinnerTable(scratch);
-    this.rawGaps = new RawGaps(full, index, ts);
+    this.rawGaps = new RawGaps(full, index, point.ts(), filter);
   }
 
   static LogFold of(
@@ -59,7 +62,7 @@ final class LogFold {
         RestoreWindow.of(manifest, index)
             .startingAt(point.isLatest() ? manifest.backupTs() : manifest.earliestPoint());
     window.require(ts);
-    var fold = new LogFold(full, index, ts, scratch);
+    var fold = new LogFold(full, index, point, scratch);
     for (var flush : index.flushes()) {
       if (Timestamps.isAfter(flush.maxTs(), manifest.backupTs())) {
         flush.images().forEach(fold.rules::addImage);
@@ -92,7 +95,9 @@ final class LogFold {
         selection::onUnusable);
     selection.possibleLoss().ifPresent(fold::notePossibleLoss);
     fold.winners.flush();
-    full.segments().all().forEach(segment -> fold.plan(segment, partBytes));
+    full.segments().all().stream()
+        .filter(segment -> fold.filter.overlaps(manifest.rawFormat(), segment.range()))
+        .forEach(segment -> fold.plan(segment, partBytes));
     fold.noteLostVersions();
     if (!point.isLatest()) {
       fold.rawGaps
@@ -156,6 +161,9 @@ final class LogFold {
   }
 
   private void add(BackupRecord record, Position position, long stamp) {
+    if (!filter.selects(full.manifest().rawFormat(), record)) {
+      return;
+    }
     rawGaps.observe(record);
     if (rules.counts(record, position, stamp)) {
       boolean isLost = isLost(record);

@@ -23,12 +23,15 @@ final class RawGaps {
   private boolean hasRawData;
   private boolean hasRawDataInGap;
 
-  RawGaps(FullBackupReader full, LogBackupIndex index, long ts) {
+  RawGaps(FullBackupReader full, LogBackupIndex index, long ts, KeyFilter filter) {
     var checkpoints = index.initialCheckpoints();
     checkpoints.raise(KeyRange.ALL, full.manifest().backupTs());
     for (var flush : index.flushes()) {
       for (var image : flush.images()) {
-        if (Timestamps.isAfter(image.stamp(), ts) && Timestamps.isBefore(checkpoints.min(), ts)) {
+        if (Timestamps.isAfter(image.stamp(), ts)
+            && Timestamps.isBefore(checkpoints.min(), ts)
+            && filter.hasRawKeys()
+            && filter.overlaps(full.manifest().rawFormat(), image.range())) {
           checkpoints.spans().stream()
               .filter(span ->
                   span.range().overlaps(image.range()) && Timestamps.isBefore(span.value(), ts))

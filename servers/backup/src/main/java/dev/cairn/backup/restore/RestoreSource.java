@@ -34,7 +34,14 @@ public final class RestoreSource implements BackupSource {
   ///
   /// @param isLatest whether `ts` stands for the newest state. A gap of raw data is then filled
   ///   with the values from its end.
-  public record Point(long ts, boolean isLatest) {}
+  /// @param filter the keys that are needed. Others may then be missing or outdated, so read the
+  ///   source through a [FilteredSource].
+  public record Point(long ts, boolean isLatest, KeyFilter filter) {
+    /// For all keys.
+    public Point(long ts, boolean isLatest) {
+      this(ts, isLatest, KeyFilter.ALL);
+    }
+  }
 
   private RestoreSource(
       FullBackupReader full,
@@ -149,18 +156,35 @@ public final class RestoreSource implements BackupSource {
 
   @Override
   public List<String> warnings() {
+    var warnings = new ArrayList<>(dataWarnings());
+    if (fold != null) {
+      warnings.addAll(definitions.warnings());
+    }
+    return warnings;
+  }
+
+  /// The [#warnings] that are not about definitions.
+  public List<String> dataWarnings() {
     var warnings = new ArrayList<String>();
     manifest().incompleteness().ifPresent(warnings::add);
     if (fold != null) {
       warnings.addAll(fold.warnings());
-      warnings.addAll(definitions.warnings());
     }
     return warnings;
   }
 
   /// Why data or definitions may be missing; null if none can be. It is among the [#warnings].
   public @Nullable String possibleLoss() {
-    var losses = new ArrayList<>(definitions.warnings());
+    return describeLosses(definitions.warnings());
+  }
+
+  /// The same for the data alone.
+  public @Nullable String possibleDataLoss() {
+    return describeLosses(List.of());
+  }
+
+  private @Nullable String describeLosses(List<String> ofDefinitions) {
+    var losses = new ArrayList<>(ofDefinitions);
     manifest().incompleteness().ifPresent(losses::add);
     if (fold != null) {
       losses.addAll(fold.possibleLosses());

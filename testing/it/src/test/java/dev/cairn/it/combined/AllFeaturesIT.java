@@ -234,6 +234,7 @@ final class AllFeaturesIT {
     try (var client = connect(cluster, Keyspace.SHARED)) {
       gateway.assertStored(client);
       http.assertStored(client);
+      BulkImport.deleteAndUndo(cluster, client.txn().timestamp());
     }
     assertThat(atEnd.get(Keyspace.SHARED).raw()).containsEntry(FunctionCounter.KEY, finalCount);
     assertThat(cluster.cairn("ctl", "quota"))

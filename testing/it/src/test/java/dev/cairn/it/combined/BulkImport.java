@@ -43,6 +43,14 @@ final class BulkImport {
     }
   }
 
+  static void deleteAndUndo(SecuredCluster cluster, long now) {
+    var before = Long.toString(now);
+    assertThat(cluster.cairn("txn", "delete", "--prefix", "bulk/")).contains("Keys deleted: 5,000");
+    assertThat(cluster.cairn("undo", "--prefix", "bulk/", "--at", before, "--yes"))
+        .contains("Keys to restore: 5,000");
+    assertPresent(cluster);
+  }
+
   static void assertPresent(SecuredCluster cluster) {
     for (var prefix : List.of("bulk/", "copy/")) {
       var export =

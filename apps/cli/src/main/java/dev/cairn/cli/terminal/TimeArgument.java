@@ -1,15 +1,18 @@
-package dev.cairn.cli.backup;
+package dev.cairn.cli.terminal;
 
+import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.base.tso.UnixTimes;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param tso the timestamp; for a date and time, the first one of its millisecond
 /// @param zone the zone in which it was read, and in which it is shown
-record TimeArgument(long tso, ZoneId zone) {
+public record TimeArgument(long tso, ZoneId zone) {
   /// The accepted forms, for help texts and errors.
-  static final String FORMS =
-      "RFC 3339 (2026-03-01T14:30:00Z), a date and time in the local zone ('2026-03-01 14:30:00'), or a TSO";
+  public static final String FORMS =
+      "RFC 3339 (2026-03-01T14:30:00Z), a date and time in the local zone ('2026-03-01 14:30:00'), a time before now (-10m), or a TSO";
 
   private static final long MILLIS_MAX = Timestamps.physicalMillis(Long.MAX_VALUE);
   private static final Pattern TSO = Pattern.compile("[0-9]+");
@@ -29,8 +32,29 @@ record TimeArgument(long tso, ZoneId zone) {
   private static final DateTimeFormatter SHOWN =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS xxx", Locale.ROOT);
 
+  /// Parses one of the [#FORMS]. A relative time counts from this machine's clock.
+  public static TimeArgument parse(String text, ZoneId zone) {
+    return parse(text, zone, TimeArgument::localTs);
+  }
+
+  /// This machine's time as a timestamp, for commands that have no cluster.
+  public static long localTs() {
+    return Timestamps.ofMillis(System.currentTimeMillis());
+  }
+
+  /// Whether the meaning of `text` depends on the current time.
+  public static boolean isRelative(String text) {
+    return text.strip().startsWith("-");
+  }
+
   /// Parses one of the [#FORMS]. `zone` applies unless the text has an offset.
-  static TimeArgument parse(String text, ZoneId zone) {
+  ///
+  /// @param nowTs asked only for a relative time
+  public static TimeArgument parse(String text, ZoneId zone, LongSupplier nowTs) {
+    if (isRelative(text)) {
+      long age = age(text).toMillis();
+      return ofMillis(text, Timestamps.physicalMillis(nowTs.getAsLong()) - age, zone);
+    }
     var normalized = text.strip().toUpperCase(Locale.ROOT);
     try {
       if (TSO.matcher(normalized).matches()) {
@@ -61,7 +85,18 @@ record TimeArgument(long tso, ZoneId zone) {
               .formatted(problem, zone, zone.getRules().getOffset(local)),
           null);
     }
-    long millis = local.toInstant(offsets.getFirst()).toEpochMilli();
+    return ofMillis(text, local.toInstant(offsets.getFirst()).toEpochMilli(), zone);
+  }
+
+  private static Duration age(String text) {
+    try {
+      return DurationText.parse(text.strip().substring(1));
+    } catch (IllegalArgumentException e) {
+      throw invalid(text, "a time before now needs units, as in -90s, -10m, -1h30m or -2d", e);
+    }
+  }
+
+  private static TimeArgument ofMillis(String text, long millis, ZoneId zone) {
     if (millis < 0 || millis > MILLIS_MAX) {
       throw invalid(text, "timestamps cover the years 1970 to 3084", null);
     }
@@ -74,7 +109,7 @@ record TimeArgument(long tso, ZoneId zone) {
   }
 
   /// The date, time, zone and TSO, so that the user sees how the argument was understood.
-  String describe() {
+  public String describe() {
     var time = SHOWN.format(Timestamps.toInstant(tso).atZone(zone));
     return time + " (" + (zone instanceof ZoneOffset ? "" : zone + ", ") + "TSO " + tso + ")";
   }

@@ -1,4 +1,4 @@
-package dev.cairn.cli.backup;
+package dev.cairn.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -27,6 +27,14 @@ final class TimeArgumentTest {
   }
 
   @Test
+  void aRelativeTimeCountsFromTheGivenClock() {
+    long now = TSO + (90 * 60_000L << 18) + 7;
+    assertThat(List.of("-90m", "-1h30m", "-1.5h", " -5400s "))
+        .allSatisfy(
+            text -> assertThat(TimeArgument.parse(text, BERLIN, () -> now).tso()).isEqualTo(TSO));
+  }
+
+  @Test
   void theDescriptionNamesTheZoneThatWasUsed() {
     assertThat(TimeArgument.parse("2026-03-01 14:30:00", BERLIN).describe())
         .isEqualTo("2026-03-01 14:30:00.000 +01:00 (Europe/Berlin, TSO " + TSO + ")");
@@ -49,6 +57,11 @@ final class TimeArgumentTest {
             "",
             "noon",
             "-1",
+            "-",
+            "--10m",
+            "-10 minutes",
+            "10m",
+            "-30000d",
             "1772371800",
             "1772371800000",
             "2026-03-01",

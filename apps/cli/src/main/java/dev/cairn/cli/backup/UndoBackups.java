@@ -1,0 +1,171 @@
+package dev.cairn.cli.backup;
+
+import dev.cairn.backup.cluster.BackupScheduleClient;
+import dev.cairn.backup.cluster.ClusterLogFlush;
+import dev.cairn.backup.cluster.LogIndexReader;
+import dev.cairn.backup.cluster.LogTaskAdmin;
+import dev.cairn.backup.cluster.ProgressListener;
+import dev.cairn.backup.restore.FilteredSource;
+import dev.cairn.backup.restore.KeyFilter;
+import dev.cairn.backup.restore.RestoreSource;
+import dev.cairn.backup.schedule.RestoreChoice;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.tso.Timestamps;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.tools.undo.RangeState;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Reads states of a range from the backups of the cluster's schedule. They can be used until it is
+/// closed.
+final class UndoBackups implements AutoCloseable {
+  private static final Duration FLUSH_TIMEOUT = Duration.ofMinutes(1);
+
+  private final Env env;
+  private final Console console;
+  private final ClusterConnection cluster;
+  private final Flags flags;
+  private final List<ScratchEngine> states = new ArrayList<>();
+
+  /// The options for reading the backups.
+  static final class Flags {
+    @Mixin private final StorageFlags storage = new StorageFlags();
+
+    @Option(
+        names = "--storage",
+        paramLabel = "URL",
+        description =
+            "The storage of the backup schedule, if this machine reaches it under another URL or needs credentials.")
+    private @Nullable String url;
+
+    @Option(
+        names = "--cluster-id",
+        paramLabel = "ID",
+        description = "The history of backups to read, if the command lists several.")
+    private long clusterId;
+
+    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
+    @Option(
+        names = "--temp-dir",
+        paramLabel = "DIR",
+        description =
+            "Where to keep the range's keys from the backups. Default: the system's temporary directory.")
+    private Path tempDir = Path.of(System.getProperty("java.io.tmpdir"));
+
+    @Option(
+        names = "--allow-incomplete",
+        description = "Go on although the backups may lack data, as in a gap of raw data.")
+    private boolean allowIncomplete;
+  }
+
+  /// The keys to read.
+  ///
+  /// @param nowSeconds the cluster's Unix time
+  record Keys(KeyFilter.InRange filter, KeyCodec codec, LongSupplier nowSeconds) {}
+
+  UndoBackups(Env env, Console console, ClusterConnection cluster, Flags flags) {
+    this.env = env;
+    this.console = console;
+    this.cluster = cluster;
+    this.flags = flags;
+  }
+
+  /// Flushes the log, and returns a timestamp at which it has every write acknowledged before.
+  long flush() {
+    var _ = storage();
+    var flush = ClusterLogFlush.run(cluster, env.clock(), FLUSH_TIMEOUT);
+    if (!flush.complete()) {
+      throw failure("the log backup cannot be flushed; 'cairn log flush' shows why");
+    }
+    return flush.targetTs();
+  }
+
+  /// Flushes a running log that has not reached `timestamp`.
+  void flushUpTo(long timestamp) {
+    var status = new LogTaskAdmin(cluster.pd()).status();
+    var task = status.getTask();
+    boolean isRunning = status.hasTask() && !task.getPaused() && !task.getEnded();
+    if (isRunning && Timestamps.isBefore(task.getCheckpoint(), timestamp)) {
+      var _ = flush();
+    }
+  }
+
+  /// Throws [CairnException] with the recoverable window if `timestamp` is outside it.
+  RangeState read(Keys keys, long timestamp, ProgressListener progress) {
+    var storage = storage();
+    Storages.requireDirectoryExists(storage, env);
+    long clusterId =
+        flags.clusterId != 0 ? flags.clusterId : PdClient.await(cluster.pd().clusterId());
+    var request =
+        new RestoreChoice.Request(storage, clusterId, OptionalLong.of(timestamp), 0, null);
+    var choice =
+        RestoreChoice.of(request, config -> Storages.open(config, env), LogIndexReader::read);
+    choice.warnings().forEach(warning -> console.note("warning: " + warning));
+    var chosenLog = Objects.requireNonNull(choice.log(), "a given time is restored with a log");
+    boolean isEncrypted = !storage.keyFile().isEmpty();
+    try (var full = Storages.open(choice.full(), env);
+        var log = Storages.open(chosenLog.config(), env);
+        var changes = new ScratchEngine(env, console, flags.tempDir, isEncrypted)) {
+      var point = new RestoreSource.Point(timestamp, false, keys.filter);
+      var source =
+          RestoreSource.point(
+              full, log, chosenLog.index(), point, changes.engine(), LogIndexReader::fetchAll);
+      check(source, keys);
+      states.add(new ScratchEngine(env, console, flags.tempDir, isEncrypted));
+      var format = keys.filter.hasRawKeys() ? source.rawFormat() : RawFormat.V1;
+      var state = new BackedUpRange(states.getLast().engine(), keys.codec, format, keys.nowSeconds);
+      state.load(new FilteredSource(source, keys.filter), progress);
+      return state;
+    }
+  }
+
+  private void check(RestoreSource source, Keys keys) {
+    if (keys.filter.hasRawKeys() && source.rawFormat() == RawFormat.V2 && !keys.codec.isEncoded()) {
+      throw failure("a cluster of API V2 has no raw keys of API V1; leave out --api-v1");
+    }
+    var loss = source.possibleDataLoss();
+    if (loss != null && !flags.allowIncomplete) {
+      throw failure(loss + "; choose another time, or add --allow-incomplete");
+    }
+    source.dataWarnings().forEach(warning -> console.note("warning: " + warning));
+  }
+
+  /// The schedule's location and key file, unless the flags give others.
+  private StorageConfig storage() {
+    var schedule = new BackupScheduleClient(cluster, env.clock()).current();
+    var url = flags.url != null ? flags.url : schedule == null ? null : schedule.storage().url();
+    if (url == null) {
+      throw failure(
+          "the cluster has no backup schedule; for the backups of an earlier one, give --storage");
+    }
+    var given = flags.storage.config(url);
+    return given.keyFile().isEmpty() && schedule != null
+        ? new StorageConfig(given.url(), schedule.storage().keyFile())
+        : given;
+  }
+
+  private static CairnException failure(String reason) {
+    return new CairnException(ErrorCode.REQUEST_FAILED, reason);
+  }
+
+  @Override
+  public void close() {
+    states.forEach(ScratchEngine::close);
+  }
+}

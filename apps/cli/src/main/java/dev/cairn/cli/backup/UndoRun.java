@@ -1,0 +1,156 @@
+package dev.cairn.cli.backup;
+
+import com.google.common.base.Suppliers;
+import com.google.protobuf.ByteString;
+import dev.cairn.backup.cluster.ExpiryClock;
+import dev.cairn.backup.cluster.ProgressListener;
+import dev.cairn.backup.restore.KeyFilter;
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.Range;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.tools.io.ErrorLine;
+import dev.cairn.tools.transfer.ServiceSafePoint;
+import dev.cairn.tools.undo.DifferenceWriter;
+import dev.cairn.tools.undo.MvccHistory;
+import dev.cairn.tools.undo.RangeState;
+import dev.cairn.tools.undo.RawDifferenceWriter;
+import dev.cairn.tools.undo.UndoJournal;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses where one run of `cairn undo` reads its two states, and holds back GC for them.
+///
+/// | keys | the wanted state | the state at the start |
+/// |---|---|---|
+/// | transactional | MVCC history if it is complete, else the backups | MVCC history |
+/// | raw | the backups | the backups, after a flush of the log |
+final class UndoRun implements AutoCloseable {
+  /// Also how long an interrupted undo of transactional keys is sure to be resumable.
+  private static final Duration GC_HOLD = Duration.ofMinutes(30);
+
+  private final Target target;
+  private final UndoBackups backups;
+  private final UndoBackups.Keys keys;
+  private final MvccHistory history;
+  private final UndoJournal journal;
+  private final Consumer<String> warnings;
+  private @Nullable ServiceSafePoint hold;
+
+  /// The keys to undo.
+  ///
+  /// @param keyspace null for API V1
+  record Target(
+      CairnClient client,
+      ClusterConnection cluster,
+      @Nullable String keyspace,
+      Range range,
+      boolean isRaw) {}
+
+  /// What an undo reads and how it writes.
+  ///
+  /// @param source names the origin of the wanted state
+  record Inputs(RangeState atStart, RangeState wanted, String source, DifferenceWriter writer) {}
+
+  UndoRun(Target target, UndoBackups backups, Clock clock, Consumer<String> warnings) {
+    this.target = target;
+    this.backups = backups;
+    this.warnings = warnings;
+    var codec = codec(target);
+    var stored = MvccHistory.storedRange(codec, target.range);
+    var expiry = Suppliers.memoize(() -> ExpiryClock.of(target.cluster, clock, warnings));
+    keys =
+        new UndoBackups.Keys(
+            new KeyFilter.InRange(stored, target.isRaw),
+            codec,
+            () -> expiry.get().earliestSeconds());
+    history = new MvccHistory(target.client, target.cluster.pd(), target.range);
+    journal = new UndoJournal(target.cluster.pd(), target.isRaw, stored);
+  }
+
+  private static KeyCodec codec(Target target) {
+    var txn = target.client.txn().context().codec();
+    if (!target.isRaw) {
+      return txn;
+    }
+    // The prefixes of a keyspace differ only in their first byte.
+    return txn.prefix().isEmpty()
+        ? KeyCodec.RAW
+        : new KeyCodec(ByteString.copyFromUtf8("r").concat(txn.prefix().substring(1)), true, 0, 0);
+  }
+
+  UndoJournal journal() {
+    return journal;
+  }
+
+  /// The start of a new undo. Its state has every write that was acknowledged before the call.
+  long newStartTs() {
+    return target.isRaw ? backups.flush() : target.client.txn().timestamp();
+  }
+
+  Inputs open(UndoJournal.Task task, ProgressListener progress) {
+    if (target.isRaw) {
+      var wanted = backups.read(keys, task.wantedTs(), progress);
+      return new Inputs(
+          backups.read(keys, task.startTs(), progress),
+          wanted,
+          "the backups",
+          new RawDifferenceWriter(target.client, keys.nowSeconds()));
+    }
+    var obstacle = history.obstacle(task.wantedTs());
+    long oldestTs = obstacle.isEmpty() ? task.wantedTs() : task.startTs();
+    hold = ServiceSafePoint.hold(target.cluster, target.keyspace, holder(), oldestTs, warnings);
+    history.require(oldestTs);
+    return new Inputs(
+        history.at(task.startTs()),
+        obstacle.isEmpty()
+            ? history.at(task.wantedTs())
+            : readBackups(task.wantedTs(), obstacle.get(), progress),
+        obstacle.isEmpty() ? "the stores' history" : "the backups",
+        history.writer(task.startTs(), oldestTs));
+  }
+
+  private RangeState readBackups(long timestamp, String obstacle, ProgressListener progress) {
+    try {
+      backups.flushUpTo(timestamp);
+      return backups.read(keys, timestamp, progress);
+    } catch (CairnException e) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          obstacle + "; and the backups cannot serve: " + ErrorLine.of(e),
+          e);
+    }
+  }
+
+  /// Removes the record of an unfinished undo, and lets GC go on. Returns whether there was one.
+  boolean abort() {
+    boolean existed = journal.clear();
+    if (existed && !target.isRaw) {
+      ServiceSafePoint.update(target.cluster, target.keyspace, holder().id(), 0, Duration.ZERO);
+    }
+    return existed;
+  }
+
+  /// Makes [#close] leave GC held back, for the next run.
+  void keepGcHeld() {
+    if (hold != null) {
+      hold.leaveToExpire();
+      hold = null;
+    }
+  }
+
+  private ServiceSafePoint.Holder holder() {
+    return new ServiceSafePoint.Holder("undo", journal.id(), GC_HOLD);
+  }
+
+  @Override
+  public void close() {
+    if (hold != null) {
+      hold.close();
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package dev.cairn.tools.undo;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.history.HistoryBreak;
+import dev.cairn.base.tso.Timestamps;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.Range;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.net.placement.BreakClient;
+import dev.cairn.net.placement.PdClient;
+import java.util.Optional;
+
+/// The versions that the stores have of a range of transactional keys.
+public record MvccHistory(CairnClient client, PdClient pd, Range range) {
+  /// The stored forms of the keys in a range that is not empty.
+  public static KeyRange storedRange(KeyCodec codec, Range range) {
+    var end =
+        codec.upperBoundToWire(range.end().map(ByteString::copyFrom).orElse(ByteString.EMPTY));
+    return new KeyRange(
+        codec.toStored(codec.toWire(ByteString.copyFrom(range.start()))),
+        end.isEmpty() ? Key.EMPTY : codec.toStored(end));
+  }
+
+  /// Names the times that can be read, if GC has passed `timestamp`.
+  public static Optional<String> gcObstacle(CairnClient client, long timestamp) {
+    var context = client.txn().context();
+    long safePoint = context.cluster().safePoint(context.timeout()).orElse(0);
+    return Timestamps.isBefore(timestamp, safePoint)
+        ? Optional.of(
+            "%s is below the GC safe point; the stores have the history from %s until now"
+                .formatted(describe(timestamp), describe(safePoint)))
+        : Optional.empty();
+  }
+
+  /// Why the versions may not show the state at `timestamp` and every change after it.
+  public Optional<String> obstacle(long timestamp) {
+    return gcObstacle(client, timestamp).or(() -> breakAfter(timestamp));
+  }
+
+  /// A recovery of PD changes no version, and an import with a later commit ts is a version.
+  private Optional<String> breakAfter(long timestamp) {
+    var stored = storedRange(client.txn().context().codec(), range);
+    return PdClient.await(new BreakClient(pd).after(timestamp)).stream()
+        .filter(change -> change.cause() != HistoryBreak.Cause.PD_RECOVERY)
+        .filter(change -> change.range().overlaps(stored) && change.isAfter(timestamp))
+        .filter(change -> !Timestamps.isAfter(change.commitTs(), timestamp))
+        .findFirst()
+        .map(change ->
+            "the stores' history of the range has a break after %s: %s"
+                .formatted(describe(timestamp), change.describe()));
+  }
+
+  /// The state at `timestamp`. Reading it fails once GC has passed it.
+  public RangeState at(long timestamp) {
+    var snapshot = client.txn().snapshotAt(timestamp);
+    return () ->
+        snapshot.scan(range).stream()
+            .map(pair ->
+                new Pair(
+                    ByteString.copyFrom(pair.key()),
+                    ByteString.copyFrom(pair.value()),
+                    Pair.NEVER));
+  }
+
+  /// A writer that keeps every write after `startTs`.
+  ///
+  /// @param oldestTs it fails if the history from this time on is no longer complete
+  public DifferenceWriter writer(long startTs, long oldestTs) {
+    return new TxnDifferenceWriter(client.txn(), startTs, () -> require(oldestTs));
+  }
+
+  /// Throws [CairnException] if there is an [#obstacle].
+  public void require(long timestamp) {
+    var obstacle = obstacle(timestamp);
+    if (obstacle.isPresent()) {
+      throw new CairnException(ErrorCode.REQUEST_FAILED, obstacle.get());
+    }
+  }
+
+  private static String describe(long timestamp) {
+    return Timestamps.toInstant(timestamp) + " (TSO " + timestamp + ")";
+  }
+}

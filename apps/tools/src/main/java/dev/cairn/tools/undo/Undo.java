@@ -1,0 +1,71 @@
+package dev.cairn.tools.undo;
+
+import com.google.common.collect.Iterators;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.error.UnavailableException;
+import dev.cairn.client.error.UndeterminedException;
+import dev.cairn.tools.undo.DifferenceWriter.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Changes a range from one state to another, in batches of bounded size. Blocking.
+///
+/// @param missingOnly whether to leave the keys that exist at the start as they are
+public record Undo(RangeState atStart, RangeState wanted, boolean missingOnly) {
+  private static final int BATCH_KEYS_MAX = 1024;
+  private static final long BATCH_BYTES_MAX = 1 << 20;
+
+  /// Receives the number and the size of the differences in each finished batch.
+  public interface Progress {
+    void advance(long keys, long bytes);
+  }
+
+  /// What [#apply] would write if no key were written after the start.
+  public KeyCounts count() {
+    var counts = new KeyCounts();
+    forEachBatch(batch -> batch.forEach(one -> counts.add(one, Outcome.WRITTEN)));
+    return counts;
+  }
+
+  /// Writes the differences. It repeats a batch that fails as often as `client` allows.
+  public KeyCounts apply(CairnClient client, DifferenceWriter writer, Progress progress) {
+    var counts = new KeyCounts();
+    forEachBatch(batch -> {
+      var outcomes = client.retry(() -> writeOnce(writer, batch));
+      for (int i = 0; i < batch.size(); i++) {
+        counts.add(batch.get(i), outcomes.get(i));
+      }
+      progress.advance(batch.size(), batch.stream().mapToLong(Difference::bytes).sum());
+    });
+    return counts;
+  }
+
+  private static List<Outcome> writeOnce(DifferenceWriter writer, List<Difference> batch) {
+    try {
+      return writer.write(batch);
+    } catch (UndeterminedException e) {
+      // A repetition is safe whether or not the write took effect.
+      throw new UnavailableException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private void forEachBatch(Consumer<List<Difference>> action) {
+    try (var later = atStart.pairs();
+        var earlier = wanted.pairs()) {
+      var differences =
+          Iterators.filter(
+              new Differences(later.iterator(), earlier.iterator()),
+              one -> !missingOnly || one.kind() == Difference.Kind.RESTORE);
+      while (differences.hasNext()) {
+        var batch = new ArrayList<Difference>();
+        long bytes = 0;
+        while (batch.size() < BATCH_KEYS_MAX && bytes < BATCH_BYTES_MAX && differences.hasNext()) {
+          batch.add(differences.next());
+          bytes += batch.getLast().bytes();
+        }
+        action.accept(batch);
+      }
+    }
+  }
+}

@@ -1,0 +1,11 @@
+/// Returns a range of a live cluster to an earlier state, with ordinary writes.
+///
+/// An undo compares two fixed states of the range: the wanted one, and the one at its own start. It
+/// writes each `Difference`, unless the key was written after that start. A second run with the
+/// same two timestamps therefore continues the first, and `UndoJournal` keeps nothing else.
+///
+/// Start at `Undo`.
+@NullMarked
+package dev.cairn.tools.undo;
+
+import org.jspecify.annotations.NullMarked;
