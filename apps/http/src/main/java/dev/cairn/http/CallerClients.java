@@ -130,7 +130,8 @@ final class CallerClients implements AutoCloseable {
   private CairnClient connect(String caller, String keyspace) {
     // PD's members may have been replaced since the start.
     var members = pd.memberAddresses();
-    var builder = config.clients().apply(members.isEmpty() ? config.pd() : members);
+    var builder =
+        config.clients().apply(members.isEmpty() ? config.pd() : members).name("cairn-http");
     if (config.authenticates()) {
       builder.onBehalfOf(caller);
     }

@@ -12,6 +12,7 @@ import dev.cairn.client.policy.RetryPolicy;
 import dev.cairn.client.routing.ClientMetrics;
 import dev.cairn.client.routing.RequestPolicy;
 import dev.cairn.client.txn.TxnConfig;
+import dev.cairn.net.channel.ClientLabel;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.channel.OnBehalfOf;
@@ -189,8 +190,8 @@ public final class CairnClientBuilder {
     return this;
   }
 
-  /// The tag `client` of the metrics. Clients that share a registry need different names. Default:
-  /// `default`.
+  /// The tag `client` of the metrics. Clients that share a registry need different names. Stores
+  /// also show it as the label of a client without a certificate. Default: `default`.
   public CairnClientBuilder name(String name) {
     this.name = Objects.requireNonNull(name, "name is null");
     return this;
@@ -236,7 +237,9 @@ public final class CairnClientBuilder {
             new RequestPolicy(requestTimeout, backoff),
             breaker,
             metrics,
-            caller == null ? List.of() : List.of(OnBehalfOf.interceptor(caller)));
+            caller == null
+                ? List.of(ClientLabel.interceptor(name))
+                : List.of(OnBehalfOf.interceptor(caller)));
     var pdTimeout = Collections.max(List.of(timeout, connectWithin));
     var connection =
         ClusterConnection.connect(config, pdTimeout, EventLoops.open("cairn-client-io", ioThreads));

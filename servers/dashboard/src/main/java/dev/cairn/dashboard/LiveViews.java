@@ -37,7 +37,14 @@ record LiveViews(
             leader.clock(), driver, leader.health(), membership, leader.isAlive());
     var overloads = new Overloads(activities, leader.shedLoad());
     return new LiveViews(
-        new OverviewView(topology, census, backup, leader.writeFences(), tolerance, overloads),
+        new OverviewView(
+            topology,
+            census,
+            backup,
+            leader.writeFences(),
+            tolerance,
+            overloads,
+            new ClientsView(leader, activities)),
         topology,
         new RegionsView(driver, census, new PageCursors(driver)),
         new RegionDetailView(driver, census, leader.peerLogs()),
@@ -66,6 +73,8 @@ record LiveViews(
         stores,
         "requests",
         new RequestsView(activities),
+        "clients",
+        overview.clients(),
         "jobs",
         jobs);
   }

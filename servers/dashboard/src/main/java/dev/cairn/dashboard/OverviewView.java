@@ -18,7 +18,8 @@ record OverviewView(
     BackupView backup,
     Supplier<FenceSet> fences,
     FaultToleranceMonitor tolerance,
-    Overloads overloads)
+    Overloads overloads,
+    ClientsView clients)
     implements DashboardView {
 
   record Overview(
@@ -56,7 +57,14 @@ record OverviewView(
             .toList();
     var regions = census.get().counts();
     var backups = backup.answer(request);
-    var verdict = new Verdict(nodes.pds(), stores, regions, backups, overloads.among(stores));
+    var verdict =
+        new Verdict(
+            nodes.pds(),
+            stores,
+            regions,
+            backups,
+            overloads.among(stores),
+            clients.blockingTransactions());
     return new Overview(
         verdict.label(),
         verdict.reasons(),

@@ -1,6 +1,5 @@
 package dev.cairn.dashboard;
 
-import dev.cairn.base.bytes.Key;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,12 +17,14 @@ record RequestsView(StoreActivities activities) implements DashboardView {
       String store,
       long time,
       String type,
+      String client,
       String region,
       double millis,
       String stage,
       double stageMillis) {}
 
-  record Contended(String store, KeyJson key, String region, long count, long time) {}
+  record Contended(
+      String store, KeyJson key, String region, long count, long time, List<String> clients) {}
 
   @Override
   public Requests answer(ViewRequest request) {
@@ -43,24 +44,21 @@ record RequestsView(StoreActivities activities) implements DashboardView {
                 store,
                 one.getUnixMs(),
                 one.getType(),
+                one.getClient(),
                 Long.toUnsignedString(one.getRegionId()),
                 one.getNanos() / NANOS_PER_MILLI,
                 one.getLongestStage(),
                 one.getLongestStageNanos() / NANOS_PER_MILLI));
       }
       for (var entry : reported.latest().getContendedKeysList()) {
-        // A store that redacts keys sends none.
-        var key =
-            request.isRedacted() || entry.getKey().isEmpty()
-                ? KeyJson.REDACTED
-                : KeyJson.of(Key.of(entry.getKey().toByteArray()), false);
         contended.add(
             new Contended(
                 store,
-                key,
+                request.reportedKey(entry.getKey()),
                 Long.toUnsignedString(entry.getRegionId()),
                 entry.getCount(),
-                entry.getLastUnixMs()));
+                entry.getLastUnixMs(),
+                entry.getClientsList()));
       }
     }
     return new Requests(

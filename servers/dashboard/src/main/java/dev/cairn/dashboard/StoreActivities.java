@@ -6,7 +6,9 @@ import dev.cairn.net.placement.RequestTotals;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import kvproto.cairnpb.ClientReport;
 import kvproto.cairnpb.ShedReport;
 import kvproto.cairnpb.StoreActivity;
 import kvproto.pdpb.StoreStats;
@@ -14,7 +16,7 @@ import kvproto.pdpb.StoreStats;
 /// What the stores have reported of their requests to this PD leader. Thread-safe.
 
 final class StoreActivities {
-  private static final Duration SHED_REPORT_AGE_MAX = Duration.ofSeconds(15);
+  private static final Duration REPORT_AGE_MAX = Duration.ofSeconds(15);
 
   private final Clock clock;
   private final Map<Long, Reported> stores = new ConcurrentSkipListMap<>();
@@ -53,9 +55,21 @@ final class StoreActivities {
   /// Empty unless the store has reported recently.
   ShedReport shedLoad(long store) {
     var reported = stores.get(store);
-    return reported == null || reported.time < clock.wallMillis() - SHED_REPORT_AGE_MAX.toMillis()
+    return reported == null || reported.time < clock.wallMillis() - REPORT_AGE_MAX.toMillis()
         ? ShedReport.getDefaultInstance()
         : reported.latest.getShed();
+  }
+
+  /// Those that are recent, by store id. Releases up to 0.4 send none.
+  Map<Long, ClientReport> clientReports() {
+    long oldest = clock.wallMillis() - REPORT_AGE_MAX.toMillis();
+    var reports = new TreeMap<Long, ClientReport>();
+    stores.forEach((id, reported) -> {
+      if (reported.time >= oldest && reported.latest.hasClients()) {
+        reports.put(id, reported.latest.getClients());
+      }
+    });
+    return reports;
   }
 
   /// Empty if the store has sent none.

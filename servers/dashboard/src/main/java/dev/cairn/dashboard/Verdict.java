@@ -43,7 +43,8 @@ final class Verdict {
       List<StoreJson> stores,
       RegionCensus.Counts regions,
       BackupView.Backup backup,
-      List<Overloads.Overload> overloads) {
+      List<Overloads.Overload> overloads,
+      List<String> blockingTransactions) {
     this.regions = regions;
     judgeRegions();
     pds.forEach(this::judgePd);
@@ -52,6 +53,7 @@ final class Verdict {
         .forEach(this::judgeStore);
     overloads.forEach(
         each -> add(each.isSustained() ? WARNING : INFO, "requests", each.describe()));
+    blockingTransactions.forEach(text -> add(WARNING, "clients", text));
     judgeUnknownReadiness(stores);
     judgeSchedule(backup.schedule());
     backup.logTasks().forEach(this::judgeLogTask);

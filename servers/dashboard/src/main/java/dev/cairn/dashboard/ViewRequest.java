@@ -1,5 +1,6 @@
 package dev.cairn.dashboard;
 
+import com.google.protobuf.ByteString;
 import com.linecorp.armeria.common.QueryParams;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.RegionBounds;
@@ -60,6 +61,13 @@ public final class ViewRequest {
     return boundaries.stream()
         .map(key -> redacted && !key.isEmpty() ? KeyJson.REDACTED : KeyJson.of(key, decodes))
         .toList();
+  }
+
+  /// A key from a store's report. A store that redacts keys sends an empty one.
+  KeyJson reportedKey(ByteString key) {
+    return redacted || key.isEmpty()
+        ? KeyJson.REDACTED
+        : KeyJson.of(Key.of(key.toByteArray()), false);
   }
 
   /// A message from another node for display. It may quote a key without marking it, so redaction

@@ -10,7 +10,10 @@ import dev.cairn.net.placement.RequestTotals;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import kvproto.cairnpb.ClientLoad;
+import kvproto.cairnpb.ClientReport;
 import kvproto.cairnpb.ContendedKey;
+import kvproto.cairnpb.HeldLock;
 import kvproto.cairnpb.JobRecord;
 import kvproto.cairnpb.ShedReport;
 import kvproto.cairnpb.StoreActivity;
@@ -107,6 +110,41 @@ final class ActivityViewsTest {
     assertThat(view.answer(request("")).contended().getFirst().key().text()).isEqualTo("alice");
     assertThat(view.answer(ViewCluster.redacted("")).contended().getFirst().key())
         .isEqualTo(KeyJson.REDACTED);
+  }
+
+  @Test
+  void aLockThatBlocksForLongDegradesTheClusterAndGetsItsClientFromAnyStore() {
+    var lock = HeldLock.newBuilder().setStartTs(7).setKey(ByteString.copyFromUtf8("alice"));
+    reportClients(1, ClientReport.newBuilder().addLocks(lock.clone().setClient("shop")));
+    reportClients(2, ClientReport.newBuilder().addLocks(lock.setBlockingMs(14_000)));
+    assertThat(cluster.verdict()).containsExactly("healthy");
+
+    reportClients(2, ClientReport.newBuilder().addLocks(lock.setBlockingMs(15_000)));
+    assertThat(cluster.verdict())
+        .containsExactly(
+            "degraded",
+            "Transaction 7 of the client 'shop' has been blocking writes for 15 s; see 'cairn ctl clients'");
+    var view = cluster.views.overview().clients();
+    assertThat(view.answer(request("")).locks()).map(row -> row.key().text()).containsOnly("alice");
+    assertThat(view.answer(ViewCluster.redacted("")).locks())
+        .map(ClientsView.Lock::key)
+        .containsOnly(KeyJson.REDACTED);
+  }
+
+  @Test
+  void theLoadOfAClientIsSummedOverTheStoresThatReportIt() {
+    var load = ClientLoad.newBuilder().setClient("shop").setRequests(2).setBytes(10);
+    reportClients(1, ClientReport.newBuilder().addLoad(load));
+    reportClients(2, ClientReport.newBuilder().addLoad(load.setScannedKeys(5)));
+    report(3, 1, StoreActivity.newBuilder());
+
+    var clients = cluster.views.overview().clients().answer(request(""));
+    assertThat(clients.load()).containsExactly(new ClientsView.Load("shop", 4, 20, 5, 0));
+    assertThat(clients.unreported()).containsExactly("3", "4");
+  }
+
+  private void reportClients(long store, ClientReport.Builder clients) {
+    report(store, 1, StoreActivity.newBuilder().setClients(clients));
   }
 
   @Test

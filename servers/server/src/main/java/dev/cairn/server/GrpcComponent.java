@@ -169,6 +169,7 @@ final class GrpcComponent implements AutoCloseable {
             dependencies.inFlight(),
             clock,
             paths.limiter(),
+            paths.observer(),
             requests.admission()),
         context.onRequestFailure());
   }

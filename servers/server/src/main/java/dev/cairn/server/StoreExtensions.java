@@ -3,6 +3,7 @@ package dev.cairn.server;
 import dev.cairn.server.config.LiveSettings;
 import dev.cairn.server.extension.StoreExtension;
 import dev.cairn.server.feature.backup.BackupExtension;
+import dev.cairn.server.feature.clients.ClientsExtension;
 import dev.cairn.server.feature.coprocessor.CoprocessorExtension;
 import dev.cairn.server.feature.feed.FeedExtension;
 import dev.cairn.server.feature.fence.FenceExtension;
@@ -30,6 +31,7 @@ final class StoreExtensions {
         (context, paths) ->
             new FunctionExtension(context, paths, config.readpool().maxThreadCount()),
         (context, _) -> new QuotaExtension(context),
+        clients(settings),
         (context, _) -> new CoprocessorExtension(context),
         RecordsService::new);
   }
@@ -42,6 +44,12 @@ final class StoreExtensions {
             new BackupExtension(
                 context, paths, () -> settings.get().logBackup().limits(context.memory())),
         (context, paths) -> new FunctionExtension(context, paths, 1),
-        (context, _) -> new QuotaExtension(context));
+        (context, _) -> new QuotaExtension(context),
+        clients(settings));
+  }
+
+  private static StoreExtension.Provider clients(LiveSettings settings) {
+    return (context, _) ->
+        new ClientsExtension(context, () -> settings.get().security().redactInfoLog());
   }
 }

@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
       "  cairn ctl region 4",
       "  cairn ctl region --check",
       "  cairn ctl top",
+      "  cairn ctl clients",
       "  cairn ctl hot write",
       "  cairn ctl split --parts 100 --from user/ --to user0 --scatter"
     })
@@ -41,6 +42,10 @@ public final class CtlCommand extends CommandGroup {
           new Subcommand("hot", HotCtl.class),
           new Subcommand("config", ConfigCtl.class),
           new Subcommand("top", TopCtl.class),
+          new Subcommand("clients", ClientsCtl.class),
+          new Subcommand("abort", AbortCtl.class),
+          new Subcommand("block", BlockCtl.Block.class),
+          new Subcommand("unblock", BlockCtl.Unblock.class),
           new Subcommand("log", LogCtl.class),
           new Subcommand("keyspace", KeyspaceCtl.class),
           new Subcommand("quota", QuotaCtl.class),

@@ -104,6 +104,7 @@ public final class ClusterFlags {
     var config = tlsConfig(pd());
     var builder =
         CairnClient.builder(String.join(",", pd()))
+            .name("cairn-cli")
             .timeout(timeout())
             .connectTimeout(timeout())
             .circuitBreaker(CircuitBreakerPolicy.DISABLED)

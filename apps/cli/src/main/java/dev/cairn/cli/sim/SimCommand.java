@@ -110,7 +110,7 @@ public final class SimCommand extends CliCommand {
       paramLabel = "NAME",
       description =
           "Client workload: raw, txn (transactions), serializable (such transactions, with scans), backup (both, with a log backup that is"
-              + " restored), saga (sagas and TCC with crashing coordinators), feed (replayed watches), lock (a counter under a lock) or function (counters with retried calls). Default: raw.")
+              + " restored), saga (sagas and TCC with crashing coordinators), feed (replayed watches), lock (a counter under a lock), abort (transfers that are aborted) or function (counters with retried calls). Default: raw.")
   private String workload = WorkloadKind.RAW.label();
 
   @Option(

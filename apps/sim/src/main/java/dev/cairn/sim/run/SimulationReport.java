@@ -61,6 +61,7 @@ public final class SimulationReport {
       case FUNCTION -> String.format(Locale.ROOT, "%,d increments", stats.transactions());
       case TXN, FEED, LOCK, SERIALIZABLE ->
           String.format(Locale.ROOT, "%,d transactions", stats.transactions());
+      case ABORT -> String.format(Locale.ROOT, "%,d aborts", stats.transactions());
       case SAGA ->
           String.format(Locale.ROOT, "%,d sagas and TCC transactions", stats.transactions());
       case BACKUP ->

@@ -2,15 +2,18 @@ package dev.cairn.sim.workload;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.client.txn.CommitOutcome;
 import dev.cairn.client.txn.LockOutcome;
 import dev.cairn.client.txn.Snapshot;
 import dev.cairn.client.txn.Transaction;
+import dev.cairn.sim.check.AbortChecker;
 import dev.cairn.sim.check.BankChecker.BalanceRead;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The transactional bank workload: transfers between accounts in several Regions, and snapshot
 /// reads of all accounts at current and past timestamps.
@@ -26,11 +29,17 @@ final class TxnBankWorkload implements Workload {
   private final List<String> accounts;
   private final List<BalanceRead> reads;
   private final SimTxnClient txnClient;
+  private final @Nullable AbortChecker aborts;
 
   /// The earliest timestamp at which this client saw the accounts; they must exist from then on.
   private long accountsExistAt = Long.MAX_VALUE;
 
-  TxnBankWorkload(Client client, List<String> accounts, List<BalanceRead> reads) {
+  TxnBankWorkload(
+      Client client,
+      List<String> accounts,
+      List<BalanceRead> reads,
+      @Nullable AbortChecker aborts) {
+    this.aborts = aborts;
     this.client = client;
     this.accounts = accounts;
     this.reads = reads;
@@ -105,7 +114,7 @@ final class TxnBankWorkload implements Workload {
       long amount = client.random().between(0, source);
       put(transaction, from, source - amount);
       put(transaction, to, target + amount);
-      var _ = transaction.commit();
+      commit(transaction);
     } else if (source == null && !pessimistic) {
       createAccounts(transaction);
     } else {
@@ -137,7 +146,15 @@ final class TxnBankWorkload implements Workload {
     for (var account : accounts) {
       put(transaction, account, TOTAL / ACCOUNTS);
     }
-    var _ = transaction.commit();
+    commit(transaction);
+  }
+
+  private void commit(Transaction transaction) {
+    var outcome = transaction.commit();
+    if (aborts != null && !(outcome instanceof CommitOutcome.Unknown)) {
+      long commitTs = outcome instanceof CommitOutcome.Committed(long ts) ? ts : 0;
+      aborts.onOwnerTold(transaction.startTs(), commitTs);
+    }
   }
 
   private static void put(Transaction transaction, String account, long amount) {

@@ -1,5 +1,6 @@
 package dev.cairn.sim.workload;
 
+import dev.cairn.sim.check.AbortChecker;
 import dev.cairn.sim.check.Anomaly;
 import dev.cairn.sim.check.BankChecker;
 import dev.cairn.sim.check.CycleChecker;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The histories of the transactional workloads of one run.
 final class TxnHistory {
@@ -21,8 +23,13 @@ final class TxnHistory {
   private final AtomicInteger numbers = new AtomicInteger();
 
   TxnBankWorkload newBankWorkload(Workload.Client client) {
+    return newBankWorkload(client, null);
+  }
+
+  /// `aborts` gets the outcomes of its commits.
+  TxnBankWorkload newBankWorkload(Workload.Client client, @Nullable AbortChecker aborts) {
     var accounts = TxnBankWorkload.accounts(client.cluster().topology().regions());
-    return new TxnBankWorkload(client, accounts, balanceReads);
+    return new TxnBankWorkload(client, accounts, balanceReads, aborts);
   }
 
   TxnListAppendWorkload newListWorkload(Workload.Client client, boolean pessimistic) {

@@ -20,7 +20,9 @@ public enum WorkloadKind {
   /// Counters whose `add` calls are retried and repeated.
   FUNCTION,
   /// Serializable transactions with gets, locks and scans.
-  SERIALIZABLE;
+  SERIALIZABLE,
+  /// Transfers, and an administrator who aborts random ones.
+  ABORT;
 
   /// The value of `--workload`, such as `txn`.
   public String label() {

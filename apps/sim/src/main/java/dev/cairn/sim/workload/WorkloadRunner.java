@@ -1,5 +1,6 @@
 package dev.cairn.sim.workload;
 
+import dev.cairn.sim.check.AbortChecker;
 import dev.cairn.sim.check.BreakKeyHistory;
 import dev.cairn.sim.history.RegisterCall;
 import dev.cairn.sim.history.RegisterOperation;
@@ -53,6 +54,7 @@ public final class WorkloadRunner {
   private Optional<BackupScenario> backup = Optional.empty();
   private Optional<SagaScenario> sagas = Optional.empty();
   private Optional<FeedScenario> feeds = Optional.empty();
+  private Optional<AbortChecker> aborts = Optional.empty();
 
   public WorkloadRunner(SimulatedCluster cluster, SeededRandom random) {
     this.cluster = cluster;
@@ -86,6 +88,7 @@ public final class WorkloadRunner {
           startFunctions(random.logUniform(THINK_MIN_NANOS, THINK_MAX_NANOS) * slowdown);
       case SERIALIZABLE ->
           startSerializable(random.logUniform(THINK_MIN_TXN_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
+      case ABORT -> startAborts(random.logUniform(THINK_MIN_TXN_NANOS, THINK_MAX_NANOS) * slowdown);
       case SAGA ->
           startSagas(random.logUniform(THINK_MIN_SAGA_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
     }
@@ -178,6 +181,21 @@ public final class WorkloadRunner {
     startHotKey(think, /* isSerializable= */ false);
     var last = cluster.clients().getLast();
     spawn(Objects.requireNonNull(last.process()), new BurstWorkload(client(last, think)));
+  }
+
+  private void startAborts(long think) {
+    var checker = new AbortChecker();
+    aborts = Optional.of(checker);
+    for (var machine : cluster.clients()) {
+      spawn(
+          machine.start(cluster::reportException),
+          histories.transactional().newBankWorkload(client(machine, think), checker));
+    }
+    for (var machine : List.of(cluster.clients().getFirst(), cluster.clients().getLast())) {
+      spawn(
+          Objects.requireNonNull(machine.process()),
+          new AbortWorkload(client(machine, think / 4), checker));
+    }
   }
 
   private void startSerializable(long think) {
@@ -315,8 +333,11 @@ public final class WorkloadRunner {
     return histories.recorder().inFlight();
   }
 
-  /// The number of transactions recorded for the checkers.
+  /// The number of transactions recorded for the checkers; with [WorkloadKind#ABORT], of aborts.
   public int transactions() {
+    if (aborts.isPresent()) {
+      return aborts.get().aborts();
+    }
     return histories.transactional().size()
         + backup.map(BackupScenario::commits).orElse(0)
         + feeds.map(FeedScenario::commits).orElse(0)
@@ -335,6 +356,7 @@ public final class WorkloadRunner {
     histories
         .findAnomaly(isGraceful)
         .or(functionCounters::findAnomaly)
+        .or(() -> aborts.flatMap(AbortChecker::findAnomaly))
         .or(() -> sagas.flatMap(SagaScenario::findAnomaly))
         .ifPresent(found ->
             cluster.reportViolation(

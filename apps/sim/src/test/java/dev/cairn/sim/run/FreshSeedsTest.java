@@ -24,7 +24,7 @@ final class FreshSeedsTest {
   private static final int THREADS = 2;
 
   @ParameterizedTest
-  @EnumSource(names = {"RAW", "BACKUP", "SAGA", "LOCK", "SERIALIZABLE"})
+  @EnumSource(names = {"RAW", "BACKUP", "SAGA", "LOCK", "SERIALIZABLE", "ABORT"})
   void freshSeedsHaveNoViolation(WorkloadKind workload) {
     var env = SystemEnv.create();
     long first = Long.getLong("sim.seed", env.random().nextLong() >>> 24);

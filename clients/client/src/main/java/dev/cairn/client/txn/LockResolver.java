@@ -1,6 +1,7 @@
 package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.routing.ScanCursor;
@@ -55,6 +56,14 @@ final class LockResolver {
     return txnStatus;
   }
 
+  /// The status of a lock's transaction if all time had passed: it is rolled back unless it has
+  /// committed. A pessimistic primary lock gets a rollback record too, or its owner could still
+  /// commit.
+  TxnStatus expire(LockInfo lock, CallDeadline deadline) {
+    return new TxnStatusResolver<>(new StatusRpcs(deadline), 0, Timestamps.MAX)
+        .resolve(lock.toBuilder().setLockType(Op.Lock).build());
+  }
+
   /// Scans the range's first Region for put and delete locks, and removes all of the Region's locks
   /// of each transaction that has finished or expired.
   void resolveInRegion(ScanCursor range, CallDeadline deadline) {
@@ -105,7 +114,8 @@ final class LockResolver {
         error.getCairnIsDamaged() ? new DamagedTxnException(error) : null);
   }
 
-  private void removeLock(LockInfo lock, long commitTs, CallDeadline deadline) {
+  /// `commitTs` is 0 for a rollback.
+  void removeLock(LockInfo lock, long commitTs, CallDeadline deadline) {
     var key = lock.getKey();
     if (LockInfos.isPessimistic(lock)) {
       var response =

@@ -8,6 +8,7 @@ import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.ScanCursor;
 import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,13 +35,26 @@ public final class LockSweep {
   /// Passes over all Regions once. Returns a user key that had a prewritten change, which may be
   /// resolved by now; empty if none had.
   public Optional<Key> run() {
-    var codec = sender.codec();
-    var range =
-        new ScanCursor(
-            codec, codec.toWire(ByteString.EMPTY), codec.upperBoundToWire(ByteString.EMPTY), false);
+    var range = wholeKeyspace();
     var found = new AtomicReference<@Nullable Key>();
     new RegionGroups(sender).forEachPart(range, timeout, part -> sweep(part).ifPresent(found::set));
     return Optional.ofNullable(found.get());
+  }
+
+  /// Returns all locks, and resolves none.
+  public List<LockInfo> list() {
+    var locks = new ArrayList<LockInfo>();
+    var range = wholeKeyspace();
+    while (!range.isDone()) {
+      locks.addAll(nextPage(range, sender.deadlineIn(timeout)));
+    }
+    return locks;
+  }
+
+  private ScanCursor wholeKeyspace() {
+    var codec = sender.codec();
+    return new ScanCursor(
+        codec, codec.toWire(ByteString.EMPTY), codec.upperBoundToWire(ByteString.EMPTY), false);
   }
 
   private Optional<Key> sweep(ScanCursor range) {

@@ -5,6 +5,7 @@ import { byId, h, patch } from "./dom.js";
 import { renderFrame } from "./frame.js";
 import { Freshness } from "./freshness.js";
 import { backupPage } from "./pages/backup.js";
+import { clientsPage } from "./pages/clients.js";
 import { eventsPage } from "./pages/events.js";
 import { feedsPage } from "./pages/feeds.js";
 import { jobsPage } from "./pages/jobs.js";
@@ -37,6 +38,7 @@ const PAGES = new Map([
   ["topology", { title: "Topology", create: topologyPage }],
   ["stores", { title: "Stores", create: storesPage }],
   ["requests", { title: "Requests", create: requestsPage }],
+  ["clients", { title: "Clients", create: clientsPage }],
   ["regions", { title: "Regions", create: regionsPage }],
   ["keys", { title: "Key visualizer", create: keysPage }],
   ["events", { title: "Events", create: eventsPage }],

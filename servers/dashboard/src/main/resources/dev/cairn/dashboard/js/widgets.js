@@ -60,6 +60,9 @@ export const muted = (...content) => h("span", { class: "muted" }, content);
  */
 export const text = (value) => h("bdi", {}, value);
 
+/** @type {(values: string[]) => Child[]} */
+export const texts = (values) => values.map((value, index) => [index > 0 && ", ", text(value)]);
+
 /**
  * One end of a key range; the empty key means that the range is unbounded on that side.
  * @type {(boundary: Key, side: "start" | "end") => HTMLElement}

@@ -281,10 +281,7 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
       return conflict(key, conflicting);
     }
     if (newest != null && wasRolledBack(txn, key, newest)) {
-      return new Result.Failed(
-          KeyErrors.abort(
-              "Txn(Mvcc(PessimisticLockRolledBack { start_ts: %s, key: %s }))"
-                  .formatted(Long.toUnsignedString(request.getStartVersion()), key)));
+      return new Result.Failed(KeyErrors.pessimisticLockRolledBack(key, request.getStartVersion()));
     }
     boolean needsValue = newest != null && (mustNotExist || conflicting != null || needsRead());
     var change = needsValue ? txn.reader().getPutOrDelete(key, Timestamps.MAX) : null;

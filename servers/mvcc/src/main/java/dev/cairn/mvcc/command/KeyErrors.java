@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds `KeyError` messages. Clients act on the fields, and on the text only where noted.
 public final class KeyErrors {
+  private static final String LOCK_NOT_FOUND = "Txn(Mvcc(PessimisticLockNotFound";
+  private static final String LOCK_ROLLED_BACK = "Txn(Mvcc(PessimisticLockRolledBack";
+
   private KeyErrors() {}
 
   /// The key is locked by another transaction.
@@ -133,8 +136,20 @@ public final class KeyErrors {
 
   static KeyError pessimisticLockNotFound(Key key, long startTs, String message) {
     return abort(
-        "Txn(Mvcc(PessimisticLockNotFound { start_ts: %s, key: %s, reason: %s }))"
-            .formatted(Long.toUnsignedString(startTs), key, message));
+        "%s { start_ts: %s, key: %s, reason: %s }))"
+            .formatted(LOCK_NOT_FOUND, Long.toUnsignedString(startTs), key, message));
+  }
+
+  static KeyError pessimisticLockRolledBack(Key key, long startTs) {
+    return abort(
+        "%s { start_ts: %s, key: %s }))"
+            .formatted(LOCK_ROLLED_BACK, Long.toUnsignedString(startTs), key));
+  }
+
+  /// Whether a pessimistic lock is missing or rolled back. The protocol has only texts for that.
+  public static boolean isLostPessimisticLock(KeyError error) {
+    return error.getAbort().startsWith(LOCK_NOT_FOUND)
+        || error.getAbort().startsWith(LOCK_ROLLED_BACK);
   }
 
   /// The transaction's shared lock was removed while it waited to make the lock exclusive.

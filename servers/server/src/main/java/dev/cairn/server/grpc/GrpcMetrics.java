@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KeyError;
+import kvproto.kvrpcpb.PessimisticLockRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Measures request durations from arrival to response, under TiKV's metric name, and counts
@@ -134,25 +135,36 @@ public final class GrpcMetrics {
       metrics.statusFailures.labelValues(type).inc();
     }
 
-    void countIfFailed(Context context, Message response) {
+    /// Returns whether the request was refused or not served.
+    boolean countIfFailed(String client, Context context, Message response) {
       var failure = reader.read(response);
       if (failure != null) {
         metrics.failures.count(type, failure.kind(), failure.reason());
         metrics.commands.onFailure(type, kind, failure.reason());
         if (!failure.key().isEmpty()) {
-          metrics.contendedKeys.record(failure.key(), context.getRegionId());
+          metrics.contendedKeys.record(failure.key(), context.getRegionId(), client);
         }
       }
+      return failure != null && failure.kind() == RequestFailures.Kind.ERROR;
     }
 
-    void onResponse(Context context, Stages stages, List<KeyError> keyErrors) {
+    void onResponse(
+        String client, Message request, Context context, Stages stages, List<KeyError> keyErrors) {
       long now = metrics.clock.monotonicNanos();
       seconds.observe((now - stages.arrived()) / NANOS_PER_SECOND);
       metrics.errors.count(keyErrors);
+      // In a queue for a lock, most requests succeed.
+      if (request instanceof PessimisticLockRequest lock
+          && lock.getMutationsCount() == 1
+          && keyErrors.isEmpty()
+          && !stages.blocked().isZero()) {
+        metrics.contendedKeys.record(lock.getMutations(0).getKey(), context.getRegionId(), client);
+      }
       if ((now & SAMPLE_MASK) == 0) {
         metrics.observeStages(stages, now);
       }
-      metrics.listener.onCompleted(new CompletedRequest(type, context, stages, now));
+      metrics.listener.onCompleted(
+          new CompletedRequest(type, client, request, context, stages, now));
     }
   }
 

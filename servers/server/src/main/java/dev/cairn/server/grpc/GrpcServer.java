@@ -143,9 +143,7 @@ public final class GrpcServer implements AutoCloseable {
             .addServices(checked);
     var access = config.authorizer == null ? null : config.authorizer.access();
     var admission = new ConnectionLimitInterceptor(port, connections, access);
-    if (config.tls.isOn()) {
-      builder.intercept(new CallerNames(access));
-    }
+    builder.intercept(new CallerNames(access));
     interceptors(interceptor, admission, config.authorizer).forEach(builder::intercept);
     builder.intercept(streams).intercept(decoding);
     if (config.tls.isOn()) {

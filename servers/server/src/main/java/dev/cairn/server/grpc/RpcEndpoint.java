@@ -10,7 +10,6 @@ import dev.cairn.server.handler.ResponseCallback;
 import dev.cairn.server.handler.Rpc;
 import io.grpc.Status;
 import java.util.function.Consumer;
-import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the requests of one RPC, unary and batched alike. It sees the transport only as a
@@ -36,8 +35,14 @@ record RpcEndpoint<Q extends Message, R extends Message>(
       timer.countFailure(refused.getCode());
       return refused;
     }
+    var client = CallerNames.client();
+    var refusal = load.clients().refusal(client, rpc, request);
+    if (refusal != null) {
+      var _ = respond(client, request, refuse(refusal), responder);
+      return null;
+    }
     if (!load.limiter().appliesTo(rpc)) {
-      handle(request, responder, _ -> {}, /* wasDelayed= */ false);
+      handle(client, request, responder, _ -> {}, /* wasDelayed= */ false);
       return null;
     }
     load.limiter()
@@ -57,7 +62,7 @@ record RpcEndpoint<Q extends Message, R extends Message>(
                 if (responder.isCancelled()) {
                   timer.countFailure(Status.Code.CANCELLED);
                 } else {
-                  handle(request, responder, onResponse, wasDelayed);
+                  handle(client, request, responder, onResponse, wasDelayed);
                 }
               }
 
@@ -67,7 +72,8 @@ record RpcEndpoint<Q extends Message, R extends Message>(
                 busy.getServerIsBusyBuilder().setCairnIsQuota(true);
                 var _ =
                     respond(
-                        handler.context(request),
+                        client,
+                        request,
                         Refusals.withRegionError(emptyResponse, busy.build()),
                         responder);
               }
@@ -75,8 +81,20 @@ record RpcEndpoint<Q extends Message, R extends Message>(
     return null;
   }
 
+  /// client-java would retry the own error of a raw write.
+  private R refuse(String reason) {
+    R response = rpc.refusal(emptyResponse, reason);
+    return rpc.method().getName().startsWith("Raw")
+        ? Refusals.withFinalError(response, reason)
+        : response;
+  }
+
   private void handle(
-      Q request, Responder<R> responder, Consumer<R> onResponse, boolean wasDelayed) {
+      String client,
+      Q request,
+      Responder<R> responder,
+      Consumer<R> onResponse,
+      boolean wasDelayed) {
     var context = handler.context(request);
     var stages = timer.start();
     if (wasDelayed) {
@@ -95,8 +113,8 @@ record RpcEndpoint<Q extends Message, R extends Message>(
           @Override
           public void send(R response) {
             onResponse.accept(response);
-            if (inFlight.finish() && respond(context, response, responder)) {
-              timer.onResponse(context, stages, rpc.keyErrors().apply(response));
+            if (inFlight.finish() && respond(client, request, response, responder)) {
+              timer.onResponse(client, request, context, stages, rpc.keyErrors().apply(response));
             }
           }
 
@@ -121,17 +139,20 @@ record RpcEndpoint<Q extends Message, R extends Message>(
   }
 
   /// Returns whether the client was sent a response or a failure.
-  private boolean respond(Context context, R response, Responder<R> responder) {
+  private boolean respond(String client, Q request, R response, Responder<R> responder) {
     if (responder.failIfUndetermined(response)) {
       timer.countFailure(Status.Code.UNAVAILABLE);
       return true;
     }
-    var reserved = load.responseQuota().reserve(rpc.refusalForm().apply(response));
+    R explained = load.clients().explain(request, response);
+    var reserved = load.responseQuota().reserve(rpc.refusalForm().apply(explained));
+    boolean isRejected = false;
     if (responder.isCancelled()) {
       timer.countFailure(Status.Code.CANCELLED);
     } else {
-      timer.countIfFailed(context, reserved.response());
+      isRejected = timer.countIfFailed(client, handler.context(request), reserved.response());
     }
+    load.clients().onResponse(client, request, reserved.response(), isRejected);
     return responder.send(reserved.response(), reserved.held());
   }
 }

@@ -5,6 +5,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.server.admission.StoreAdmission;
 import dev.cairn.server.grpc.access.ErrorResponses;
 import dev.cairn.server.handler.AdmittedHandler;
+import dev.cairn.server.handler.ClientObserver;
 import dev.cairn.server.handler.RequestLimiter;
 import dev.cairn.server.handler.Rpc;
 import dev.cairn.server.region.HealthFeedbackSource;
@@ -55,6 +56,7 @@ public final class TikvService implements TikvGrpc.AsyncService, BindableService
       InFlightRequests inFlight,
       Clock clock,
       RequestLimiter limiter,
+      ClientObserver clients,
       StoreAdmission admission) {}
 
   /// @param onUnexpected receives exceptions that a request threw; the request fails with INTERNAL

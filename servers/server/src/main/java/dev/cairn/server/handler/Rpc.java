@@ -174,6 +174,12 @@ public record Rpc<D, Q extends Message, R extends Message>(
     return access.readOnlyForm().apply((Q) request);
   }
 
+  /// The weight of `request`, which must be this method's.
+  @SuppressWarnings("unchecked") // the caller got the request for this row
+  public Cost.Weight weightOf(Message request) {
+    return cost.weight().apply((Q) request);
+  }
+
   /// The keyspace of the first key of `request`, on an API V2 store.
   public OptionalInt firstKeyspace(Message request) {
     var seen = IntStream.builder();

@@ -1,5 +1,6 @@
 package dev.cairn.server.trace;
 
+import com.google.protobuf.Message;
 import dev.cairn.engine.replicated.Stages;
 import java.time.Duration;
 import kvproto.kvrpcpb.Context;
@@ -9,7 +10,13 @@ import kvproto.kvrpcpb.Context;
 /// @param type its name in metrics, such as `raw_put`
 /// @param stages the time spent in each stage
 /// @param completedNanos the time of the response, in monotonic nanoseconds
-public record CompletedRequest(String type, Context context, Stages stages, long completedNanos) {
+public record CompletedRequest(
+    String type,
+    String client,
+    Message request,
+    Context context,
+    Stages stages,
+    long completedNanos) {
   /// Is notified of every request, on the thread that responds. Must not block.
   @FunctionalInterface
   public interface Listener {

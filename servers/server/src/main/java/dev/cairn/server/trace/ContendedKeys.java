@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Map;
 import kvproto.cairnpb.ContendedKey;
 
-/// Finds the keys on which most requests fail because of other transactions, in fixed memory (Misra
-/// and Gries, "Finding repeated elements", 1982). Thread-safe.
+/// Finds the keys on which most requests fail or wait because of other transactions, in fixed
+/// memory (Misra and Gries, "Finding repeated elements", 1982). Thread-safe.
 public final class ContendedKeys {
   private static final int TRACKED_MAX = 128;
   private static final int REPORTED_MAX = 10;
+  private static final int CLIENTS_MAX = 5;
   private static final int KEY_BYTES_MAX = 128;
   private static final Duration HALF_LIFE = Duration.ofMinutes(10);
 
@@ -26,8 +27,8 @@ public final class ContendedKeys {
     this.halvedNanos = clock.monotonicNanos();
   }
 
-  /// Records one failed request.
-  public synchronized void record(ByteString key, long region) {
+  /// Records one such request.
+  public synchronized void record(ByteString key, long region, String client) {
     // A copy, as the key may be a part of a large request.
     var head =
         ByteString.copyFrom(
@@ -38,6 +39,11 @@ public final class ContendedKeys {
     }
     var entry = tracked.computeIfAbsent(head, _ -> ContendedKey.newBuilder().setKey(head));
     entry.setCount(entry.getCount() + 1).setRegionId(region).setLastUnixMs(clock.wallMillis());
+    var clients = entry.getClientsList();
+    if (!clients.contains(client)) {
+      entry.clearClients().addClients(client);
+      clients.stream().limit(CLIENTS_MAX - 1).forEach(entry::addClients);
+    }
   }
 
   /// The most frequent of the keys with a recent failure.

@@ -1,5 +1,6 @@
 package dev.cairn.server.trace;
 
+import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.error.ReleasedMessages;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -15,6 +16,7 @@ public final class SlowLog implements CompletedRequest.Listener {
   private static final Logger log = LoggerFactory.getLogger(SlowLog.class);
   private static final double NANOS_PER_MILLI = 1e6;
   private static final long NANOS_PER_SECOND = 1_000_000_000;
+  private static final int KEY_BYTES_MAX = 128;
   private static final int LINES_PER_SECOND_MAX = 10;
 
   private final Supplier<Duration> threshold;
@@ -61,6 +63,11 @@ public final class SlowLog implements CompletedRequest.Listener {
     return suppressedBefore;
   }
 
+  private static byte[] keyOf(CompletedRequest request) {
+    var key = RequestKeys.first(request.request());
+    return key.substring(0, Math.min(key.size(), KEY_BYTES_MAX)).toByteArray();
+  }
+
   private static void logRequest(CompletedRequest request, long suppressed) {
     var line =
         log.atWarn()
@@ -73,6 +80,9 @@ public final class SlowLog implements CompletedRequest.Listener {
               stage.name() + "_ms",
               "%.1f".formatted((stage.to() - stage.from()) / NANOS_PER_MILLI));
     }
+    line =
+        line.addKeyValue("client", request.client())
+            .addKeyValue("key", Printable.marked(keyOf(request)));
     var source = request.context().getRequestSource();
     line = source.isEmpty() ? line : line.addKeyValue("source", source);
     (suppressed == 0 ? line : line.addKeyValue("suppressed", suppressed))

@@ -29,6 +29,7 @@ public final class SlowRequests implements CompletedRequest.Listener {
           SlowRequest.newBuilder()
               .setUnixMs(clock.wallMillis())
               .setType(request.type())
+              .setClient(request.client())
               .setRegionId(request.context().getRegionId())
               .setNanos(request.duration().toNanos());
       request.stages().until(request.completedNanos()).stream()

@@ -66,10 +66,12 @@ final class FailedRequestsTest {
     var clock = new ManualClock();
     var keys = new ContendedKeys(clock);
     for (int i = 0; i < 10_000; i++) {
-      keys.record(bytes(i % 10 == 0 ? "hot" : "k" + i), 2);
+      keys.record(bytes(i % 10 == 0 ? "hot" : "k" + i), 2, "client" + i / 1000);
     }
     assertThat(keys.top().getFirst().getKey()).isEqualTo(bytes("hot"));
     assertThat(keys.top().getFirst().getCount()).isBetween(900L, 1000L);
+    assertThat(keys.top().getFirst().getClientsList())
+        .containsExactly("client9", "client8", "client7", "client6", "client5");
     clock.advance(Duration.ofMinutes(11));
     assertThat(keys.top()).isEmpty();
   }

@@ -209,6 +209,7 @@ public final class GrpcTestServer implements AutoCloseable {
                 inFlight,
                 env.clock(),
                 paths.limiter(),
+                paths.observer(),
                 storeAdmission),
             unexpected::add);
     front =

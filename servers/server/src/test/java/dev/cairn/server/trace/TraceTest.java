@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.tracepb.RemoteParentSpan;
 import kvproto.tracepb.TraceContext;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,13 @@ final class TraceTest {
     stages.writtenIn(entry);
     entry.proposed(stages.arrived() + MILLI);
     entry.committed(stages.arrived() + 6 * MILLI);
-    return new CompletedRequest("raw_put", context, stages, stages.arrived() + 8 * MILLI);
+    return new CompletedRequest(
+        "raw_put",
+        "shop",
+        RawPutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build(),
+        context,
+        stages,
+        stages.arrived() + 8 * MILLI);
   }
 
   private Map<String, SpanData> exportedSpans(
@@ -111,7 +118,14 @@ final class TraceTest {
       stages.unblocked();
     }
     long answered = stages.arrived() + stages.blocked().toNanos() + MILLI;
-    var request = new CompletedRequest("lock", Context.getDefaultInstance(), stages, answered);
+    var request =
+        new CompletedRequest(
+            "lock",
+            "shop",
+            RawPutRequest.getDefaultInstance(),
+            Context.getDefaultInstance(),
+            stages,
+            answered);
     assertThat(new SlowLog(() -> Duration.ofMillis(1)).isSlow(request)).isTrue();
     assertThat(new SlowLog(() -> Duration.ofNanos(MILLI + 1)).isSlow(request)).isFalse();
     assertThat(stages.until(answered))

@@ -1,6 +1,7 @@
 package dev.cairn.it.combined;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.cairn.client.CairnClient;
@@ -235,6 +236,7 @@ final class AllFeaturesIT {
       gateway.assertStored(client);
       http.assertStored(client);
       BulkImport.deleteAndUndo(cluster, client.txn().timestamp());
+      abortATransaction(cluster, client);
     }
     assertThat(atEnd.get(Keyspace.SHARED).raw()).containsEntry(FunctionCounter.KEY, finalCount);
     assertThat(cluster.cairn("ctl", "quota"))
@@ -247,6 +249,14 @@ final class AllFeaturesIT {
     assertWrongResultsAreRejected(atEnd.get(Keyspace.SHARED), inPast.get(Keyspace.SHARED));
     followed.assertWrongResultsAreRejected(
         atEnd.get(Keyspace.FOLLOWED).transactional(), restorePoints.getLast().ts());
+  }
+
+  private static void abortATransaction(SecuredCluster cluster, CairnClient client) {
+    try (var holder = client.txn().beginPessimistic()) {
+      holder.put("aborted", "1");
+      cluster.cairn("ctl", "abort", Long.toString(holder.startTimestamp()));
+      assertThatThrownBy(holder::commit).hasMessageContaining("aborted by an administrator");
+    }
   }
 
   /// Restores the backups under `prefix`, and adds the result to the histories.

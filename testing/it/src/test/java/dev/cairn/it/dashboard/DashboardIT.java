@@ -40,6 +40,7 @@ final class DashboardIT {
           "topology",
           "stores",
           "requests",
+          "clients",
           "regions",
           "keys",
           "events",
@@ -197,6 +198,7 @@ final class DashboardIT {
     awaitText("[aria-label=Failures]", "refused");
     awaitText("[aria-label='Contended keys']", MARKUP_KEY);
     awaitText("[aria-label='Latest slow requests']", "raw_put");
+    awaitText("[aria-label='Latest slow requests']", "@127.0.0.1");
     browser.run("scrollTo(0, 400)");
     browser.saveScreenshot(SCREENSHOTS.resolve("requests.png"));
     for (var job : List.of("backup", "restore")) {
@@ -207,6 +209,26 @@ final class DashboardIT {
     goTo("jobs");
     assertThat(String.join("", browser.texts("tbody tr")))
         .containsSubsequence("Restore", "Failed", "Full backup", "Succeeded");
+  }
+
+  @Test
+  void aLockAndTheLoadOfItsClientAreShownAsText() {
+    var name = MARKUP_LABEL + "@127.0.0.1";
+    var key = "~lock" + MARKUP_KEY;
+    try (var client = CairnClients.patient(cluster.pdAddresses()).name(MARKUP_LABEL).connect();
+        var holder = client.txn().beginPessimistic()) {
+      holder.put(key, "1");
+      open(follower(), "clients");
+      awaitText("[aria-label='Oldest locks'] tr", holder.startTimestamp() + name);
+      awaitText("[aria-label='Oldest locks']", key);
+      awaitText("[aria-label='Load by client']", name);
+      browser.saveScreenshot(SCREENSHOTS.resolve("clients.png"));
+
+      Ctl.run(cluster, "block", name).assertSuccess();
+      awaitText("main .notice", "Blocked clients: " + name);
+      assertThat(browser.has("marquee")).isFalse();
+      Ctl.run(cluster, "unblock", name).assertSuccess();
+    }
   }
 
   @Test

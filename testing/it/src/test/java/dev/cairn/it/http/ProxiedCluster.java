@@ -104,11 +104,17 @@ final class ProxiedCluster implements AutoCloseable {
             "roles.toml")
         .forEach(
             (setting, file) -> line.add("--set=security." + setting + "=" + authority.file(file)));
+    line.add("--set=security.audit-log-path=" + home.resolve(name + ".audit"));
     var server = new CairnProcess(name, home.resolve(name + ".log"), line);
     server.runInProcess();
     servers.add(server);
     server.start();
     return server;
+  }
+
+  /// The audit log of the first store.
+  String storeAudit() throws IOException {
+    return Files.readString(home.resolve("store1.audit"));
   }
 
   /// A route of PD's HTTP API.

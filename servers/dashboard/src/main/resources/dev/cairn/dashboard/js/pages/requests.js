@@ -54,6 +54,7 @@ const CONTENDED = [
 const SLOW = [
   { title: "Time", kind: "tight", cell: ({ time }) => moment(time) },
   SHARED.type,
+  { title: "Client", cell: ({ client }) => text(client) },
   SHARED.store,
   SHARED.region,
   { title: "Duration", kind: "number", cell: ({ millis }) => latency(millis) },

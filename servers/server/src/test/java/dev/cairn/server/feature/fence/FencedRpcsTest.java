@@ -52,6 +52,7 @@ final class FencedRpcsTest {
           Map.entry("cairnpb.Restore", "Describe Checksum SyncSafePoints"),
           Map.entry("cairnpb.Records", "Check"),
           Map.entry("cairnpb.StoreFences", "SyncFences"),
+          Map.entry("cairnpb.StoreClients", "PrepareAbort SyncBlocks"),
           // Upload, Write, RawWrite and Download only stage files.
           Map.entry(
               "import_sstpb.ImportSST",

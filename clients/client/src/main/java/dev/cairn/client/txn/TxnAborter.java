@@ -1,0 +1,49 @@
+package dev.cairn.client.txn;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.routing.Router;
+import dev.cairn.net.txn.TxnStatus;
+import io.opentelemetry.api.trace.TracerProvider;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.OptionalLong;
+import kvproto.kvrpcpb.LockInfo;
+
+/// Not a public API. Ends another client's transaction, as if its locks had expired. Locks can
+/// expire at any moment, so this cannot undo a commit. Thread-safe.
+public final class TxnAborter {
+  private final RegionRequestSender sender;
+  private final LockResolver resolver;
+  private final Duration timeout;
+
+  public TxnAborter(TxnCluster cluster, Router router, KeyCodec codec, Duration timeout) {
+    this.sender = new RegionRequestSender(cluster, router, codec, TracerProvider.noop().get(""));
+    this.resolver = new LockResolver(sender);
+    this.timeout = timeout;
+  }
+
+  /// Decides the transaction that holds or held `locks`, and removes them. Returns its commit ts, 0
+  /// if it is rolled back, or nothing if the locks are outdated and must be looked up again.
+  ///
+  /// A pessimistic transaction can change its primary key. So each lock follows the decision at its
+  /// own primary key, and a commit at any of them counts.
+  public OptionalLong abort(List<LockInfo> locks) {
+    var byPrimary = new HashMap<ByteString, TxnStatus>();
+    for (var lock : locks) {
+      var deadline = sender.deadlineIn(timeout);
+      var status =
+          byPrimary.computeIfAbsent(lock.getPrimaryLock(), key -> resolver.expire(lock, deadline));
+      if (status instanceof TxnStatus.Decided decided) {
+        resolver.removeLock(lock, decided.commitTs(), deadline);
+      } else {
+        var unused = resolver.resolve(lock, 0, deadline);
+      }
+    }
+    return byPrimary.values().stream()
+        .filter(TxnStatus.Decided.class::isInstance)
+        .mapToLong(status -> ((TxnStatus.Decided) status).commitTs())
+        .max();
+  }
+}

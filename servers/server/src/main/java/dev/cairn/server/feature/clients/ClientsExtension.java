@@ -1,0 +1,134 @@
+package dev.cairn.server.feature.clients;
+
+import com.google.protobuf.Message;
+import dev.cairn.net.placement.ClientBlocks;
+import dev.cairn.server.extension.RequestPaths;
+import dev.cairn.server.extension.RunningStore;
+import dev.cairn.server.extension.StoreContext;
+import dev.cairn.server.extension.StoreExtension;
+import dev.cairn.server.handler.ClientObserver;
+import dev.cairn.server.handler.Rpc;
+import io.grpc.BindableService;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import kvproto.cairnpb.ClientReport;
+import kvproto.cairnpb.DeadlockRecord;
+import kvproto.cairnpb.HeldLock;
+import kvproto.pdpb.StoreStats;
+import org.jspecify.annotations.Nullable;
+
+/// Reports the store's busiest clients and oldest locks to PD, and refuses blocked clients.
+public final class ClientsExtension implements StoreExtension, ClientObserver {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final double MILLIS_PER_SECOND = 1e3;
+
+  private final StoreContext context;
+  private final BooleanSupplier redactsKeys;
+  private final ClientLoads loads;
+  private final HeldLocks locks;
+  private final AbortedTransactions aborted = new AbortedTransactions();
+  private final BlockedClients blocked = new BlockedClients();
+  private final StoreClientsService service;
+  private volatile ClientReport report = ClientReport.getDefaultInstance();
+
+  public ClientsExtension(StoreContext context, BooleanSupplier redactsKeys) {
+    this.context = context;
+    this.redactsKeys = redactsKeys;
+    this.loads = new ClientLoads(context.env().clock());
+    this.locks = new HeldLocks(context.env().clock());
+    this.service = new StoreClientsService(context, aborted, blocked, this::isActive);
+    GaugeWithCallback.builder()
+        .name("cairn_lock_blocking_seconds")
+        .help("The longest time for which a transaction's lock has been blocking writes")
+        .callback(gauge -> gauge.call(longestBlockingMillis() / MILLIS_PER_SECOND))
+        .register(context.metrics());
+  }
+
+  private long longestBlockingMillis() {
+    return report.getLocksList().stream().mapToLong(HeldLock::getBlockingMs).max().orElse(0);
+  }
+
+  private boolean isActive(String client) {
+    var latest = report;
+    return latest.getLoadList().stream().anyMatch(load -> load.getClient().equals(client))
+        || latest.getLocksList().stream().anyMatch(lock -> lock.getClient().equals(client));
+  }
+
+  @Override
+  public RequestPaths intercept(RequestPaths paths) {
+    return paths.withObserver(this);
+  }
+
+  @Override
+  public List<BindableService> services() {
+    return List.of(service);
+  }
+
+  @Override
+  public void start(RunningStore running) {
+    // The loop reads locks from the disk.
+    var loop =
+        context
+            .unwatchedEnv()
+            .loops()
+            .open("store-" + running.store().id() + "-clients", context.onFatal());
+    context.teardown().push("client reports", loop::close);
+    var parts =
+        new StoreClientsService.Started(
+            new LeaderLocks(running.store(), context.txn().transactions().pessimisticLocks()),
+            new ClientBlocks(running.pd()),
+            loop);
+    service.attach(parts);
+    loop.schedule(INTERVAL, () -> updateReport(parts));
+    followBlocks(parts);
+  }
+
+  private void updateReport(StoreClientsService.Started parts) {
+    report =
+        ClientReport.newBuilder()
+            .addAllLoad(loads.endPeriod())
+            .addAllLocks(locks.check(parts.locks()::isLocked))
+            .addAllDeadlocks(locks.deadlocks())
+            .build();
+    parts.loop().schedule(INTERVAL, () -> updateReport(parts));
+  }
+
+  /// While PD cannot be reached, the last blocks stay in force.
+  private void followBlocks(StoreClientsService.Started parts) {
+    var loop = parts.loop();
+    var _ =
+        blocked
+            .refresh(parts.blocks()::list)
+            .handleAsync(
+                (_, _) -> loop.schedule(INTERVAL, () -> followBlocks(parts)), loop::execute);
+  }
+
+  @Override
+  public void addToHeartbeat(StoreStats.Builder stats) {
+    var sent = report.toBuilder();
+    if (redactsKeys.getAsBoolean()) {
+      sent.getLocksBuilderList().forEach(HeldLock.Builder::clearKey);
+      sent.getDeadlocksBuilderList().forEach(DeadlockRecord.Builder::clearKey);
+    }
+    stats.getCairnActivityBuilder().setClients(sent);
+  }
+
+  @Override
+  public @Nullable String refusal(String client, Rpc<?, ?, ?> rpc, Message request) {
+    return blocked.refusal(client, rpc, request);
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // the result has the type of `response`
+  public <R extends Message> R explain(Message request, R response) {
+    return (R) aborted.explain(request, response);
+  }
+
+  @Override
+  public void onResponse(String client, Message request, Message response, boolean isRejected) {
+    loads.record(client, request, response, isRejected);
+    locks.onResponse(client, request, response);
+  }
+}

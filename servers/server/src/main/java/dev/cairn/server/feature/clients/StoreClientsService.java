@@ -1,0 +1,137 @@
+package dev.cairn.server.feature.clients;
+
+import dev.cairn.base.env.Loop;
+import dev.cairn.engine.CorruptDataException;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.net.placement.ClientBlocks;
+import dev.cairn.server.extension.StoreContext;
+import dev.cairn.server.grpc.CallerNames;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import kvproto.cairnpb.PrepareAbortRequest;
+import kvproto.cairnpb.PrepareAbortResponse;
+import kvproto.cairnpb.StoreClientsGrpc;
+import kvproto.cairnpb.SyncBlocksRequest;
+import kvproto.cairnpb.SyncBlocksResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Implements `cairnpb.StoreClients`. Thread-safe.
+final class StoreClientsService extends StoreClientsGrpc.StoreClientsImplBase {
+  private static final Logger log = LoggerFactory.getLogger(StoreClientsService.class);
+
+  private final StoreContext context;
+  private final AbortedTransactions aborted;
+  private final BlockedClients blocked;
+  private final Predicate<String> isActive;
+  private volatile @Nullable Started started;
+
+  /// What exists once the store has started.
+  ///
+  /// @param loop may block
+  record Started(LeaderLocks locks, ClientBlocks blocks, Loop loop) {}
+
+  StoreClientsService(
+      StoreContext context,
+      AbortedTransactions aborted,
+      BlockedClients blocked,
+      Predicate<String> isActive) {
+    this.context = context;
+    this.aborted = aborted;
+    this.blocked = blocked;
+    this.isActive = isActive;
+  }
+
+  void attach(Started parts) {
+    started = parts;
+  }
+
+  @Override
+  public void prepareAbort(PrepareAbortRequest request, StreamObserver<PrepareAbortResponse> out) {
+    var parts = accept(request.getClusterId(), out);
+    if (parts == null) {
+      return;
+    }
+    auditor().accept("abort transaction", Long.toUnsignedString(request.getStartTs()));
+    aborted.add(request.getStartTs());
+    parts.loop.execute(() -> {
+      try {
+        respond(
+            out,
+            PrepareAbortResponse.newBuilder()
+                .addAllLocks(parts.locks.find(request.getStartTs()))
+                .setIsApiV2(context.format() == RawFormat.V2)
+                .build());
+      } catch (CorruptDataException e) {
+        fail(out, Status.UNAVAILABLE, "cannot read the locks: " + e.getMessage());
+      }
+    });
+  }
+
+  @Override
+  public void syncBlocks(SyncBlocksRequest request, StreamObserver<SyncBlocksResponse> out) {
+    var parts = accept(request.getClusterId(), out);
+    if (parts == null) {
+      return;
+    }
+    var auditor = auditor();
+    var client = request.getClient();
+    var _ =
+        blocked
+            .refresh(parts.blocks::list)
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                fail(out, Status.UNAVAILABLE, "it cannot read the blocked clients from PD");
+                return;
+              }
+              boolean isBlocked = blocked.contains(client);
+              auditor.accept(isBlocked ? "block client" : "unblock client", client);
+              respond(
+                  out,
+                  SyncBlocksResponse.newBuilder()
+                      .setIsBlocked(isBlocked)
+                      .setIsActive(isActive.test(client))
+                      .build());
+            });
+  }
+
+  /// Null if the call has been refused.
+  private @Nullable Started accept(long clusterId, StreamObserver<?> out) {
+    // With a cancel handler set, responding to a disconnected client does not throw.
+    ((ServerCallStreamObserver<?>) out).setOnCancelHandler(() -> {});
+    var parts = started;
+    if (clusterId != context.clusterId()) {
+      fail(out, Status.INVALID_ARGUMENT, "the store at this address is of another cluster");
+      return null;
+    }
+    if (parts == null) {
+      fail(out, Status.UNAVAILABLE, "it is starting");
+    }
+    return parts;
+  }
+
+  /// Records an action and its subject for the current call's client, in the store's log if it has
+  /// no audit log.
+  private BiConsumer<String, String> auditor() {
+    var access = context.access();
+    var caller = CallerNames.caller();
+    var client = CallerNames.client();
+    return access != null
+        ? (action, subject) -> access.audit(caller, action + " " + subject, "OK")
+        : (action, subject) ->
+            log.atInfo().addKeyValue("subject", subject).addKeyValue("by", client).log(action);
+  }
+
+  private static <R> void respond(StreamObserver<R> out, R response) {
+    out.onNext(response);
+    out.onCompleted();
+  }
+
+  private static void fail(StreamObserver<?> out, Status status, String reason) {
+    out.onError(status.withDescription(reason).asRuntimeException());
+  }
+}
