@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.CallDeadline;
+import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.client.routing.ScanCursor;
 import dev.cairn.client.txn.RegionGroups.Next;
 import dev.cairn.net.txn.DamagedTxnException;
@@ -56,6 +57,50 @@ final class LockResolver {
     return txnStatus;
   }
 
+  /// Resolves a lock for a writer, together with those that its holders have on `keys`, which lie
+  /// in one Region. Returns false if a holder is still running.
+  boolean resolveAmong(
+      LockInfo lock, RegionLocation location, List<ByteString> keys, CallDeadline deadline) {
+    boolean isFree = true;
+    for (var holder : LockInfos.holders(lock)) {
+      if (!(resolve(holder, 0, deadline) instanceof TxnStatus.Decided decided)) {
+        isFree = false;
+      } else if (LockInfos.isPessimistic(holder)) {
+        var unused =
+            sender.sendOnce(
+                location,
+                Rpc.PESSIMISTIC_ROLLBACK,
+                context -> release(holder).setContext(context).addAllKeys(keys).build(),
+                deadline);
+      } else {
+        resolveAll(location, holder, decided, deadline);
+      }
+    }
+    return isFree;
+  }
+
+  /// Makes one attempt to remove all of a Region's locks of the transaction that holds `lock`.
+  private void resolveAll(
+      RegionLocation location, LockInfo lock, TxnStatus.Decided decided, CallDeadline deadline) {
+    var unused =
+        sender.sendOnce(
+            location,
+            Rpc.RESOLVE_LOCK,
+            context ->
+                ResolveLockRequest.newBuilder()
+                    .setContext(context)
+                    .setStartVersion(lock.getLockVersion())
+                    .setCommitVersion(decided.commitTs())
+                    .build(),
+            deadline);
+  }
+
+  private static PessimisticRollbackRequest.Builder release(LockInfo lock) {
+    return PessimisticRollbackRequest.newBuilder()
+        .setStartVersion(lock.getLockVersion())
+        .setForUpdateTs(lock.getLockForUpdateTs());
+  }
+
   /// The status of a lock's transaction if all time had passed: it is rolled back unless it has
   /// committed. A pessimistic primary lock gets a rollback record too, or its owner could still
   /// commit.
@@ -90,17 +135,7 @@ final class LockResolver {
       if (isChange
           && checked.add(lock.getLockVersion())
           && resolve(lock, 0, deadline) instanceof TxnStatus.Decided decided) {
-        var unused =
-            sender.sendOnce(
-                location,
-                Rpc.RESOLVE_LOCK,
-                context ->
-                    ResolveLockRequest.newBuilder()
-                        .setContext(context)
-                        .setStartVersion(lock.getLockVersion())
-                        .setCommitVersion(decided.commitTs())
-                        .build(),
-                deadline);
+        resolveAll(location, lock, decided, deadline);
       }
     }
   }
@@ -122,13 +157,7 @@ final class LockResolver {
           sender.sendWithRetry(
               key,
               Rpc.PESSIMISTIC_ROLLBACK,
-              context ->
-                  PessimisticRollbackRequest.newBuilder()
-                      .setContext(context)
-                      .setStartVersion(lock.getLockVersion())
-                      .setForUpdateTs(lock.getLockForUpdateTs())
-                      .addKeys(key)
-                      .build(),
+              context -> release(lock).setContext(context).addKeys(key).build(),
               deadline);
       response.getErrorsList().forEach(error -> throwIfRefused(lock, error));
       return;

@@ -47,6 +47,10 @@ final class PessimisticLocker {
   /// A store's time for the for_update_ts constraints of a prewrite is quadratic in their number.
   private static final int FAIR_KEYS_MAX = 256;
 
+  /// A store reports one lock for each wait. A request with this many keys could thus spend its
+  /// whole timeout on the locks of one dead transaction, so it removes them together.
+  private static final int MANY_KEYS = 4;
+
   private static final long NO_WAIT = -1;
 
   private final RegionRequestSender sender;
@@ -191,6 +195,12 @@ final class PessimisticLocker {
       if (isQueueMoving(error.getLocked())) {
         checkTimeToQueue(error.getLocked().getKey(), due);
         continue;
+      }
+      if (error.hasLocked() && keys.size() >= MANY_KEYS) {
+        if (!resolver.resolveAmong(error.getLocked(), location, keys, deadline)) {
+          lockWaits.check(error.getLocked().getKey());
+        }
+        return Next.RETRY;
       }
       if (!error.hasConflict() || deadline.expired()) {
         return onKeyError(error, failure, deadline);
