@@ -93,11 +93,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is overloaded and sheds {{ $value | humanize }} requests per second; bottleneck: {{ $labels.bottleneck }}"
           action: "Reduce the load, or add what the bottleneck names. See Shed load in operations.md."
-      - alert: LockBlocksWrites
+      - alert: LockBlocksOthers
         expr: cairn_lock_blocking_seconds > 60
         labels: {severity: warning}
         annotations:
-          summary: "A lock on {{ $labels.instance }} has been blocking writes for {{ $value | humanizeDuration }}"
+          summary: "A lock on {{ $labels.instance }} has been blocking others for {{ $value | humanizeDuration }}"
           action: "`cairn ctl clients` names its transaction and client. See incidents.md."
       - alert: CertificateNeedsReplacing
         expr: cairn_check_ready{check=~"certificate.*"} == 0

@@ -85,13 +85,13 @@ tests:
         exp_samples:
           - {labels: '{alertname="RequestsFailing", reason="permission_denied"}', value: 1}
           - {labels: '{alertname="CertificateNeedsReplacing"}', value: 1}
-  # A lock alerts once it has blocked writes for a minute.
+  # A lock alerts once it has blocked others for a minute.
   - interval: 1m
     input_series:
       - {series: 'cairn_lock_blocking_seconds{instance="store"}', values: 0 30 90}
       - {series: 'cairn_lock_blocking_seconds{instance="other"}', values: 0 30 0}
     promql_expr_test:
-      - expr: count by (instance) (ALERTS{alertname="LockBlocksWrites", alertstate="firing"})
+      - expr: count by (instance) (ALERTS{alertname="LockBlocksOthers", alertstate="firing"})
         eval_time: 2m
         exp_samples: [{labels: '{instance="store"}', value: 1}]
   # Lasting overload alerts with its bottleneck. A single burst does not.

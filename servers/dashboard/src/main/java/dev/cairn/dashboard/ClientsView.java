@@ -18,7 +18,7 @@ import kvproto.cairnpb.HeldLock;
 /// Who holds the locks and causes the load, from the stores' latest reports. An empty client of a
 /// lock is unknown; that of a load stands for all that are not listed.
 record ClientsView(LeaderState leader, StoreActivities activities) implements DashboardView {
-  /// A lock that has been blocking writes for this long degrades the cluster.
+  /// A lock that has been blocking others for this long degrades the cluster.
   private static final long BLOCKING_MILLIS_MIN = 15_000;
 
   private static final int ROWS_MAX = 50;
@@ -85,7 +85,7 @@ record ClientsView(LeaderState leader, StoreActivities activities) implements Da
         unreported);
   }
 
-  /// Describes the transactions that have been blocking writes for long. It names no key.
+  /// Describes the transactions that have been blocking others for long. It names no key.
   List<String> blockingTransactions() {
     var longest = new TreeMap<Long, HeldLock>();
     locks(activities.clientReports()).stream()
@@ -93,7 +93,7 @@ record ClientsView(LeaderState leader, StoreActivities activities) implements Da
         .forEach(lock -> longest.putIfAbsent(lock.getStartTs(), lock));
     return longest.values().stream()
         .map(lock ->
-            "Transaction %s%s has been blocking writes for %s; see 'cairn ctl clients'"
+            "Transaction %s%s has been blocking others for %s; see 'cairn ctl clients'"
                 .formatted(
                     Long.toUnsignedString(lock.getStartTs()),
                     lock.getClient().isEmpty() ? "" : " of the client '" + lock.getClient() + "'",

@@ -123,7 +123,7 @@ final class ActivityViewsTest {
     assertThat(cluster.verdict())
         .containsExactly(
             "degraded",
-            "Transaction 7 of the client 'shop' has been blocking writes for 15 s; see 'cairn ctl clients'");
+            "Transaction 7 of the client 'shop' has been blocking others for 15 s; see 'cairn ctl clients'");
     var view = cluster.views.overview().clients();
     assertThat(view.answer(request("")).locks()).map(row -> row.key().text()).containsOnly("alice");
     assertThat(view.answer(ViewCluster.redacted("")).locks())

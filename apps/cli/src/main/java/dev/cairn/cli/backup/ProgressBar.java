@@ -36,7 +36,7 @@ final class ProgressBar implements ProgressListener, AutoCloseable {
 
   @Override
   public synchronized void begin(String name, long totalUnits) {
-    close();
+    endPhase();
     phase = name;
     total = totalUnits;
     done = 0;
@@ -54,9 +54,13 @@ final class ProgressBar implements ProgressListener, AutoCloseable {
     }
   }
 
-  /// Ends the current phase with its last line.
   @Override
-  public synchronized void close() {
+  public void close() {
+    endPhase();
+  }
+
+  /// Ends the current phase with its last line.
+  synchronized void endPhase() {
     if (!phase.isEmpty()) {
       show("\n");
       phase = "";

@@ -206,7 +206,12 @@ public final class RestoreCommand extends CommandGroup {
     private TimeArgument time() {
       var time = TimeArgument.parse(to, ZoneId.systemDefault());
       var unfinished = TimeArgument.isRelative(to) ? flags.unfinished() : null;
-      return unfinished == null ? time : new TimeArgument(unfinished.restoredTs(), time.zone());
+      if (unfinished == null) {
+        return time;
+      }
+      note(
+          "warning: continuing the unfinished restore with its own time instead of --to; to start anew, run 'cairn restore abort'");
+      return new TimeArgument(unfinished.restoredTs(), time.zone());
     }
 
     /// A rerun keeps the full backup of the first run, although a newer one may exist by now.

@@ -158,7 +158,7 @@ final class RestoreFlags {
         && new FilteredSource(source, new PrefixFilter(into)).hasKeys()) {
       console.note(
           ("warning: the backup itself has keys under \"%s\". This command selects no keys: it restores all, with that prefix added."
-                  + " To get those keys back, use --only-prefix or 'cairn undo' instead")
+                  + " To get those keys back, use 'cairn undo'; to copy only them, add --only-prefix")
               .formatted(Printable.of(into.bytes())));
     }
   }

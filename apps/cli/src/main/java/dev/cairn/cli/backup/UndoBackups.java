@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -42,6 +43,7 @@ final class UndoBackups implements AutoCloseable {
   private final ClusterConnection cluster;
   private final Flags flags;
   private final List<ScratchEngine> states = new ArrayList<>();
+  private String acceptedLoss = "";
 
   /// The options for reading the backups.
   static final class Flags {
@@ -108,6 +110,32 @@ final class UndoBackups implements AutoCloseable {
 
   /// Throws [CairnException] with the recoverable window if `timestamp` is outside it.
   RangeState read(Keys keys, long timestamp, ProgressListener progress) {
+    return read(keys, timestamp, progress, this::acceptIfAllowed);
+  }
+
+  /// The same for the start of the undo. Its state may lack only what the wanted one does, or
+  /// outdated values would be taken for later writes.
+  RangeState readStart(Keys keys, long timestamp, ProgressListener progress) {
+    return read(
+        keys,
+        timestamp,
+        progress,
+        loss -> {
+          if (!loss.equals(acceptedLoss)) {
+            throw failure("at the start of this undo, " + loss + "; run the command again");
+          }
+        });
+  }
+
+  private void acceptIfAllowed(String loss) {
+    if (!flags.allowIncomplete) {
+      throw failure(loss + "; choose another time, or add --allow-incomplete");
+    }
+    acceptedLoss = loss;
+  }
+
+  private RangeState read(
+      Keys keys, long timestamp, ProgressListener progress, Consumer<String> onLoss) {
     var storage = storage();
     Storages.requireDirectoryExists(storage, env);
     long clusterId =
@@ -126,7 +154,7 @@ final class UndoBackups implements AutoCloseable {
       var source =
           RestoreSource.point(
               full, log, chosenLog.index(), point, changes.engine(), LogIndexReader::fetchAll);
-      check(source, keys);
+      check(source, keys, onLoss);
       states.add(new ScratchEngine(env, console, flags.tempDir, isEncrypted));
       var format = keys.filter.hasRawKeys() ? source.rawFormat() : RawFormat.V1;
       var state = new BackedUpRange(states.getLast().engine(), keys.codec, format, keys.nowSeconds);
@@ -135,13 +163,13 @@ final class UndoBackups implements AutoCloseable {
     }
   }
 
-  private void check(RestoreSource source, Keys keys) {
+  private void check(RestoreSource source, Keys keys, Consumer<String> onLoss) {
     if (keys.filter.hasRawKeys() && source.rawFormat() == RawFormat.V2 && !keys.codec.isEncoded()) {
       throw failure("a cluster of API V2 has no raw keys of API V1; leave out --api-v1");
     }
     var loss = source.possibleDataLoss();
-    if (loss != null && !flags.allowIncomplete) {
-      throw failure(loss + "; choose another time, or add --allow-incomplete");
+    if (loss != null) {
+      onLoss.accept(loss);
     }
     source.dataWarnings().forEach(warning -> console.note("warning: " + warning));
   }

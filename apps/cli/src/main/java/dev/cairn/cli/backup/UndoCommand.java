@@ -2,6 +2,7 @@ package dev.cairn.cli.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
@@ -124,7 +125,8 @@ public final class UndoCommand extends CliCommand {
     if (unfinished == null) {
       execute(client, run, newTask(client, run, time, request), false);
     } else if (unfinished.request().equals(request)) {
-      say("Continuing the unfinished undo of this range, with the times of its first run");
+      say(
+          "Continuing the unfinished undo of this range with its earlier times; the numbers are for the rest");
       execute(client, run, unfinished, true);
     } else {
       throw failure(
@@ -146,7 +148,7 @@ public final class UndoCommand extends CliCommand {
               .formatted(LogOutput.time(wantedTs), LogOutput.time(nowTs)),
           null);
     }
-    return new Task(wantedTs, run.newStartTs(), request);
+    return new Task(wantedTs, run.newStartTs(), ByteString.EMPTY, request);
   }
 
   private void execute(CairnClient client, UndoRun run, Task task, boolean isResumed) {
@@ -154,8 +156,8 @@ public final class UndoCommand extends CliCommand {
     say("Started at " + LogOutput.time(task.startTs()));
     try (var progress = new ProgressBar(console())) {
       var inputs = run.open(task, progress);
-      progress.close();
-      var undo = new Undo(inputs.atStart(), inputs.wanted(), missingOnly);
+      progress.endPhase();
+      var undo = new Undo(inputs.atStart(), inputs.wanted(), missingOnly, task.doneThrough());
       note("Comparing with " + LogOutput.time(task.wantedTs()) + ", from " + inputs.source());
       var plan = undo.count();
       say(
@@ -165,11 +167,18 @@ public final class UndoCommand extends CliCommand {
         return;
       }
       confirm();
-      run.journal().begin(task);
+      run.journal().save(task);
       isUnfinished = true;
       progress.begin("undo", plan.total());
-      var result = undo.apply(client, inputs.writer(), progress::advance);
-      progress.close();
+      var result =
+          undo.apply(
+              client,
+              inputs.writer(),
+              (keys, bytes, lastKey) -> {
+                run.journal().save(task.withDoneThrough(lastKey));
+                progress.advance(keys, bytes);
+              });
+      progress.endPhase();
       var _ = run.journal().clear();
       isUnfinished = false;
       report(result, task);
@@ -205,6 +214,10 @@ public final class UndoCommand extends CliCommand {
       say("Keys kept because they were written after the start: " + number(result.kept()));
     }
     say("To reverse this, undo the same range with --at " + task.startTs());
+    if (result.refused() > 0) {
+      throw failure(
+          "keys that could not be undone, as listed above: " + number(result.refused()), null);
+    }
   }
 
   private static String number(long count) {

@@ -96,14 +96,14 @@ final class UndoRun implements AutoCloseable {
     if (target.isRaw) {
       var wanted = backups.read(keys, task.wantedTs(), progress);
       return new Inputs(
-          backups.read(keys, task.startTs(), progress),
+          backups.readStart(keys, task.startTs(), progress),
           wanted,
           "the backups",
-          new RawDifferenceWriter(target.client, keys.nowSeconds()));
+          new RawDifferenceWriter(target.client, keys.nowSeconds(), warnings));
     }
     var obstacle = history.obstacle(task.wantedTs());
     long oldestTs = obstacle.isEmpty() ? task.wantedTs() : task.startTs();
-    hold = ServiceSafePoint.hold(target.cluster, target.keyspace, holder(), oldestTs, warnings);
+    hold = ServiceSafePoint.hold(target.cluster, target.keyspace, holder(task), oldestTs, warnings);
     history.require(oldestTs);
     return new Inputs(
         history.at(task.startTs()),
@@ -128,9 +128,16 @@ final class UndoRun implements AutoCloseable {
 
   /// Removes the record of an unfinished undo, and lets GC go on. Returns whether there was one.
   boolean abort() {
+    UndoJournal.Task task;
+    try {
+      task = journal.task();
+    } catch (CairnException _) {
+      // The hold of an unreadable record expires by itself.
+      task = null;
+    }
     boolean existed = journal.clear();
-    if (existed && !target.isRaw) {
-      ServiceSafePoint.update(target.cluster, target.keyspace, holder().id(), 0, Duration.ZERO);
+    if (task != null && !target.isRaw) {
+      ServiceSafePoint.update(target.cluster, target.keyspace, holder(task).id(), 0, Duration.ZERO);
     }
     return existed;
   }
@@ -143,8 +150,8 @@ final class UndoRun implements AutoCloseable {
     }
   }
 
-  private ServiceSafePoint.Holder holder() {
-    return new ServiceSafePoint.Holder("undo", journal.id(), GC_HOLD);
+  private ServiceSafePoint.Holder holder(UndoJournal.Task task) {
+    return new ServiceSafePoint.Holder("undo", Long.toString(task.startTs()), GC_HOLD);
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.txn.TxnAborter;
 import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.txn.LockInfos;
 import dev.cairn.tools.io.ErrorLine;
 import java.util.List;
 import java.util.OptionalLong;
@@ -38,24 +39,37 @@ final class AbortCtl extends CtlSubcommand {
   @Parameters(paramLabel = "TRANSACTION", description = "As 'cairn ctl clients' shows it.")
   private long startTs;
 
+  private boolean hasSeenPrimary;
+
   @Override
   public Integer call() {
     try (var cluster = flags().cluster().connect(1)) {
       long commitTs = abort(cluster);
+      var outcome = commitTs != 0 ? "committed" : hasSeenPrimary ? "aborted" : "released";
       var result =
           PdChangeCommand.NODES
               .objectNode()
               .put("transaction", Long.toString(startTs))
-              .put("outcome", commitTs == 0 ? "aborted" : "committed")
+              .put("outcome", outcome)
               .put("commit_ts", commitTs == 0 ? null : Long.toString(commitTs));
-      var text =
-          commitTs == 0
-              ? "transaction %d is aborted; none of its writes took effect".formatted(startTs)
-              : "transaction %d is not aborted, because it has committed at %d"
-                  .formatted(startTs, commitTs);
+      var text = "transaction " + startTs + " " + describe(commitTs);
       say(flags().json() ? result.toString() : text);
       return commitTs == 0 ? Exit.OK : Exit.FAILED;
     }
+  }
+
+  private String describe(long commitTs) {
+    if (commitTs != 0) {
+      return "is not aborted, because it has committed at " + commitTs;
+    }
+    return hasSeenPrimary
+        ? "is aborted; none of its writes took effect"
+        : "has lost the locks that were found, but its primary lock was not among them; it is aborted unless its client had already given them up";
+  }
+
+  /// A pessimistic lock on another key may name a primary key that its client no longer uses.
+  private static boolean provesPrimary(LockInfo lock) {
+    return !LockInfos.isPessimistic(lock) || lock.getKey().equals(lock.getPrimaryLock());
   }
 
   /// Returns the commit ts, or 0 after a rollback.
@@ -75,6 +89,7 @@ final class AbortCtl extends CtlSubcommand {
         }
         return outcome;
       }
+      hasSeenPrimary |= locks.stream().anyMatch(AbortCtl::provesPrimary);
       boolean isApiV2 = stores.answers().stream().anyMatch(PrepareAbortResponse::getIsApiV2);
       outcome = Math.max(outcome, decide(cluster, locks, isApiV2).orElse(-1));
       if (outcome >= 0 && !stores.failures().isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.cairn.cli.txn;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.DataFlags;
@@ -25,8 +26,8 @@ record PrefixDeletion(DataFlags data, Range range, Console console) {
             ServiceSafePoint.hold(cluster, data.keyspace(client), holder, startTs, console::note)) {
       var history = new MvccHistory(client, cluster.pd(), range);
       var counts =
-          new Undo(history.at(startTs), RangeState.EMPTY, false)
-              .apply(client, history.writer(startTs, startTs), (_, _) -> {});
+          new Undo(history.at(startTs), RangeState.EMPTY, false, ByteString.EMPTY)
+              .apply(client, history.deleter(startTs), (_, _, _) -> {});
       long deleted = counts.deleted() + counts.alreadyWanted();
       console.say(
           String.format(Locale.ROOT, "Keys deleted: %,d", deleted)

@@ -76,12 +76,14 @@ final class UndoFromBackupsTest {
     putBoth("k/logged", BEFORE.get("k/logged"));
     if (version == ApiVersion.V2) {
       db.client.raw().put("t/expires", "old", Duration.ofHours(1));
+      db.client.raw().put("t/big", "a".repeat(5 << 20));
     }
     long before = flush();
     db.delete("k/deleted");
     db.client.raw().delete("k/deleted");
     List.of("k/changed", "k/reused", "k/added", "k0").forEach(key -> putBoth(key, "new"));
     db.client.raw().put("t/expires", "old");
+    db.client.raw().put("t/big", version == ApiVersion.V2 ? "b".repeat(5 << 20) : "b");
     long after = db.now();
     var _ = flush();
     db.gcUpTo(after);
@@ -125,7 +127,8 @@ final class UndoFromBackupsTest {
     assertUndone(db.rawPairs("k"));
     assertThat(db.txnPairs("k")).isEqualTo(mistaken);
     if (version == ApiVersion.V2) {
-      db.run(OK, "undo --raw --prefix t/ --yes --at " + before);
+      assertThat(db.run(FAILED, "undo --raw --prefix t/ --yes --at " + before))
+          .contains("cannot undo the large key t/big", "changed: 1");
       assertThat(db.client.raw().ttl("t/expires").orElseThrow())
           .isBetween(Duration.ofMinutes(30), Duration.ofHours(1));
     }

@@ -124,9 +124,10 @@ final class UndoFromHistoryTest {
   @Test
   void aRerunKeepsTheTimesOfTheFirstRun() {
     long before = makeMistake("e/");
+    db.put("e/a", "in a finished batch");
     var stored = MvccHistory.storedRange(db.client.txn().context().codec(), Range.prefix("e/"));
     new UndoJournal(db.connection.pd(), false, stored)
-        .begin(new UndoJournal.Task(before, db.now(), "--at '-1h'"));
+        .save(new UndoJournal.Task(before, db.now(), ByteString.copyFromUtf8("e/a"), "--at '-1h'"));
     db.put("e/deleted", "old");
     db.put("e/changed", "newer");
 
@@ -135,7 +136,16 @@ final class UndoFromHistoryTest {
     assertThat(db.run(OK, "undo --prefix e/ --yes --at -1h"))
         .contains("Continuing", "deleted: 1", "earlier state again: 1", "after the start: 1");
     assertThat(db.txnPairs("e/"))
-        .isEqualTo(Map.of("e/deleted", "old", "e/changed", "newer", "e/same", "old"));
+        .isEqualTo(
+            Map.of(
+                "e/a",
+                "in a finished batch",
+                "e/deleted",
+                "old",
+                "e/changed",
+                "newer",
+                "e/same",
+                "old"));
     assertThat(db.run(OK, "undo --prefix e/ --abort")).contains("no unfinished undo");
   }
 

@@ -20,7 +20,11 @@ import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import kvproto.kvrpcpb.Mutation;
+import kvproto.kvrpcpb.Op;
+import kvproto.kvrpcpb.PessimisticLockRequest;
+import kvproto.kvrpcpb.PessimisticLockResponse;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterAll;
@@ -61,6 +65,11 @@ final class AbortCommandTest {
 
   /// Prewrites one key of a transaction with the keys `primary` and `primary` + "2".
   private static List<String> prewrite(long startTs, String key, String primary, boolean isAsync) {
+    return prewrite(startTs, key, primary, isAsync, Duration.ofHours(1).toMillis());
+  }
+
+  private static List<String> prewrite(
+      long startTs, String key, String primary, boolean isAsync, long ttlMillis) {
     var wire = ByteString.copyFromUtf8(key);
     var stored = ByteString.copyFrom(KeyCodec.TXN.toStored(wire).bytes());
     var route = PdClient.await(connection.regions().locate(stored));
@@ -68,7 +77,7 @@ final class AbortCommandTest {
         PrewriteRequest.newBuilder()
             .setContext(route.context())
             .setStartVersion(startTs)
-            .setLockTtl(Duration.ofHours(1).toMillis())
+            .setLockTtl(ttlMillis)
             .setPrimaryLock(ByteString.copyFromUtf8(primary))
             .setUseAsyncCommit(isAsync)
             .addMutations(Mutation.newBuilder().setKey(wire).setValue(wire));
@@ -134,6 +143,59 @@ final class AbortCommandTest {
         .singleElement()
         .asString()
         .contains("administrator");
+  }
+
+  /// Locks keys as a client that dies at once.
+  private static void lockAndDie(long startTs, String primary, List<String> keys) {
+    var route = PdClient.await(connection.regions().locate(ByteString.copyFromUtf8(primary)));
+    var request =
+        PessimisticLockRequest.newBuilder()
+            .setContext(route.context())
+            .setStartVersion(startTs)
+            .setForUpdateTs(startTs)
+            .setLockTtl(1)
+            .setPrimaryLock(ByteString.copyFromUtf8(primary));
+    keys.forEach(key ->
+        request
+            .addMutationsBuilder()
+            .setOp(Op.PessimisticLock)
+            .setKey(ByteString.copyFromUtf8(key)));
+    assertThat(
+            Futures.getUnchecked(
+                connection.call(
+                    route.address(),
+                    TikvGrpc.getKvPessimisticLockMethod(),
+                    request.build(),
+                    TIMEOUT)))
+        .returns(false, PessimisticLockResponse::hasRegionError)
+        .returns(0, PessimisticLockResponse::getErrorsCount);
+  }
+
+  @Test
+  void locksWithoutTheirPrimaryLockProveNoOutcome() {
+    long startTs = client.txn().timestamp();
+    lockAndDie(startTs, "g", List.of("g2"));
+
+    assertThat(ctl(OK, "abort", startTs))
+        .contains("primary lock was not among them")
+        .doesNotContain("took effect");
+  }
+
+  /// A wait for each of the locks would take several times the client's timeout.
+  @Test
+  void oneRequestGetsTheManyLocksOfADeadTransaction() {
+    var pessimistic = IntStream.range(0, 300).mapToObj(i -> "h" + i).toList();
+    lockAndDie(client.txn().timestamp(), "h", pessimistic);
+    var prewritten = IntStream.range(0, 300).mapToObj(i -> "i" + i).toList();
+    long startTs = client.txn().timestamp();
+    prewritten.forEach(key -> assertThat(prewrite(startTs, key, "i", false, 1)).isEmpty());
+
+    for (var keys : List.of(pessimistic, prewritten)) {
+      client
+          .txn()
+          .executePessimistic(
+              txn -> assertThat(txn.batchGet(keys.toArray(String[]::new))).isEmpty());
+    }
   }
 
   @Test

@@ -28,7 +28,7 @@ final class TimeArgumentTest {
 
   @Test
   void aRelativeTimeCountsFromTheGivenClock() {
-    long now = TSO + (90 * 60_000L << 18) + 7;
+    long now = TSO + ((90 * 60_000L) << 18) + 7;
     assertThat(List.of("-90m", "-1h30m", "-1.5h", " -5400s "))
         .allSatisfy(
             text -> assertThat(TimeArgument.parse(text, BERLIN, () -> now).tso()).isEqualTo(TSO));

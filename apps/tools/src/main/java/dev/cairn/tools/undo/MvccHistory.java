@@ -13,6 +13,7 @@ import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.net.placement.BreakClient;
 import dev.cairn.net.placement.PdClient;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /// The versions that the stores have of a range of transactional keys.
 public record MvccHistory(CairnClient client, PdClient pd, Range range) {
@@ -66,19 +67,28 @@ public record MvccHistory(CairnClient client, PdClient pd, Range range) {
                     Pair.NEVER));
   }
 
-  /// A writer that keeps every write after `startTs`.
-  ///
-  /// @param oldestTs it fails if the history from this time on is no longer complete
+  /// A writer that keeps every write after `startTs`. It fails once the state at that time or at
+  /// `oldestTs` may have changed.
   public DifferenceWriter writer(long startTs, long oldestTs) {
-    return new TxnDifferenceWriter(client.txn(), startTs, () -> require(oldestTs));
+    return new TxnDifferenceWriter(
+        client.txn(),
+        startTs,
+        () -> LongStream.of(oldestTs, startTs).distinct().forEach(this::require));
+  }
+
+  /// A writer for deletions, which no break can make wrong. Any role that may write can use it.
+  public DifferenceWriter deleter(long startTs) {
+    return new TxnDifferenceWriter(
+        client.txn(), startTs, () -> gcObstacle(client, startTs).ifPresent(MvccHistory::fail));
   }
 
   /// Throws [CairnException] if there is an [#obstacle].
   public void require(long timestamp) {
-    var obstacle = obstacle(timestamp);
-    if (obstacle.isPresent()) {
-      throw new CairnException(ErrorCode.REQUEST_FAILED, obstacle.get());
-    }
+    obstacle(timestamp).ifPresent(MvccHistory::fail);
+  }
+
+  private static void fail(String obstacle) {
+    throw new CairnException(ErrorCode.REQUEST_FAILED, obstacle);
   }
 
   private static String describe(long timestamp) {

@@ -4,21 +4,29 @@ import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.UncheckedExecutionException;
 import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Printable;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.ConditionalWrite;
+import dev.cairn.client.error.RejectedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /// Writes each raw key on the condition that it still has its value from the start. Raw keys have
 /// no versions, so a later write that has left that same value cannot be seen.
 ///
 /// @param nowSeconds the cluster's Unix time, asked only for pairs that expire
-public record RawDifferenceWriter(CairnClient client, LongSupplier nowSeconds)
+/// @param warnings gets a line for each key that is refused
+public record RawDifferenceWriter(
+    CairnClient client, LongSupplier nowSeconds, Consumer<String> warnings)
     implements DifferenceWriter {
   private static final int CALLS_AT_ONCE = 256;
+
+  /// A request has both values, and so can exceed the stores' limits although each value fits.
+  private static final long LARGE_BYTES = 1 << 20;
 
   @Override
   public List<Outcome> write(List<Difference> batch) {
@@ -36,7 +44,16 @@ public record RawDifferenceWriter(CairnClient client, LongSupplier nowSeconds)
 
   private Outcome write(Difference difference) {
     var wanted = difference.wanted();
-    return wanted == null ? delete(difference) : put(difference, wanted);
+    try {
+      return wanted == null ? delete(difference) : put(difference, wanted);
+    } catch (RejectedException e) {
+      if (difference.bytes() < LARGE_BYTES) {
+        throw e;
+      }
+      var key = Printable.of(difference.key().toByteArray());
+      warnings.accept("warning: cannot undo the large key " + key + ": " + e.getMessage());
+      return Outcome.REFUSED;
+    }
   }
 
   private Outcome put(Difference difference, Pair wanted) {

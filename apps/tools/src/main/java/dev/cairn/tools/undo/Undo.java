@@ -1,6 +1,7 @@
 package dev.cairn.tools.undo;
 
 import com.google.common.collect.Iterators;
+import com.google.protobuf.ByteString;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
@@ -12,13 +13,15 @@ import java.util.function.Consumer;
 /// Changes a range from one state to another, in batches of bounded size. Blocking.
 ///
 /// @param missingOnly whether to leave the keys that exist at the start as they are
-public record Undo(RangeState atStart, RangeState wanted, boolean missingOnly) {
+/// @param doneThrough the keys up to this one are left out; empty for none
+public record Undo(
+    RangeState atStart, RangeState wanted, boolean missingOnly, ByteString doneThrough) {
   private static final int BATCH_KEYS_MAX = 1024;
   private static final long BATCH_BYTES_MAX = 1 << 20;
 
-  /// Receives the number and the size of the differences in each finished batch.
+  /// Receives the number of differences in each finished batch, their size and the last key.
   public interface Progress {
-    void advance(long keys, long bytes);
+    void advance(long keys, long bytes, ByteString lastKey);
   }
 
   /// What [#apply] would write if no key were written after the start.
@@ -36,7 +39,8 @@ public record Undo(RangeState atStart, RangeState wanted, boolean missingOnly) {
       for (int i = 0; i < batch.size(); i++) {
         counts.add(batch.get(i), outcomes.get(i));
       }
-      progress.advance(batch.size(), batch.stream().mapToLong(Difference::bytes).sum());
+      progress.advance(
+          batch.size(), batch.stream().mapToLong(Difference::bytes).sum(), batch.getLast().key());
     });
     return counts;
   }
@@ -50,13 +54,17 @@ public record Undo(RangeState atStart, RangeState wanted, boolean missingOnly) {
     }
   }
 
+  private boolean isSelected(Difference difference) {
+    return (!missingOnly || difference.kind() == Difference.Kind.RESTORE)
+        && ByteString.unsignedLexicographicalComparator().compare(difference.key(), doneThrough)
+            > 0;
+  }
+
   private void forEachBatch(Consumer<List<Difference>> action) {
     try (var later = atStart.pairs();
         var earlier = wanted.pairs()) {
       var differences =
-          Iterators.filter(
-              new Differences(later.iterator(), earlier.iterator()),
-              one -> !missingOnly || one.kind() == Difference.Kind.RESTORE);
+          Iterators.filter(new Differences(later.iterator(), earlier.iterator()), this::isSelected);
       while (differences.hasNext()) {
         var batch = new ArrayList<Difference>();
         long bytes = 0;

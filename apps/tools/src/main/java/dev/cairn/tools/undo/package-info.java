@@ -2,7 +2,7 @@
 ///
 /// An undo compares two fixed states of the range: the wanted one, and the one at its own start. It
 /// writes each `Difference`, unless the key was written after that start. A second run with the
-/// same two timestamps therefore continues the first, and `UndoJournal` keeps nothing else.
+/// same two timestamps therefore continues the first. `UndoJournal` keeps them.
 ///
 /// Start at `Undo`.
 @NullMarked

@@ -43,10 +43,15 @@ final class MvccGetByKey implements RequestHandler<MvccGetByKeyRequest, MvccGetB
     }
     readContext
         .readExecutor()
-        .read(request.getContext(), request.getSerializedSize(), new MvccInfoTask(key), callback);
+        .read(
+            request.getContext(),
+            request.getSerializedSize(),
+            new MvccInfoTask(key, request.getCairnLatestChangeOnly()),
+            callback);
   }
 
-  private record MvccInfoTask(Key key) implements TxnReadContext.TxnReadTask<MvccGetByKeyResponse> {
+  private record MvccInfoTask(Key key, boolean latestChangeOnly)
+      implements TxnReadContext.TxnReadTask<MvccGetByKeyResponse> {
     @Override
     public MvccGetByKeyResponse find(RegionView view, MemoryPermit permit) {
       var outside = RegionRequests.checkKeyInRegion(view.region(), key.bytes());
@@ -54,7 +59,11 @@ final class MvccGetByKey implements RequestHandler<MvccGetByKeyRequest, MvccGetB
         return regionErrorResponse(ErrorMapper.regionError(outside));
       }
       try (var snapshot = view.snapshot()) {
-        return MvccGetByKeyResponse.newBuilder().setInfo(MvccInfoReader.of(snapshot, key)).build();
+        var info =
+            latestChangeOnly
+                ? MvccInfoReader.latestChange(snapshot, key)
+                : MvccInfoReader.of(snapshot, key);
+        return MvccGetByKeyResponse.newBuilder().setInfo(info).build();
       }
     }
 

@@ -49,6 +49,16 @@ final class MvccInfoReader {
     return info.build();
   }
 
+  /// Only the write record of the latest put or deletion, if there is one.
+  static MvccInfo latestChange(Snapshot snapshot, Key key) {
+    try (var versions = new MvccReader(snapshot)) {
+      var change = versions.getPutOrDelete(key, Timestamps.MAX);
+      return change == null
+          ? MvccInfo.getDefaultInstance()
+          : MvccInfo.newBuilder().addWrites(write(change)).build();
+    }
+  }
+
   /// The message has room for one transaction, so a shared lock shows its oldest holder.
   private static MvccLock lock(Lock stored) {
     var lock = stored.holders().getFirst();

@@ -147,7 +147,7 @@ final class LargeUndoIT {
         awaitWhileAlive(first, "first", () -> output("first").contains("Started at"));
         writer =
             CompletableFuture.runAsync(() -> writeUntil(isDone), task -> new Thread(task).start());
-        var middle = Range.from(key(KEYS / 3));
+        var middle = Range.of(key(KEYS / 3), key(KEYS / 3 + 10));
         awaitWhileAlive(first, "first", () -> hasRestoredKey(middle));
         first.kill();
       }
@@ -175,7 +175,7 @@ final class LargeUndoIT {
 
   private boolean hasRestoredKey(Range range) {
     var scan = isRaw ? client.raw().scan(range) : client.txn().snapshot().scan(range);
-    return scan.limit(10).stream().anyMatch(pair -> pair.valueString().contains("-"));
+    return scan.stream().anyMatch(pair -> pair.valueString().contains("-"));
   }
 
   private CairnProcess startUndo(String name, long before) {

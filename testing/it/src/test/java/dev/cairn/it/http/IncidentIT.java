@@ -37,7 +37,7 @@ final class IncidentIT {
   @BeforeAll
   static void start() throws IOException {
     cluster = new ProxiedCluster(home);
-    List.of("viewer", "reader", "writer", "inside")
+    List.of("viewer", "reader", "writer", "inside", "mixed", "app")
         .forEach(name -> cluster.authority.issue(name, name));
     cluster.start(1);
   }
@@ -60,6 +60,12 @@ final class IncidentIT {
                     .findFirst(),
             Optional::isPresent)
         .orElseThrow();
+  }
+
+  private static void awaitLoad(String client, String measure) {
+    awaitRow(
+        "load",
+        row -> row.path("client").asText().equals(client) && row.path(measure).asDouble() > 0);
   }
 
   private static Command run(String name, String... arguments) {
@@ -101,12 +107,12 @@ final class IncidentIT {
       assertThat(run("admin", "ctl", "abort", transaction).output())
           .contains("nothing was aborted");
       awaiting("the warning is gone")
-          .until(() -> !run("viewer", "status").output().contains("blocking writes"));
+          .until(() -> !run("viewer", "status").output().contains("blocking others"));
 
       cluster.admin("ctl", "block", "writer");
       holder.send("order/2\n");
       holder.awaitOutput(BLOCKED + " 'writer'");
-      awaitAudit("abort transaction " + transaction);
+      awaitAudit("request abort of transaction " + transaction);
     }
   }
 
@@ -157,6 +163,22 @@ final class IncidentIT {
   }
 
   @Test
+  void aWriterMayDeleteAPrefixAndAnAdminMayUndoThat() {
+    cluster.admin("txn", "put", "old/1", "v");
+    var deletion = run("mixed", "txn", "delete", "--prefix", "old/");
+    assertThat(deletion.output()).contains("permission denied");
+    var time =
+        run("app", "txn", "delete", "--prefix", "old/")
+            .checkedOutput()
+            .replaceAll("(?s).*--at (\\d+).*", "$1");
+
+    assertThat(run("app", "undo", "--prefix", "old/", "--yes", "--at", time).output())
+        .contains("permission denied");
+    cluster.admin("undo", "--prefix", "old/", "--yes", "--at", time);
+    assertThat(cluster.admin("txn", "get", "old/1")).startsWith("v");
+  }
+
+  @Test
   void aScannerBehindTheHttpServerIsFoundAndBlocked() {
     cluster.admin("txn", "put", "item/1", "v");
     try (var server = cluster.httpServer("http");
@@ -175,17 +197,12 @@ final class IncidentIT {
             }
             assertThat(response.body()).contains(BLOCKED + " 'reader'");
           });
-      var load = awaitRow("load", row -> row.path("scannedKeys").asDouble() > 0);
-      assertThat(load.path("client").asText()).isEqualTo("reader");
+      awaitLoad("reader", "scannedKeys");
 
       assertThat(cluster.admin("ctl", "block", "reader")).doesNotContain("warning");
       scans.join();
       assertThat(cluster.admin("ctl", "clients")).containsPattern("Blocked clients: .*reader");
-      awaitRow(
-          "load",
-          row ->
-              row.path("client").asText().equals("reader")
-                  && row.path("rejections").asDouble() > 0);
+      awaitLoad("reader", "rejections");
       assertThat(cluster.admin("ctl", "block", "raeder")).contains("check its spelling");
     }
   }

@@ -37,6 +37,7 @@ final class ProxiedCluster implements AutoCloseable {
       monitor = {}
       reader = "read-only"
       writer = "read-write"
+      app = "read-write"
       inside = { read-write = [0] }
       mixed = { read-write = [1], read-only = [0] }
       """;

@@ -72,7 +72,7 @@ export function clientsPage() {
         body,
         unreported.length > 0 && notice("warning", missing),
         blocked.length > 0 && notice("info", "Blocked clients: ", texts(blocked)),
-        tableCard("Oldest locks", "Those that block writes come first", LOCKS, locks),
+        tableCard("Oldest locks", "Those that block others come first", LOCKS, locks),
         tableCard("Load by client", "Over the last 10 seconds", LOAD, load),
         tableCard("Contended keys", "Counts halve every 10 minutes", CONTENDED, contended),
         tableCard("Latest deadlocks", "The waiting request failed", DEADLOCKS, deadlocks),

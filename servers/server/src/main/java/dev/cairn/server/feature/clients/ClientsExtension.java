@@ -41,7 +41,7 @@ public final class ClientsExtension implements StoreExtension, ClientObserver {
     this.service = new StoreClientsService(context, aborted, blocked, this::isActive);
     GaugeWithCallback.builder()
         .name("cairn_lock_blocking_seconds")
-        .help("The longest time for which a transaction's lock has been blocking writes")
+        .help("The longest time for which a transaction's lock has been blocking others")
         .callback(gauge -> gauge.call(longestBlockingMillis() / MILLIS_PER_SECOND))
         .register(context.metrics());
   }

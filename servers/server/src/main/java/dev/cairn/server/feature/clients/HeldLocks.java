@@ -3,6 +3,7 @@ package dev.cairn.server.feature.clients;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.cairn.base.env.Clock;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.net.txn.LockInfos;
 import dev.cairn.server.feature.clients.LockHolder.Place;
 import java.time.Duration;
@@ -15,6 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import kvproto.cairnpb.DeadlockRecord;
 import kvproto.cairnpb.HeldLock;
+import kvproto.kvrpcpb.BatchGetRequest;
+import kvproto.kvrpcpb.BatchGetResponse;
 import kvproto.kvrpcpb.BatchRollbackRequest;
 import kvproto.kvrpcpb.BatchRollbackResponse;
 import kvproto.kvrpcpb.CommitRequest;
@@ -23,12 +26,17 @@ import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.Deadlock;
 import kvproto.kvrpcpb.FlushRequest;
 import kvproto.kvrpcpb.FlushResponse;
+import kvproto.kvrpcpb.GetRequest;
+import kvproto.kvrpcpb.GetResponse;
 import kvproto.kvrpcpb.KeyError;
+import kvproto.kvrpcpb.KvPair;
 import kvproto.kvrpcpb.Mutation;
 import kvproto.kvrpcpb.PessimisticLockRequest;
 import kvproto.kvrpcpb.PessimisticLockResponse;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.PrewriteResponse;
+import kvproto.kvrpcpb.ScanRequest;
+import kvproto.kvrpcpb.ScanResponse;
 import kvproto.kvrpcpb.TxnHeartBeatRequest;
 import kvproto.kvrpcpb.TxnHeartBeatResponse;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|
 /// | a lock request, a prewrite or a heartbeat succeeds | its transaction holds a lock, and its client is known |
 /// | a write meets a lock | the lock's transaction holds it, and has a waiter |
+/// | a read meets the same lock again after a second | the same |
 /// | a commit or a rollback | its transaction is forgotten |
 /// | a [#check] finds that the lock is gone | the same |
 final class HeldLocks {
@@ -107,7 +116,37 @@ final class HeldLocks {
       case BatchRollbackResponse done
           when request instanceof BatchRollbackRequest rollback && !done.hasRegionError() ->
           holders.remove(rollback.getStartVersion());
+      case GetResponse done when done.hasError() && request instanceof GetRequest get ->
+          onRead(new Sender(client, get.getVersion(), get.getContext()), done.getError());
+      case BatchGetResponse done when request instanceof BatchGetRequest get ->
+          onRead(
+              new Sender(client, get.getVersion(), get.getContext()),
+              firstError(done.getError(), done.getPairsList()));
+      case ScanResponse done when request instanceof ScanRequest scan ->
+          onRead(
+              new Sender(client, scan.getVersion(), scan.getContext()),
+              firstError(done.getError(), done.getPairsList()));
       default -> {}
+    }
+  }
+
+  private static KeyError firstError(KeyError ofResponse, List<KvPair> pairs) {
+    for (int i = 0; i < pairs.size(); i++) {
+      if (pairs.get(i).hasError()) {
+        return pairs.get(i).getError();
+      }
+    }
+    return ofResponse;
+  }
+
+  /// Reads of the latest version share one timestamp, so they cannot be told apart.
+  private void onRead(Sender sender, KeyError error) {
+    if (error.hasLocked() && Timestamps.isConcrete(sender.startTs)) {
+      var place = new Place(sender.region, error.getLocked().getKey());
+      var holder = holder(error.getLocked().getLockVersion(), place);
+      if (holder != null) {
+        holder.onRead(place, sender.startTs, sender.client, clock.monotonicNanos());
+      }
     }
   }
 
@@ -171,14 +210,14 @@ final class HeldLocks {
     }
   }
 
-  /// Forgets the locks that are gone. Returns those that have blocked writes for longest, and then
+  /// Forgets the locks that are gone. Returns those that have blocked others for longest, and then
   /// the oldest.
   ///
   /// @param isLocked whether the transaction with a start ts has a lock at a place; may block
   List<HeldLock> check(BiPredicate<Long, Place> isLocked) {
     long now = clock.monotonicNanos();
     var held = new ArrayList<HeldLock>();
-    for (var holder : holders.values()) {
+    for (var holder : List.copyOf(holders.values())) {
       if (now - holder.seenNanos() < AGE_MIN.toNanos()) {
         continue;
       }

@@ -11,9 +11,10 @@ final class LockHolder {
   /// A waiter asks again within about a second, unless it has given up.
   private static final Duration WAITER_EXPIRY = Duration.ofSeconds(5);
 
-  /// After this long without a blocked write, the lock no longer counts as blocking.
+  /// After this long without a blocked request, the lock no longer counts as blocking.
   private static final Duration BLOCKING_PAUSE_MAX = Duration.ofSeconds(30);
 
+  private static final Duration READ_WAIT_MIN = Duration.ofSeconds(1);
   private static final int WAITERS_MAX = 100;
   private static final int WAITING_CLIENTS_MAX = 5;
 
@@ -22,6 +23,9 @@ final class LockHolder {
 
   /// By start ts, the latest last.
   private final SequencedMap<Long, Waiter> waiters = new LinkedHashMap<>();
+
+  /// When each read ts first met it.
+  private final SequencedMap<Long, Long> readers = new LinkedHashMap<>();
 
   private Place place;
   private String client = "";
@@ -54,7 +58,7 @@ final class LockHolder {
     return seenNanos;
   }
 
-  /// The lock that has last blocked a write, or else the first one.
+  /// The lock that has last blocked a request, or else the first one.
   synchronized Place place() {
     return place;
   }
@@ -68,7 +72,7 @@ final class LockHolder {
     client = name;
   }
 
-  /// Records that its lock at `blocked` has kept another transaction from writing.
+  /// Records that its lock at `blocked` has kept another transaction from going on.
   synchronized void onBlocked(Place blocked, long waiterTs, String waiterClient, long nowNanos) {
     if (!isBlockingAt(nowNanos)) {
       firstBlockedNanos = nowNanos;
@@ -79,6 +83,17 @@ final class LockHolder {
     waiters.putLast(waiterTs, new Waiter(waiterClient, nowNanos));
     if (waiters.size() > WAITERS_MAX) {
       waiters.pollFirstEntry();
+    }
+  }
+
+  /// Records that a read has met its lock. Most then bypass it, so only one that comes back counts.
+  synchronized void onRead(Place met, long readerTs, String readerClient, long nowNanos) {
+    var firstNanos = readers.putIfAbsent(readerTs, nowNanos);
+    if (readers.size() > WAITERS_MAX) {
+      readers.pollFirstEntry();
+    }
+    if (firstNanos != null && nowNanos - firstNanos >= READ_WAIT_MIN.toNanos()) {
+      onBlocked(met, readerTs, readerClient, nowNanos);
     }
   }
 

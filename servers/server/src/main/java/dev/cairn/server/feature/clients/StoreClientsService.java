@@ -56,7 +56,7 @@ final class StoreClientsService extends StoreClientsGrpc.StoreClientsImplBase {
     if (parts == null) {
       return;
     }
-    auditor().accept("abort transaction", Long.toUnsignedString(request.getStartTs()));
+    auditor().accept("request abort of transaction", Long.toUnsignedString(request.getStartTs()));
     aborted.add(request.getStartTs());
     parts.loop.execute(() -> {
       try {

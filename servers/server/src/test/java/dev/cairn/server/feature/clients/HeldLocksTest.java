@@ -12,6 +12,8 @@ import kvproto.cairnpb.HeldLock;
 import kvproto.kvrpcpb.CommitRequest;
 import kvproto.kvrpcpb.CommitResponse;
 import kvproto.kvrpcpb.Deadlock;
+import kvproto.kvrpcpb.GetRequest;
+import kvproto.kvrpcpb.GetResponse;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.Mutation;
@@ -63,6 +65,26 @@ final class HeldLocksTest {
         .returns(20_000L, HeldLock::getBlockingMs)
         .returns(List.of("second"), HeldLock::getWaitingClientsList);
     assertThat(heldAfter(30)).map(HeldLock::getBlockingMs).containsOnly(0L);
+  }
+
+  private void read(long readTs, KeyError.Builder error) {
+    locks.onResponse(
+        "reader",
+        GetRequest.newBuilder().setVersion(readTs).build(),
+        GetResponse.newBuilder().setError(error).build());
+  }
+
+  @Test
+  void aReadIsBlockedOnlyIfItMeetsTheLockAgain() {
+    read(5, lockedBy(2));
+    clock.advance(Duration.ofSeconds(2));
+    read(6, lockedBy(2));
+    assertThat(heldAfter(0)).map(HeldLock::getWaiters).containsExactly(0);
+
+    read(5, lockedBy(2));
+    clock.advance(Duration.ofSeconds(3));
+    read(5, lockedBy(2));
+    assertThat(heldAfter(0)).map(HeldLock::getBlockingMs).containsExactly(3_000L);
   }
 
   @Test
