@@ -6,6 +6,7 @@ import com.google.common.util.concurrent.UncheckedExecutionException;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.net.channel.StatusText;
 import dev.cairn.net.placement.PdClient;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -43,7 +44,7 @@ record StoreAnswers<R>(List<R> answers, List<String> failures) {
       case PERMISSION_DENIED -> throw new CairnException(ErrorCode.REQUEST_FAILED, text, failure);
       case UNIMPLEMENTED -> "it is of release 0.4 or earlier";
       case DEADLINE_EXCEEDED -> "it does not respond";
-      default -> text;
+      default -> StatusText.of(status);
     };
   }
 

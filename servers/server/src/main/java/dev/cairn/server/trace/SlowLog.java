@@ -1,6 +1,6 @@
 package dev.cairn.server.trace;
 
-import dev.cairn.base.bytes.Printable;
+import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.ReleasedMessages;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -63,9 +63,9 @@ public final class SlowLog implements CompletedRequest.Listener {
     return suppressedBefore;
   }
 
-  private static byte[] keyOf(CompletedRequest request) {
+  private static Key keyOf(CompletedRequest request) {
     var key = RequestKeys.first(request.request());
-    return key.substring(0, Math.min(key.size(), KEY_BYTES_MAX)).toByteArray();
+    return Key.of(key.substring(0, Math.min(key.size(), KEY_BYTES_MAX)).toByteArray());
   }
 
   private static void logRequest(CompletedRequest request, long suppressed) {
@@ -80,9 +80,7 @@ public final class SlowLog implements CompletedRequest.Listener {
               stage.name() + "_ms",
               "%.1f".formatted((stage.to() - stage.from()) / NANOS_PER_MILLI));
     }
-    line =
-        line.addKeyValue("client", request.client())
-            .addKeyValue("key", Printable.marked(keyOf(request)));
+    line = line.addKeyValue("client", request.client()).addKeyValue("key", keyOf(request));
     var source = request.context().getRequestSource();
     line = source.isEmpty() ? line : line.addKeyValue("source", source);
     (suppressed == 0 ? line : line.addKeyValue("suppressed", suppressed))
