@@ -2,6 +2,7 @@ package dev.cairn.it.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Ctl;
@@ -29,6 +30,10 @@ final class RemovedStoreIT {
 
   /// How long connections and log lines must stay absent; `-Dit.quiet=300` for five minutes.
   private static final Duration QUIET = Duration.ofSeconds(Long.getLong("it.quiet", 30));
+
+  /// A store trusts an address for this long. If it has just looked one up, as for a store that was
+  /// added a moment ago, it redials that address several times before it asks PD.
+  private static final Duration ADDRESS_CACHE_TTL = Duration.ofSeconds(5);
 
   private static final int RESIDUAL_EVENTS_MAX = 8;
 
@@ -67,6 +72,7 @@ final class RemovedStoreIT {
       RealCluster.awaiting("store " + id + " is a tombstone")
           .until(() -> stateOf(cluster, id) == StoreState.Tombstone);
       if (!dies) {
+        Uninterruptibles.sleepUninterruptibly(ADDRESS_CACHE_TTL);
         leaving.process().stop(RealCluster.DEADLINE);
       }
       assertThat(load.isAlive()).as("the load is still running").isTrue();
