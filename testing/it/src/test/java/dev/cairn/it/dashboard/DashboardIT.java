@@ -219,7 +219,7 @@ final class DashboardIT {
         var holder = client.txn().beginPessimistic()) {
       holder.put(key, "1");
       open(follower(), "clients");
-      awaitText("[aria-label='Oldest locks'] tr", holder.startTimestamp() + name);
+      awaitText("[aria-label='Oldest locks'] tr", holder.startTimestamp() + "\t" + name);
       awaitText("[aria-label='Oldest locks']", key);
       awaitText("[aria-label='Load by client']", name);
       browser.saveScreenshot(SCREENSHOTS.resolve("clients.png"));

@@ -24,6 +24,7 @@ import java.util.zip.ZipFile;
 /// recovery (`LostQuorumIT`) and the recovery of PD (`PdRecoverIT`).
 final class CommandTable {
   private static final String KEYSPACES = "/pd/api/v2/keyspaces";
+  private static final String CLIENTS = "/dashboard/api/clients";
   private static final String RECOVERY = "/admin/unsafe/remove-failed-stores/plan";
 
   /// The commands without a row, each with its reason and any test that covers it.
@@ -72,6 +73,7 @@ final class CommandTable {
           entry("cluster replace-ca", "needs SSH hosts: ShortSshClusterIT"),
           entry("cluster prometheus", "needs SSH hosts: ShortSshClusterIT"),
           entry("cluster destroy", "needs SSH hosts: ShortSshClusterIT"),
+          entry("ctl abort", "needs a transaction that holds locks: AbortCommandTest"),
           entry("bench pd", "needs a PD without a cluster: DashboardBenchmarkIT"),
           entry("bench tpcc", "loads 100 MB: TpccIT"));
 
@@ -226,6 +228,16 @@ final class CommandTable {
                 "ctl quota", (c, out) -> out.contains("4321") == c.pdMentions("/quotas", "4321")),
             change("ctl quota delete --name app", (c, _) -> c.pd("/quotas").isEmpty())),
         List.of(
+            change(
+                "ctl block intruder",
+                (c, _) -> c.allStoresAreUp() && c.pdMentions(CLIENTS, "intruder")),
+            report(
+                "ctl clients",
+                (c, out) -> out.contains("intruder") == c.pdMentions(CLIENTS, "intruder")),
+            change(
+                "ctl unblock intruder",
+                (c, _) -> c.allStoresAreUp() && !c.pdMentions(CLIENTS, "intruder"))),
+        List.of(
             change("ctl gc owner client", (c, _) -> c.pdHas("/gc", "/scopes/0/owner", "client")),
             change("ctl gc remove-barrier abandoned", (c, _) -> !c.pdMentions("/gc", "abandoned"))
                 .given(c -> c.holdGc("abandoned"))),
@@ -273,6 +285,10 @@ final class CommandTable {
             change("raw delete-range --prefix r/range/", (c, _) -> c.raw("r/range/1").isEmpty())),
         List.of(change("txn put t/put v", (c, _) -> c.txn("t/put").equals("v"))),
         List.of(change("txn delete t/delete", (c, _) -> c.txn("t/delete").isEmpty())),
+        List.of(change("txn delete --prefix v/all/", (c, _) -> c.txn("v/all/1").isEmpty())),
+        List.of(
+            change(
+                "undo --prefix v/undo/ --at $PAST --yes", (c, _) -> c.txn("v/undo/1").isEmpty())),
         List.of(change("txn demo", (c, _) -> c.txn("demo/bob").equals("110"))),
         List.of(change("function call append r/append v", (c, _) -> c.raw("r/append").equals("v"))),
         List.of(

@@ -50,7 +50,7 @@ final class ExitCodeIT {
 
   /// The commands that take `--keyspace`, without which an API V2 store refuses any caller.
   private static final Pattern DATA_COMMAND =
-      Pattern.compile("raw|txn (?!demo)|export|import|watch|replicate|function call");
+      Pattern.compile("raw|txn (?!demo)|undo|export|import|watch|replicate|function call");
 
   @TempDir private static Path inputs;
   @TempDir private Path home;
@@ -255,6 +255,7 @@ final class ExitCodeIT {
     var variables = new HashMap<String, String>();
     List.of("$STORE0", "$STORE1", "$REGION", "$LEVEL", "$BEFORE", "$AFTER")
         .forEach(name -> variables.put(name, "1"));
+    variables.put("$PAST", "-1s");
     variables.put("$IN", inputs.toString());
     variables.put("$OUT", Files.createTempDirectory(home, "out").toString());
     return new Target(pd, pd, variables, tls);

@@ -69,6 +69,8 @@ final class ObservedCluster implements AutoCloseable {
     variables.put("$BEFORE", Long.toString(client.txn().timestamp()));
     client.txn().execute(txn -> txn.put("t/old", "txn-value"));
     variables.put("$AFTER", Long.toString(client.txn().timestamp()));
+    variables.put("$PAST", variable("$AFTER"));
+    client.txn().execute(txn -> List.of("v/all/1", "v/undo/1").forEach(key -> txn.put(key, "v")));
     stores.addAll(cluster.stores());
     Collections.swap(stores, 0, stores.indexOf(cluster.awaitLeader(ByteString.EMPTY)));
     variables.put("$STORE0", storeId(0));
