@@ -75,12 +75,13 @@ final class ClientLoads {
     }
     counters.requests.increment();
     counters.bytes.add((long) request.getSerializedSize() + response.getSerializedSize());
+    if (isRejected) {
+      counters.rejections.increment();
+      return;
+    }
     long scanned = scannedKeys(response);
     if (scanned > 0) {
       counters.scannedKeys.add(scanned);
-    }
-    if (isRejected) {
-      counters.rejections.increment();
     }
   }
 

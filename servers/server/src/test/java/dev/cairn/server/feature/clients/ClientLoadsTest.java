@@ -61,6 +61,16 @@ final class ClientLoadsTest {
   }
 
   @Test
+  void thePairThatCarriesARejectionIsNoScannedKey() {
+    loads.record("blocked", REQUEST, ONE_PAIR, true);
+
+    assertThat(afterASecond())
+        .singleElement()
+        .returns(1.0, ClientLoad::getRejections)
+        .returns(0.0, ClientLoad::getScannedKeys);
+  }
+
+  @Test
   void aClientIsForgottenAfterTenSeconds() {
     loads.record("once", REQUEST, NOTHING, false);
     for (int i = 0; i < 10; i++) {
