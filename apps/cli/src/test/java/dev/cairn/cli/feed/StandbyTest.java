@@ -132,6 +132,7 @@ final class StandbyTest {
     try (var pair = new StandbyPair(from, to, "differs")) {
       pair.put("order", "open");
       pair.replicate("");
+      pair.awaitHealthy();
       pair.tamper(standby -> standby.txn().execute(txn -> txn.put("order", "paid")));
       var verified = pair.run("--verify");
       pair.put("later", "1");
