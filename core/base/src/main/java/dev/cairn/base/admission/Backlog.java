@@ -19,6 +19,9 @@ final class Backlog {
   /// A queue is long once its oldest entry has waited for this time.
   private static final long LONG_WAIT_NANOS = 200_000_000;
 
+  /// A burst may have 8,000 waiters for each second that they can wait.
+  private static final long WAIT_NANOS_PER_BURST_WAITER = 125_000;
+
   private static final long PERIOD_NANOS = 250_000_000;
 
   /// The length is steady if it changes by less than this share of the admissions.
@@ -55,17 +58,28 @@ final class Backlog {
   /// Returns false if the queue is full.
   boolean tryAdd(Waiter waiter, int lengthMax) {
     if (waiters.isEmpty()) {
-
       isSteady = false;
       cutsWaits = false;
       startPeriod(waiter.arrivalNanos());
     }
-    if (waiters.size() >= lengthMax) {
+    if (waiters.size() >= lengthMax || isBurstTooLarge(waiter)) {
       wasFullInPeriod = true;
       return false;
     }
     waiters.addLast(waiter);
     return true;
+  }
+
+  /// In a burst each new waiter takes the turn of an old one, which then expires. That costs much
+  /// more than a refusal on arrival: the JVM may have to deoptimize each parked thread.
+  private boolean isBurstTooLarge(Waiter waiter) {
+    return knowsDeadlines
+        && waiters.size() > waiter.waitNanosMax() / WAIT_NANOS_PER_BURST_WAITER
+        && isNewestFirst(waiter.arrivalNanos());
+  }
+
+  private boolean isNewestFirst(long now) {
+    return !isSteady && now - waiters.getFirst().arrivalNanos() > LONG_WAIT_NANOS;
   }
 
   /// Takes back a waiter that [#remove] has returned.
@@ -76,8 +90,7 @@ final class Backlog {
   /// Removes the waiter whose turn it is. The queue must not be empty.
   Waiter remove(long now) {
     admittedInPeriod++;
-    boolean isLong = now - waiters.getFirst().arrivalNanos() > LONG_WAIT_NANOS;
-    return isLong && !isSteady ? waiters.removeLast() : waiters.removeFirst();
+    return isNewestFirst(now) ? waiters.removeLast() : waiters.removeFirst();
   }
 
   /// Removes expired waiters, a few in each call. Callers that arrived together would otherwise all

@@ -26,6 +26,24 @@ final class AdmissionQueueTest {
   }
 
   @Test
+  void theExcessOfALargeBurstIsRefusedOnArrival() {
+    load.capacity = 25_000;
+    load.run(75_000, 1);
+    assertThat(load.run(75_000, 3)).isGreaterThan(24_000);
+    assertThat(queue.waiting()).isLessThan(12_000);
+    assertThat(load.late).isZero();
+  }
+
+  @Test
+  void manyCallsAtOnceSucceedIfTheirShortDeadlineAllowsIt() {
+    load.capacity = 25_000;
+    for (int i = 0; i < 10_000; i++) {
+      load.call(queue, 1, () -> {});
+    }
+    assertThat(load.run(0, 1)).isEqualTo(10_000);
+  }
+
+  @Test
   void afterABurstWithLongDeadlinesNewCallsDoNotWaitForTheBacklog() {
     load.deadline = Duration.ofSeconds(20);
     load.run(6_000, 5);

@@ -23,6 +23,8 @@ final class CallerLag {
   /// Counts the calls of all clients, since they share the process's cores. It may overflow.
   private static final AtomicInteger CALLS = new AtomicInteger();
 
+  private static final ThreadLocal<Boolean> WAS_REFUSED = ThreadLocal.withInitial(() -> false);
+
   private final long lagNanosMax;
   private final AtomicReference<@Nullable Probe> probe = new AtomicReference<>();
   private volatile boolean wasLate;
@@ -42,11 +44,16 @@ final class CallerLag {
         && now - current.sinceNanos > (wasLate ? lagNanosMax / REPEAT_DIVISOR : lagNanosMax);
   }
 
-  /// How long a refused call should wait before it fails.
+  /// How long a refused call of the current thread should wait before it fails.
   ///
   /// The JVM's scheduler drains one queue before it looks at the next. Callers that soon retry a
-  /// refusal can keep their queue filled, and those that have a result would then never run.
+  /// refusal can keep their queue filled, and those that have a result would then never run. A
+  /// thread's first refusal does not wait, since a burst of new threads would pile up.
   long refusalDelayNanos(long now) {
+    if (!WAS_REFUSED.get()) {
+      WAS_REFUSED.set(true);
+      return 0;
+    }
     var current = probe.get();
     long lag = current == null ? 0 : now - current.sinceNanos;
     return lag > lagNanosMax ? Math.min(lag, TIMEOUT_DIVISOR * lagNanosMax) : 0;

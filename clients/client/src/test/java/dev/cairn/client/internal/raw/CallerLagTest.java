@@ -3,6 +3,8 @@ package dev.cairn.client.internal.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -28,11 +30,22 @@ final class CallerLagTest {
   @Test
   void refusalsSlowDownWhileTheyDoNotEndTheLag() {
     lag.onResult(call, 0);
+    var _ = lag.refusalDelayNanos(0);
     assertThat(lag.refusalDelayNanos(150 * MILLI)).isZero();
     assertThat(lag.refusalDelayNanos(300 * MILLI)).isEqualTo(300 * MILLI);
     assertThat(lag.refusalDelayNanos(5_000 * MILLI)).isEqualTo(1_000 * MILLI);
     lag.onResumed(call, 5_000 * MILLI);
     assertThat(lag.refusalDelayNanos(5_000 * MILLI)).isZero();
+  }
+
+  @Test
+  void onlyAThreadThatRetriesWaitsForItsRefusal() throws Exception {
+    lag.onResult(call, 0);
+    long now = 300 * MILLI;
+    var delays =
+        new FutureTask<>(() -> List.of(lag.refusalDelayNanos(now), lag.refusalDelayNanos(now)));
+    Thread.startVirtualThread(delays);
+    assertThat(delays.get()).containsExactly(0L, now);
   }
 
   @Test
