@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
@@ -119,6 +120,19 @@ final class EndedCallTest {
     client.close();
     assertThatThrownBy(write::join).hasCauseInstanceOf(UnavailableException.class);
     assertThatThrownBy(txnRead::join).hasCauseInstanceOf(UnavailableException.class);
+  }
+
+  @Test
+  void aVirtualThreadWaitsForPdOnlyUntilItsDeadline() {
+    var client = cluster.connect(builder -> builder.timeout(Duration.ofMillis(200)));
+    cluster.pd.gate = new CompletableFuture<>();
+    var timestamp = new FutureTask<>(() -> client.txn().snapshot());
+    Thread.startVirtualThread(timestamp);
+    assertThatThrownBy(timestamp::get)
+        .cause()
+        .isInstanceOfSatisfying(
+            UnavailableException.class,
+            failure -> assertThat(failure.code()).isEqualTo(ErrorCode.PD_UNREACHABLE));
   }
 
   @RepeatedTest(5)

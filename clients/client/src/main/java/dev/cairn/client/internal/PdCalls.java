@@ -1,5 +1,6 @@
 package dev.cairn.client.internal;
 
+import dev.cairn.base.env.VirtualThreads;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.error.UnavailableException;
@@ -26,6 +27,10 @@ final class PdCalls {
 
   /// Blocks for the result. Throws [UnavailableException] after `timeout`.
   <T> T await(CompletableFuture<T> call, Duration timeout) {
+    if (VirtualThreads.isVirtual(Thread.currentThread())) {
+      // Its timed wait would wake the JDK's timer thread twice.
+      return Futures.await(within(call, timeout));
+    }
     try {
       return call.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
