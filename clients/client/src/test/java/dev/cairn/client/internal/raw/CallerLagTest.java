@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -39,7 +40,7 @@ final class CallerLagTest {
   }
 
   @Test
-  void onlyAThreadThatRetriesWaitsForItsRefusal() throws Exception {
+  void onlyAThreadThatRetriesWaitsForItsRefusal() throws ExecutionException, InterruptedException {
     lag.onResult(call, 0);
     long now = 300 * MILLI;
     var delays =
