@@ -2,7 +2,6 @@ package dev.cairn.dashboard;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
@@ -11,13 +10,12 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.json.Json;
 import java.util.List;
 import java.util.Map;
 
 /// Writes the API's responses.
 final class JsonResponses {
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   /// What every successful response says about its source.
   ///
   /// @param leader the name of the member that answered
@@ -54,7 +52,7 @@ final class JsonResponses {
             .contentType(MediaType.JSON_UTF_8)
             .set(HttpHeaderNames.CACHE_CONTROL, "no-store");
     try {
-      return HttpResponse.of(headers.build(), HttpData.wrap(JSON.writeValueAsBytes(body)));
+      return HttpResponse.of(headers.build(), HttpData.wrap(Json.MAPPER.writeValueAsBytes(body)));
     } catch (JsonProcessingException e) {
       throw new CairnException(ErrorCode.BUG, "cannot serialize the response as JSON", e);
     }

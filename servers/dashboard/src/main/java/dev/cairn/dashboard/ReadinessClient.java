@@ -2,13 +2,13 @@ package dev.cairn.dashboard;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.linecorp.armeria.client.ResponseTimeoutException;
 import com.linecorp.armeria.client.ResponseTimeoutMode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.ContentTooLargeException;
 import com.linecorp.armeria.common.util.Exceptions;
 import dev.cairn.base.env.Clock;
+import dev.cairn.net.json.Json;
 import dev.cairn.pd.api.tls.PdTls;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,6 @@ import java.util.regex.Pattern;
 
 /// Asks a node for `/ready?verbose`, with PD's certificate. Thread-safe.
 final class ReadinessClient implements ReadinessCache.Source {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final int RESPONSE_BYTES_MAX = 256 << 10;
   private static final int CHECKS_MAX = 64;
@@ -63,7 +62,7 @@ final class ReadinessClient implements ReadinessCache.Source {
   NodeReadiness parse(AggregatedHttpResponse response) {
     JsonNode report;
     try {
-      report = JSON.readTree(response.contentUtf8());
+      report = Json.MAPPER.readTree(response.contentUtf8());
     } catch (JsonProcessingException e) {
       return notAReport(response);
     }

@@ -2,12 +2,12 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.json.Json;
 import dev.cairn.tools.io.TextTable;
 import java.net.URI;
 import java.util.function.Supplier;
@@ -61,7 +61,7 @@ final class EncryptionCtl extends CtlSubcommand {
 
   private static JsonNode statusOf(StoreStatusClient store) {
     try {
-      return new ObjectMapper().readTree(store.get(PATH));
+      return Json.MAPPER.readTree(store.get(PATH));
     } catch (JsonProcessingException e) {
       throw new CairnException(ErrorCode.REQUEST_FAILED, "its response is not JSON", e);
     }

@@ -2,12 +2,12 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.json.Json;
 import dev.cairn.tools.io.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -118,8 +118,6 @@ final class RuleCtl implements Runnable {
         ""
       })
   static final class Set extends CtlSubcommand {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Parameters(paramLabel = "FILE", description = "JSON file with one rule or an array of rules.")
     private Path file = Path.of("");
@@ -127,7 +125,7 @@ final class RuleCtl implements Runnable {
     @Override
     public Integer call() {
       var read = read();
-      var batch = JSON.createArrayNode();
+      var batch = Json.MAPPER.createArrayNode();
       for (var rule : read.isArray() ? read : List.of(read)) {
         if (!rule.isObject()) {
           throw new CairnException(
@@ -141,7 +139,7 @@ final class RuleCtl implements Runnable {
 
     private JsonNode read() {
       try {
-        return JSON.readTree(Files.readString(file));
+        return Json.MAPPER.readTree(Files.readString(file));
       } catch (JsonProcessingException e) {
         throw new CairnException(
             ErrorCode.CONFIG_INVALID, file + " is not JSON: " + e.getOriginalMessage(), e);

@@ -1,11 +1,11 @@
 package dev.cairn.cli.ctl;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.json.Json;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,7 +32,7 @@ public final class UnencryptedBackupWarning {
         return true;
       }
       var store = StoreStatusClient.of(pd, http, null).getFirst();
-      return !new ObjectMapper().readTree(store.get(ROUTE)).path("master_key").asText().isEmpty();
+      return !Json.MAPPER.readTree(store.get(ROUTE)).path("master_key").asText().isEmpty();
     } catch (CairnException | IOException _) {
       return false;
     }

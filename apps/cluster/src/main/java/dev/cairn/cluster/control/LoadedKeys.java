@@ -1,7 +1,6 @@
 package dev.cairn.cluster.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.cluster.cert.CertificateDirectory;
@@ -10,6 +9,7 @@ import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.plan.Step;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.json.Json;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
@@ -25,7 +25,6 @@ import java.util.stream.Stream;
 /// Asks each server which certificates and which master key it has loaded. A delivered file is not
 /// yet in use, and the server may refuse it.
 public final class LoadedKeys {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int NOT_FOUND = 404;
 
   private final Topology topology;
@@ -221,7 +220,7 @@ public final class LoadedKeys {
     if (response.statusCode() != 200) {
       throw new IOException("HTTP status " + response.statusCode());
     }
-    return JSON.readValue(response.body(), JsonNode.class);
+    return Json.MAPPER.readValue(response.body(), JsonNode.class);
   }
 
   private static Optional<Step> first(Stream<Optional<Step>> steps) {

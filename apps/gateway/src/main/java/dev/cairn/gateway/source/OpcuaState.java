@@ -1,9 +1,9 @@
 package dev.cairn.gateway.source;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.gateway.storage.SourceStates;
+import dev.cairn.net.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -14,7 +14,6 @@ import java.util.Optional;
 /// @param serverRun see [OpcuaSession#serverRun]
 /// @param token ties the stored position to this subscription
 record OpcuaState(String serverRun, long subscriptionId, String token, List<Item> items) {
-  private static final JsonMapper JSON = new JsonMapper();
   private static final String NAME = "opcua";
   private static final String POSITION = "opcua-position";
 
@@ -36,7 +35,7 @@ record OpcuaState(String serverRun, long subscriptionId, String token, List<Item
     try {
       return text.isEmpty()
           ? Optional.empty()
-          : Optional.of(JSON.readValue(text, OpcuaState.class));
+          : Optional.of(Json.MAPPER.readValue(text, OpcuaState.class));
     } catch (IOException e) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
@@ -47,7 +46,7 @@ record OpcuaState(String serverRun, long subscriptionId, String token, List<Item
 
   void write(SourceStates states) {
     try {
-      states.write(NAME, JSON.writeValueAsString(this));
+      states.write(NAME, Json.MAPPER.writeValueAsString(this));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

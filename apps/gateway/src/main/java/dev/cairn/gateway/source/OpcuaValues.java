@@ -1,6 +1,5 @@
 package dev.cairn.gateway.source;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Ascii;
 import dev.cairn.gateway.config.GatewayConfig;
 import dev.cairn.gateway.mapping.Decoded;
@@ -9,6 +8,7 @@ import dev.cairn.gateway.mapping.Mapping;
 import dev.cairn.gateway.mapping.Problem;
 import dev.cairn.gateway.mapping.Reading;
 import dev.cairn.gateway.storage.Content;
+import dev.cairn.net.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns OPC UA values into messages, and those into readings. Immutable.
 public final class OpcuaValues {
-  private static final JsonMapper JSON = new JsonMapper();
   private static final int TEXT_LENGTH_MAX = 64 << 10;
 
   private final Map<Target, Mapping.Node> byTarget = new HashMap<>();
@@ -73,7 +72,8 @@ public final class OpcuaValues {
             text(value.serverTime()),
             text(value.sourceTime()));
     try {
-      var message = new DeviceMessage(target.id, JSON.writeValueAsBytes(payload), arrival, false);
+      var message =
+          new DeviceMessage(target.id, Json.MAPPER.writeValueAsBytes(payload), arrival, false);
       return new Content.Mapped(message, decode(target.id, payload, arrival));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -88,7 +88,9 @@ public final class OpcuaValues {
   public Decoded decode(DeviceMessage message) {
     try {
       return decode(
-          message.topic(), JSON.readValue(message.payload(), Payload.class), message.arrival());
+          message.topic(),
+          Json.MAPPER.readValue(message.payload(), Payload.class),
+          message.arrival());
     } catch (IOException e) {
       return Decoded.failed(Problem.Reason.UNDECODABLE, "not an OPC UA value: " + e.getMessage());
     }

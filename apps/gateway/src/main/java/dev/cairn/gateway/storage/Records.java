@@ -1,23 +1,22 @@
 package dev.cairn.gateway.storage;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.KeyValue;
+import dev.cairn.net.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /// The JSON values of the gateway's raw keys.
 final class Records {
-  private static final JsonMapper JSON = new JsonMapper();
-
   private Records() {}
 
   static <T> KeyValue encode(String key, T value) {
     try {
-      return KeyValue.of(key.getBytes(StandardCharsets.UTF_8), JSON.writeValueAsBytes(value));
+      return KeyValue.of(
+          key.getBytes(StandardCharsets.UTF_8), Json.MAPPER.writeValueAsBytes(value));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -25,7 +24,7 @@ final class Records {
 
   static <T> T decode(KeyValue pair, Class<T> type) {
     try {
-      return JSON.readValue(pair.value(), type);
+      return Json.MAPPER.readValue(pair.value(), type);
     } catch (IOException e) {
       throw foreign(pair, e);
     }

@@ -2,12 +2,12 @@ package dev.cairn.tools.io;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.json.Json;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A client of PD's HTTP API.
 public final class PdHttpClient {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int READ_ATTEMPTS_MAX = 6;
   private static final Duration BUSY_PAUSE = Duration.ofMillis(300);
 
@@ -68,7 +67,7 @@ public final class PdHttpClient {
                   && !response.body().startsWith(ReleasedMessages.NO_PD_LEADER);
           throw new IOException(ErrorLine.joinLines(response.body()));
         }
-        var parsed = JSON.readTree(response.body());
+        var parsed = Json.MAPPER.readTree(response.body());
         if (response.statusCode() == 200) {
           return parsed;
         }
@@ -121,7 +120,7 @@ public final class PdHttpClient {
   /// Parses a response body.
   public static JsonNode parse(String response) {
     try {
-      return JSON.readTree(response);
+      return Json.MAPPER.readTree(response);
     } catch (JsonProcessingException e) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED, "the response is not JSON: " + response, e);
@@ -131,7 +130,7 @@ public final class PdHttpClient {
   /// Formats JSON with indentation.
   public static String pretty(JsonNode node) {
     try {
-      return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(node);
+      return Json.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(node);
     } catch (JsonProcessingException e) {
       throw new CairnException(ErrorCode.BUG, "cannot format the response as JSON", e);
     }

@@ -1,9 +1,9 @@
 package dev.cairn.tools.replicate;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.cairn.client.internal.WriteFence;
+import dev.cairn.net.json.Json;
 import org.jspecify.annotations.Nullable;
 
 /// What the command keeps in a write fence, as JSON.
@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 /// @param timestamp in a chosen standby, the lowest checkpoint of its keyspaces; in another
 ///   standby, its own timestamp when the note was written
 record FenceNote(Phase phase, String peer, long timestamp) {
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   /// The names are stored.
   enum Phase {
     /// A standby whose token a replicator has.
@@ -59,7 +57,7 @@ record FenceNote(Phase phase, String peer, long timestamp) {
   /// Null for the note of another command or of a later release.
   static @Nullable FenceNote decode(ByteString note) {
     try {
-      var json = JSON.readTree(note.toStringUtf8());
+      var json = Json.MAPPER.readTree(note.toStringUtf8());
       return new FenceNote(
           Phase.valueOf(json.path("phase").asText()),
           json.path("peer").asText(),
@@ -71,7 +69,8 @@ record FenceNote(Phase phase, String peer, long timestamp) {
 
   ByteString encode() {
     return ByteString.copyFromUtf8(
-        JSON.createObjectNode()
+        Json.MAPPER
+            .createObjectNode()
             .put("phase", phase.name())
             .put("peer", peer)
             .put("timestamp", timestamp)

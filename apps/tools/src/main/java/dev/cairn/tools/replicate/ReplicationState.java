@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
+import dev.cairn.net.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Objects;
@@ -44,7 +44,6 @@ record ReplicationState(
     @Nullable String difference,
     @Nullable Heartbeat heartbeat,
     Coverage coverage) {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final ByteString MARK = ByteString.copyFromUtf8("cairn-replication ");
   private static final String VERSION_1_GAP = "the primary had a change outside transactions";
   private static final Pattern FORMAT =
@@ -84,7 +83,9 @@ record ReplicationState(
     }
     var details =
         parts.group(6) == null
-            ? JSON.createObjectNode().put("gap", parts.group(5) == null ? null : VERSION_1_GAP)
+            ? Json.MAPPER
+                .createObjectNode()
+                .put("gap", parts.group(5) == null ? null : VERSION_1_GAP)
             : parse(new String(value, parts.start(6), parts.end(6) - parts.start(6), UTF_8));
     var beat = details.path("heartbeat");
     return new ReplicationState(
@@ -114,7 +115,7 @@ record ReplicationState(
 
   private static JsonNode parse(String details) {
     try {
-      return JSON.readTree(details);
+      return Json.MAPPER.readTree(details);
     } catch (JsonProcessingException e) {
       throw damaged(e);
     }
@@ -141,7 +142,7 @@ record ReplicationState(
         && (gap == null || gap.equals(VERSION_1_GAP))) {
       return ("cairn-replication 1 " + position + (gap == null ? "" : " gap")).getBytes(UTF_8);
     }
-    var details = JSON.createObjectNode();
+    var details = Json.MAPPER.createObjectNode();
     if (gap != null) {
       details.put("gap", gap);
     }

@@ -1,8 +1,7 @@
 package dev.cairn.net.ready;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.cairn.net.json.Json;
 import dev.cairn.net.status.StatusReply;
 import dev.cairn.net.status.StatusRoute;
 import java.io.UncheckedIOException;
@@ -21,11 +20,6 @@ import java.util.function.Function;
 /// the same top-level fields of the verbose response.
 public final class ReadyRoutes {
   private static final StatusReply OK = StatusReply.text(200, "ok\n");
-
-  /// Initialized on the first verbose request, to keep Jackson off the startup path.
-  private static final class Json {
-    static final ObjectWriter WRITER = new JsonMapper().writerWithDefaultPrettyPrinter();
-  }
 
   private ReadyRoutes() {}
 
@@ -121,7 +115,7 @@ public final class ReadyRoutes {
     }
     tree.put("subsystems", subsystems);
     try {
-      return Json.WRITER.writeValueAsString(tree) + "\n";
+      return Json.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(tree) + "\n";
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException("readiness cannot be written as JSON", e);
     }

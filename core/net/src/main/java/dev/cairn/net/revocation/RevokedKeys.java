@@ -3,8 +3,8 @@ package dev.cairn.net.revocation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
+import dev.cairn.net.json.Json;
 import dev.cairn.net.tls.KeyHashes;
 import java.util.Collections;
 import java.util.HashMap;
@@ -19,7 +19,6 @@ import java.util.regex.Pattern;
 public record RevokedKeys(Map<String, String> names) {
   private static final int NAME_LENGTH_MAX = 64;
   private static final Pattern UNPRINTABLE = Pattern.compile("[^ -~]");
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   public static final RevokedKeys NONE = new RevokedKeys(Map.of());
 
@@ -44,7 +43,7 @@ public record RevokedKeys(Map<String, String> names) {
 
   public static RevokedKeys fromJson(String json) {
     try {
-      var revoked = JSON.readTree(json).path("revoked");
+      var revoked = Json.MAPPER.readTree(json).path("revoked");
       if (!revoked.isObject()) {
         throw new IllegalArgumentException("'revoked' must be an object of key hashes and names");
       }
@@ -57,7 +56,7 @@ public record RevokedKeys(Map<String, String> names) {
   }
 
   public String toJson() {
-    var json = JSON.createObjectNode();
+    var json = Json.MAPPER.createObjectNode();
     names.forEach(json.putObject("revoked")::put);
     return json.toString();
   }

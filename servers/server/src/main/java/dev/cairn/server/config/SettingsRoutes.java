@@ -3,7 +3,6 @@ package dev.cairn.server.config;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.ConfigDialect;
@@ -14,6 +13,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.net.http.TidbSetConfig;
+import dev.cairn.net.json.Json;
 import dev.cairn.net.status.StatusReply;
 import dev.cairn.net.status.StatusRoute;
 import dev.cairn.net.status.StatusRoutes;
@@ -48,11 +48,6 @@ public final class SettingsRoutes {
   /// TiKV's current names of the settings that have another name in Cairn.
   private static final List<String> TIKV_NAMES =
       List.of("readpool.unified.max-thread-count", "server.graceful-shutdown-timeout");
-
-  /// Loaded on first use, to keep Jackson out of the store's start.
-  private static final class Json {
-    static final ObjectMapper MAPPER = new ObjectMapper();
-  }
 
   /// The outcome of an accepted change.
   ///

@@ -1,11 +1,11 @@
 package dev.cairn.benchmarks.br;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.json.Json;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.tls.Tls;
 import io.grpc.CallOptions;
@@ -46,7 +46,6 @@ final class BrConnection implements AutoCloseable {
 
   private static final long FIRST_PAUSE_MILLIS = 40;
   private static final long LONGEST_PAUSE_MILLIS = 10_000;
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ClusterConnection cluster;
   private final JsonHttpClient http;
@@ -164,7 +163,7 @@ final class BrConnection implements AutoCloseable {
 
   void postToPd(String path, Map<String, ?> body, Set<Integer> acceptedStatuses) {
     var uri = http.uri(pdAddress, "/pd/api/v1/" + path);
-    send("POST", uri, JSON.valueToTree(body).toString(), acceptedStatuses);
+    send("POST", uri, Json.MAPPER.valueToTree(body).toString(), acceptedStatuses);
   }
 
   private String send(String method, URI uri, @Nullable String body, Set<Integer> accepted) {
@@ -184,7 +183,7 @@ final class BrConnection implements AutoCloseable {
 
   private static JsonNode parse(String json) {
     try {
-      return JSON.readTree(json);
+      return Json.MAPPER.readTree(json);
     } catch (IOException e) {
       throw new BrException("not JSON: " + json, e);
     }

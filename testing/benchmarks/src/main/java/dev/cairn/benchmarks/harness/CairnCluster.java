@@ -4,7 +4,7 @@ import static dev.cairn.benchmarks.harness.Commands.cairn;
 import static dev.cairn.benchmarks.harness.Commands.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.cairn.net.json.Json;
 import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,7 +21,6 @@ public final class CairnCluster {
   private static final int REPLICAS = 3;
   private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(15);
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Workspace workspace;
   private final String launcher;
@@ -178,13 +177,14 @@ public final class CairnCluster {
 
   /// A GET from PD's HTTP API.
   public JsonNode query(String path) throws IOException {
-    return JSON.readTree(pdEndpoints.getFirst().get("/pd/api/v1/" + path));
+    return Json.MAPPER.readTree(pdEndpoints.getFirst().get("/pd/api/v1/" + path));
   }
 
   /// Asks PD to move a Region's leader. PD may refuse, for example while it has another operator.
   public void requestLeaderTransfer(long region, long store) throws IOException {
     var operator =
-        JSON.createObjectNode()
+        Json.MAPPER
+            .createObjectNode()
             .put("name", "transfer-leader")
             .put("region_id", region)
             .put("to_store_id", store);

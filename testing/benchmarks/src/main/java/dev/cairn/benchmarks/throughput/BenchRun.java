@@ -3,10 +3,10 @@ package dev.cairn.benchmarks.throughput;
 import static dev.cairn.benchmarks.harness.Commands.cairn;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.cairn.benchmarks.harness.BenchKeys;
 import dev.cairn.benchmarks.harness.Usage;
 import dev.cairn.benchmarks.harness.Workspace;
+import dev.cairn.net.json.Json;
 import java.io.IOException;
 
 /// One run of `cairn bench raw` with only puts or only gets.
@@ -25,7 +25,7 @@ record BenchRun(JsonNode report, Usage usage) {
     if (start < 0) {
       throw new IOException("cairn " + arguments + " printed no result:\n" + output);
     }
-    return new BenchRun(new ObjectMapper().readTree(output.substring(start)), usage);
+    return new BenchRun(Json.MAPPER.readTree(output.substring(start)), usage);
   }
 
   private JsonNode figures() {

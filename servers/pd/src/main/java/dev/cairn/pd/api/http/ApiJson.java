@@ -1,12 +1,12 @@
 package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.Peer;
+import dev.cairn.net.json.Json;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.RegionsInfo;
@@ -28,7 +28,6 @@ import java.util.function.ToIntFunction;
 /// human-readable sizes and omitted empty fields. Thread-safe.
 public final class ApiJson {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
   private final Membership membership;
@@ -84,7 +83,7 @@ public final class ApiJson {
   }
 
   JsonNode faultTolerance() {
-    return JSON.valueToTree(tolerance.get());
+    return Json.MAPPER.valueToTree(tolerance.get());
   }
 
   long clusterId() {

@@ -2,7 +2,6 @@ package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
@@ -17,6 +16,7 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.json.Json;
 import dev.cairn.pd.api.admission.MethodLimitRegistry;
 import dev.cairn.pd.metadata.format.FormatCoordinator;
 import dev.cairn.pd.metadata.membership.MembershipService;
@@ -58,7 +58,6 @@ public final class HttpApi {
           "/config/rule",
           "/config/placement-rule");
 
-  private final ObjectMapper json = new ObjectMapper();
   private final HotRegionHistory hotHistory = new HotRegionHistory();
   private final MembershipService membershipService;
   private final FormatCoordinator formats;
@@ -275,7 +274,7 @@ public final class HttpApi {
       return HttpResponse.of(response.status(), MediaType.PLAIN_TEXT_UTF_8, "");
     }
     try {
-      var bytes = json.writerWithDefaultPrettyPrinter().writeValueAsBytes(body);
+      var bytes = Json.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(body);
       return HttpResponse.of(
           response.status(),
           MediaType.JSON_UTF_8,

@@ -2,7 +2,6 @@ package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.linecorp.armeria.client.Endpoint;
 import com.linecorp.armeria.client.UnprocessedRequestException;
 import com.linecorp.armeria.client.endpoint.EndpointGroup;
@@ -18,6 +17,7 @@ import com.linecorp.armeria.common.MediaType;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.net.json.Json;
 import dev.cairn.net.tls.TlsAlerts;
 import dev.cairn.pd.api.tls.PdTls;
 import dev.cairn.pd.metadata.raft.JoinState;
@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
 /// @param tls owned by the caller
 public record JoinClient(List<URI> memberUrls, PdTls tls) {
   private static final Logger log = LoggerFactory.getLogger(JoinClient.class);
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int ATTEMPTS_PER_WARNING = 12;
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
@@ -135,7 +134,7 @@ public record JoinClient(List<URI> memberUrls, PdTls tls) {
 
   private static JsonNode parseBody(AggregatedHttpResponse response) {
     try {
-      return JSON.readTree(response.contentUtf8());
+      return Json.MAPPER.readTree(response.contentUtf8());
     } catch (JsonProcessingException e) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,

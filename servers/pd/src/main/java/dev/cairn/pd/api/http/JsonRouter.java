@@ -2,19 +2,17 @@ package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.cairn.net.json.Json;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /// Registers JSON routes under a root path such as `/pd/api/v1`.
 record JsonRouter(HttpApi api, ServerBuilder server, String root) {
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   void get(String path, Function<ServiceRequestContext, JsonResponse> handler) {
     api.addReadRoute(server, root + path, handler);
   }
@@ -46,7 +44,7 @@ record JsonRouter(HttpApi api, ServerBuilder server, String root) {
 
   private static JsonNode parse(String body) {
     try {
-      return body.isBlank() ? NullNode.instance : JSON.readTree(body);
+      return body.isBlank() ? NullNode.instance : Json.MAPPER.readTree(body);
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException("the body must be JSON: " + e.getOriginalMessage(), e);
     }

@@ -4,13 +4,13 @@ import static dev.cairn.pd.api.http.HttpApi.API;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.cairn.net.json.Json;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.cluster.StoreChangeResult;
 import dev.cairn.pd.cluster.StoreEvent;
@@ -50,7 +50,6 @@ import java.util.stream.Collectors;
 ///
 /// With `?ttlSecond=`, a limit is temporary. Thread-safe.
 final class StoreRoutes {
-  private final ObjectMapper json = new ObjectMapper();
   private final HttpApi http;
   private final PlacementDriver driver;
   private final ApiJson apiJson;
@@ -322,7 +321,7 @@ final class StoreRoutes {
 
   private JsonNode parse(String body) {
     try {
-      return json.readTree(body);
+      return Json.MAPPER.readTree(body);
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException("the body must be JSON: " + e.getOriginalMessage(), e);
     }

@@ -4,13 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.json.Json;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaStore;
@@ -36,9 +35,6 @@ public final class RegionLabeler {
   /// Begins the id of the rule that PD adds when it splits a keyspace off.
   public static final String KEYSPACE_RULE_PREFIX = "keyspaces/";
 
-  /// Prepared here, because a first read would take a lock that parallel simulations share.
-  private static final ObjectReader JSON = new ObjectMapper().readerFor(JsonNode.class);
-
   private static final String DENY = "deny";
 
   private final MetaStore meta;
@@ -54,7 +50,7 @@ public final class RegionLabeler {
     this.clock = clock;
     for (var pair : meta.range(MetaKeys.REGION_LABELS, Integer.MAX_VALUE)) {
       try {
-        var rule = LabelJson.toRule(JSON.readTree(new String(pair.value(), UTF_8)), 0);
+        var rule = LabelJson.toRule(Json.TREE_READER.readTree(new String(pair.value(), UTF_8)), 0);
         rules.put(rule.id(), rule);
       } catch (JsonProcessingException e) {
         throw new CairnException(

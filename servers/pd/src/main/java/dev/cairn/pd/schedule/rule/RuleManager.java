@@ -4,11 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.json.Json;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaStore;
@@ -24,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// follows `max-replicas`. It is persisted only if it was removed or changed in something other
 /// than its count. Not thread-safe.
 public final class RuleManager {
-  /// Prepared here, because a first read would take a lock that parallel simulations share.
-  private static final ObjectReader JSON = new ObjectMapper().readerFor(JsonNode.class);
-
   private static final byte[] REMOVED = "{}".getBytes(UTF_8);
 
   private final MetaStore meta;
@@ -64,7 +60,7 @@ public final class RuleManager {
 
   private static JsonNode parse(Key key, byte[] value) {
     try {
-      return JSON.readTree(new String(value, UTF_8));
+      return Json.TREE_READER.readTree(new String(value, UTF_8));
     } catch (JsonProcessingException e) {
       throw new CairnException(
           ErrorCode.FILE_CORRUPT,

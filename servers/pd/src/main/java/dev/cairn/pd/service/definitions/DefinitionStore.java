@@ -2,11 +2,11 @@ package dev.cairn.pd.service.definitions;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.net.json.Json;
 import dev.cairn.net.placement.DefinitionsClient;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.label.LabelJson;
@@ -50,7 +50,6 @@ public final class DefinitionStore {
   private static final String FUNCTION = "function";
   private static final String RULE_GROUP = "placement rule group";
   private static final String LABEL_RULE = "Region label rule";
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final BlockingEtcd etcd;
   private final FunctionCatalog functions;
@@ -221,7 +220,7 @@ public final class DefinitionStore {
 
   private static JsonNode parse(String value) {
     try {
-      return JSON.readTree(value);
+      return Json.MAPPER.readTree(value);
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException("it is not valid JSON", e);
     }
