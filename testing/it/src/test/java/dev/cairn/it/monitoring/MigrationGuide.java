@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 ///
 /// @param rows the rows that name a stock rule or a panel
 record MigrationGuide(List<Row> rows) {
-  private static final Path FILE = Path.of("../../docs/start/migrating.md");
+  private static final Path FILE = Path.of("../../docs/start/tikv-monitoring.md");
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
   /// The text in backquotes of each column.
@@ -19,7 +19,7 @@ record MigrationGuide(List<Row> rows) {
   static MigrationGuide read() throws IOException {
     var text = Files.readString(FILE);
     return new MigrationGuide(
-        text.substring(text.indexOf("### Rules that cannot fire"))
+        text.substring(text.indexOf("## Rules that cannot fire"))
             .lines()
             .filter(line -> line.startsWith("| "))
             .map(line -> line.split("\\|", -1))
