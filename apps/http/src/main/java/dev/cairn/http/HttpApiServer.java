@@ -1,5 +1,6 @@
 package dev.cairn.http;
 
+import dev.cairn.base.env.Periodic;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
@@ -146,8 +147,8 @@ public final class HttpApiServer implements AutoCloseable {
 
     var timer = env.loops().open("http-refresh", fatal::complete);
     teardown.push(timer::close);
-    repeat(timer, config.tls()::refresh);
-    repeat(timer, clients::refreshKeyspaces);
+    Periodic.runLater(timer, REFRESH_INTERVAL, config.tls()::refresh);
+    Periodic.runLater(timer, REFRESH_INTERVAL, clients::refreshKeyspaces);
     awaitCluster(() -> PdClient.await(pd.members()));
     if (config.authenticates()) {
       awaitCluster(clients::checkThatStoresApplyCallersRights);
@@ -201,15 +202,6 @@ public final class HttpApiServer implements AutoCloseable {
         Uninterruptibles.sleepUninterruptibly(RETRY_INTERVAL);
       }
     }
-  }
-
-  private static void repeat(Loop timer, Runnable task) {
-    timer.schedule(
-        REFRESH_INTERVAL,
-        () -> {
-          task.run();
-          repeat(timer, task);
-        });
   }
 
   private static void checkReady(PdClient pd, StoreReachability stores) {

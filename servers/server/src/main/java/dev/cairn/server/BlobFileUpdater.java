@@ -1,6 +1,7 @@
 package dev.cairn.server;
 
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.rocks.RocksEngine;
@@ -27,7 +28,7 @@ final class BlobFileUpdater implements AutoCloseable {
     this.level = level;
     this.valueBytesMin = valueBytesMin;
     this.loop = loop;
-    loop.execute(this::update);
+    Periodic.run(loop, INTERVAL, this::update);
   }
 
   private void update() {
@@ -43,7 +44,6 @@ final class BlobFileUpdater implements AutoCloseable {
       }
       isFailing = true;
     }
-    loop.schedule(INTERVAL, this::update);
   }
 
   @Override

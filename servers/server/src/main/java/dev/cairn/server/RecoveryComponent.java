@@ -2,6 +2,7 @@ package dev.cairn.server;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.tso.Timestamps;
@@ -56,7 +57,7 @@ final class RecoveryComponent implements AutoCloseable {
     pd = client(context, dependencies.cluster());
     reporter = new SurveyReporter(pd, cluster, store, this::survey);
     loop = unwatched.open("store-" + store + "-pd-recovery", context.onFatal());
-    loop.schedule(POLL_INTERVAL, this::tick);
+    Periodic.runLater(loop, POLL_INTERVAL, this::tick);
   }
 
   /// Waits until PD serves the cluster that `dataDir` belongs to, if it belongs to one.
@@ -122,7 +123,6 @@ final class RecoveryComponent implements AutoCloseable {
         log.atWarn().addKeyValue("reason", e).log("cannot report this store to PD; retrying");
       }
     }
-    loop.schedule(POLL_INTERVAL, this::tick);
   }
 
   /// A recovery does not wait for a store without Regions, and a PD member that lagged may never

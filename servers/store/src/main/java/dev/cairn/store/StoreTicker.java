@@ -2,6 +2,7 @@ package dev.cairn.store;
 
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.DiskUsage;
@@ -85,16 +86,17 @@ final class StoreTicker implements AutoCloseable {
 
   void start() {
     // The first check runs on this thread, so that the first heartbeat has the disk space.
-    runPeriodically(DISK_CHECK_INTERVAL, this::checkDiskSpace);
+    checkDiskSpace();
+    Periodic.runLater(loop, DISK_CHECK_INTERVAL, this::checkDiskSpace);
     if (deps.flow.isEnabled()) {
-      loop.execute(() -> runPeriodically(FLOW_CONTROL_INTERVAL, this::updateFlowControl));
+      Periodic.run(loop, FLOW_CONTROL_INTERVAL, this::updateFlowControl);
     }
     new RaftLogCollector(raftLog, loop).start();
-    loop.execute(() -> runPeriodically(RAFT_LOG_SIZE_INTERVAL, this::limitRaftLogSize));
-    loop.execute(() -> runPeriodically(RAFT_LOG_COUNT_INTERVAL, this::limitRaftLogEntries));
-    loop.execute(() -> runPeriodically(RECLAIM_INTERVAL, this::reclaim));
-    loop.execute(() -> runPeriodically(LoadSplitLimits.INTERVAL, deps.loadSplitter::check));
-    loop.execute(() -> runPeriodically(CONF_CHANGE_FLUSH_INTERVAL, deps.flushConfChanges));
+    Periodic.run(loop, RAFT_LOG_SIZE_INTERVAL, this::limitRaftLogSize);
+    Periodic.run(loop, RAFT_LOG_COUNT_INTERVAL, this::limitRaftLogEntries);
+    Periodic.run(loop, RECLAIM_INTERVAL, this::reclaim);
+    Periodic.run(loop, LoadSplitLimits.INTERVAL, deps.loadSplitter::check);
+    Periodic.run(loop, CONF_CHANGE_FLUSH_INTERVAL, deps.flushConfChanges);
     scheduleReceiptRotation();
   }
 
@@ -103,11 +105,6 @@ final class StoreTicker implements AutoCloseable {
     loop.schedule(
         StoredReceipts.ROTATION_INTERVAL,
         () -> deps.rotateReceipts.accept(this::scheduleReceiptRotation));
-  }
-
-  private void runPeriodically(Duration interval, Runnable task) {
-    task.run();
-    loop.schedule(interval, () -> runPeriodically(interval, task));
   }
 
   private void updateFlowControl() {

@@ -3,6 +3,7 @@ package dev.cairn.net.access;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.tls.Tls;
@@ -84,8 +85,8 @@ public final class AccessControl implements AutoCloseable {
     }
     var file = auditLogPath.isEmpty() ? null : createAuditFile(env.disk(), auditLogPath);
     var access = new AccessControl(rolesPath, file, tls, env, onFatal);
-    access.repeat(RELOAD_INTERVAL, access::reload);
-    access.repeat(AUDIT_PERIOD, access.audit::endPeriod);
+    Periodic.runLater(access.loop, RELOAD_INTERVAL, access::reload);
+    Periodic.runLater(access.loop, AUDIT_PERIOD, access.audit::endPeriod);
     return access;
   }
 
@@ -125,15 +126,6 @@ public final class AccessControl implements AutoCloseable {
           "cannot write " + path + ", set by security.audit-log-path: " + e,
           e);
     }
-  }
-
-  private void repeat(Duration interval, Runnable task) {
-    loop.schedule(
-        interval,
-        () -> {
-          task.run();
-          repeat(interval, task);
-        });
   }
 
   /// Runs on the loop.

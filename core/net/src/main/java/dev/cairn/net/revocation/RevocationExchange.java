@@ -2,6 +2,7 @@ package dev.cairn.net.revocation;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.HostPort;
@@ -53,18 +54,13 @@ public final class RevocationExchange implements AutoCloseable {
     boolean isNeeded = revocations.tls().isMutual() && !tls.credentials().chain().isEmpty();
     this.timer = isNeeded ? loops.open("revocations", onFatal) : null;
     if (timer != null) {
-      scheduleRound(timer);
+      Periodic.runLater(timer, INTERVAL, this::runRound);
     }
   }
 
-  private void scheduleRound(Loop loop) {
-    loop.schedule(
-        INTERVAL,
-        () -> {
-          var _ = startRound();
-          revocations.add(RevokedKeys.NONE);
-          scheduleRound(loop);
-        });
+  private void runRound() {
+    var _ = startRound();
+    revocations.add(RevokedKeys.NONE);
   }
 
   /// Waits for an exchange with each member, and returns the failures if all have failed.

@@ -3,6 +3,7 @@ package dev.cairn.net.tls;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -104,8 +105,7 @@ public final class Tls implements AutoCloseable {
     boolean opened = false;
     try {
       var tls = new Tls(config, previous -> Credentials.read(config, env.disk(), previous), loop);
-      loop.schedule(
-          reloadInterval, () -> tls.reloadPeriodically(loop, reloadInterval, env.clock()));
+      Periodic.runLater(loop, reloadInterval, () -> tls.reloadAndWarn(env.clock()));
       opened = true;
       return tls;
     } finally {
@@ -143,10 +143,9 @@ public final class Tls implements AutoCloseable {
     credentials = loaded;
   }
 
-  private void reloadPeriodically(Loop reloadLoop, Duration interval, Clock clock) {
+  private void reloadAndWarn(Clock clock) {
     reload();
     warnIfExpiring(Instant.ofEpochMilli(clock.wallMillis()));
-    reloadLoop.schedule(interval, () -> reloadPeriodically(reloadLoop, interval, clock));
   }
 
   /// Logs once a day while the certificate is about to expire, and once an hour after it has.

@@ -7,6 +7,7 @@ import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.Region;
@@ -90,12 +91,9 @@ public final class LogBackupWorker implements AutoCloseable {
   }
 
   public void start() {
-    loop.execute(this::poll);
-  }
-
-  private void poll() {
-    var _ =
-        heartbeats.request().whenComplete((_, _) -> loop.schedule(HEARTBEAT_INTERVAL, this::poll));
+    loop.execute(() -> {
+      var _ = Periodic.poll(loop, HEARTBEAT_INTERVAL, heartbeats::request);
+    });
   }
 
   private CompletableFuture<Optional<LogTask>> sendHeartbeat() {

@@ -1,6 +1,7 @@
 package dev.cairn.server.admission;
 
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.net.placement.RequestTotals;
 import dev.cairn.server.pd.RequestCounts;
 import java.time.Duration;
@@ -67,12 +68,7 @@ public final class SnapshotRate {
   /// @param appendCounts the log's appends so far, in latency buckets like those of the requests
   public void start(
       Loop loop, Supplier<RequestCounts> requests, Supplier<List<Long>> appendCounts) {
-    loop.schedule(
-        INTERVAL,
-        () -> {
-          update(requests.get(), appendCounts.get());
-          start(loop, requests, appendCounts);
-        });
+    Periodic.runLater(loop, INTERVAL, () -> update(requests.get(), appendCounts.get()));
   }
 
   void update(RequestCounts totals, List<Long> appendTotals) {

@@ -3,6 +3,7 @@ package dev.cairn.server.corruption;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.rocks.DataFile;
@@ -56,7 +57,7 @@ public final class CorruptFileRepair implements AutoCloseable {
     this.loop = env.loops().open("store-" + store.id() + "-scrub", onFatal);
     // A removal can restart the store before any scrape has seen its file counted.
     corruptionsFound.set(files.removedCount());
-    loop.execute(this::step);
+    Periodic.run(loop, STEP, this::step);
   }
 
   /// Whether the stored metadata of a store that has not started has a peer in the file's range.
@@ -89,7 +90,6 @@ public final class CorruptFileRepair implements AutoCloseable {
       files.removable().forEach(this::removeIfUnused);
       removedCount = files.removedCount();
     }
-    loop.schedule(STEP, this::step);
   }
 
   private void countNewCorruptions() {

@@ -1,6 +1,7 @@
 package dev.cairn.server.index;
 
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
@@ -60,12 +61,7 @@ final class WriteSummarySaver {
   }
 
   void start(Loop loop, LongSupplier scannedByGc) {
-    loop.schedule(
-        INTERVAL,
-        () -> {
-          saveIfDue(scannedByGc.getAsLong());
-          start(loop, scannedByGc);
-        });
+    Periodic.runLater(loop, INTERVAL, () -> saveIfDue(scannedByGc.getAsLong()));
   }
 
   private void saveIfDue(long scanned) {

@@ -1,6 +1,7 @@
 package dev.cairn.server.pd;
 
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.net.placement.ClusterTimeClient;
 import dev.cairn.net.placement.LogTaskClient;
 import java.time.Duration;
@@ -37,7 +38,7 @@ public record ClockReporter(ClusterClock clock, ClusterTimeClient pd, Loop loop)
 
   /// Reports until the loop is closed.
   public void start(long store) {
-    var _ = report(store).whenComplete((_, _) -> loop.schedule(INTERVAL, () -> start(store)));
+    var _ = Periodic.poll(loop, INTERVAL, () -> report(store));
   }
 
   private CompletableFuture<Void> report(long store) {

@@ -2,6 +2,7 @@ package dev.cairn.store.health;
 
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.DiskUsage;
@@ -81,7 +82,7 @@ public final class StoreHealth implements AutoCloseable {
 
   /// Starts sampling.
   public void start() {
-    loop.execute(this::sample);
+    Periodic.run(loop, Duration.ofMillis(SAMPLE_MILLIS), this::sample);
   }
 
   private void sample() {
@@ -92,7 +93,6 @@ public final class StoreHealth implements AutoCloseable {
       pd.runRound();
     }
     listeners.forEach(listener -> listener.accept(now));
-    loop.schedule(Duration.ofMillis(SAMPLE_MILLIS), this::sample);
   }
 
   /// The worse of the two disks.

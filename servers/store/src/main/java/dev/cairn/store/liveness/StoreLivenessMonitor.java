@@ -2,6 +2,7 @@ package dev.cairn.store.liveness;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.PeerRef;
@@ -121,7 +122,7 @@ final class StoreLivenessMonitor implements AutoCloseable {
   }
 
   void start() {
-    loop.execute(this::round);
+    Periodic.run(loop, interval, this::round);
   }
 
   /// Records a message from `other`. Any thread.
@@ -172,7 +173,6 @@ final class StoreLivenessMonitor implements AutoCloseable {
     if (rounds % flushRounds == 0) {
       callbacks.flush();
     }
-    loop.schedule(interval, this::round);
   }
 
   /// Sends `other` a liveness message ahead of the next round. Any thread.

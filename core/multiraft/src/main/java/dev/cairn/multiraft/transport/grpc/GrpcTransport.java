@@ -2,6 +2,7 @@ package dev.cairn.multiraft.transport.grpc;
 
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.multiraft.transport.AddressBook;
 import dev.cairn.multiraft.transport.ByteRateLimiter;
 import dev.cairn.multiraft.transport.GroupMessage;
@@ -65,7 +66,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
         new StoreLink.Dependencies(
             cluster, addresses, channels, this::releaseAddress, env, config, loop);
     this.snapshots = new SnapshotSender(dependencies, snapshotLimiter, fileReader, this::link);
-    loop.schedule(IDLE_CHECK_INTERVAL, this::checkIdleLinks);
+    Periodic.runLater(loop, IDLE_CHECK_INTERVAL, this::checkIdleLinks);
   }
 
   /// Sets the listener for unreachable and removed stores. Call it before the first message.
@@ -82,7 +83,6 @@ public final class GrpcTransport implements Transport, AutoCloseable {
 
   private void checkIdleLinks() {
     links.values().forEach(StoreLink::checkIdle);
-    loop.schedule(IDLE_CHECK_INTERVAL, this::checkIdleLinks);
   }
 
   /// Closes the connections to an address unless another link uses it: a replacement store may have

@@ -1,6 +1,7 @@
 package dev.cairn.server.feature.clients;
 
 import com.google.protobuf.Message;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.net.placement.ClientBlocks;
 import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.RunningStore;
@@ -81,8 +82,9 @@ public final class ClientsExtension implements StoreExtension, ClientObserver {
             new ClientBlocks(running.pd()),
             loop);
     service.attach(parts);
-    loop.schedule(INTERVAL, () -> updateReport(parts));
-    followBlocks(parts);
+    Periodic.runLater(loop, INTERVAL, () -> updateReport(parts));
+    // While PD cannot be reached, the last blocks stay in force.
+    var _ = Periodic.poll(loop, INTERVAL, () -> blocked.refresh(parts.blocks()::list));
   }
 
   private void updateReport(StoreClientsService.Started parts) {
@@ -92,17 +94,6 @@ public final class ClientsExtension implements StoreExtension, ClientObserver {
             .addAllLocks(locks.check(parts.locks()::isLocked))
             .addAllDeadlocks(locks.deadlocks())
             .build();
-    parts.loop().schedule(INTERVAL, () -> updateReport(parts));
-  }
-
-  /// While PD cannot be reached, the last blocks stay in force.
-  private void followBlocks(StoreClientsService.Started parts) {
-    var loop = parts.loop();
-    var _ =
-        blocked
-            .refresh(parts.blocks()::list)
-            .handleAsync(
-                (_, _) -> loop.schedule(INTERVAL, () -> followBlocks(parts)), loop::execute);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.cairn.server.feature.fence;
 
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.net.placement.LogTaskClient;
 import dev.cairn.net.placement.PdCall;
 import dev.cairn.net.placement.PdClient;
@@ -44,19 +45,7 @@ final class FenceFollower {
   /// Blocks until the first call to PD has ended, and then runs until the loop is closed. If that
   /// call fails, writes get a retryable error until a later one succeeds.
   void start() {
-    var _ = PdClient.await(poll());
-  }
-
-  private CompletableFuture<?> poll() {
-    return refresh()
-        .handleAsync(
-            (_, _) ->
-                loop.schedule(
-                    INTERVAL,
-                    () -> {
-                      var _ = poll();
-                    }),
-            loop::execute);
+    var _ = PdClient.await(Periodic.poll(loop, INTERVAL, this::refresh));
   }
 
   /// Asks PD. Completes when its answer is in force and saved.

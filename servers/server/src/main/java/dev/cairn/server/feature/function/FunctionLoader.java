@@ -1,11 +1,15 @@
 package dev.cairn.server.feature.function;
 
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.functions.wasm.DeployedFunctions;
 import dev.cairn.net.placement.FunctionCatalogClient;
 import dev.cairn.net.placement.LogTaskClient;
 import java.time.Duration;
 import java.util.List;
+import kvproto.cairnpb.FunctionDefinition;
+import kvproto.cairnpb.LoadedFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Loads the functions that PD lists, and refills their pools. While PD cannot be reached, the
 /// loaded ones keep serving.
@@ -16,22 +20,21 @@ record FunctionLoader(long store, FunctionCatalogClient pd, DeployedFunctions de
   private static final Duration REFILL_INTERVAL = Duration.ofMillis(20);
 
   void start() {
-    loop.execute(this::poll);
+    Periodic.poll(loop, () -> pd.heartbeat(store, loaded()), this::load);
     loop.execute(this::refill);
   }
 
-  private void poll() {
-    var loaded = deployed.byName().values().stream().map(DeployedFunctions.Loaded::status).toList();
-    var _ =
-        pd.heartbeat(store, loaded)
-            .whenComplete((definitions, failure) ->
-                loop.execute(() -> {
-                  boolean hasChanged =
-                      failure == null
-                          ? deployed.update(definitions)
-                          : LogTaskClient.isUnsupported(failure) && deployed.update(List.of());
-                  loop.schedule(hasChanged ? Duration.ZERO : POLL_INTERVAL, this::poll);
-                }));
+  private List<LoadedFunction> loaded() {
+    return deployed.byName().values().stream().map(DeployedFunctions.Loaded::status).toList();
+  }
+
+  private Duration load(
+      @Nullable List<FunctionDefinition> definitions, @Nullable Throwable failure) {
+    boolean hasChanged =
+        definitions != null
+            ? deployed.update(definitions)
+            : failure != null && LogTaskClient.isUnsupported(failure) && deployed.update(List.of());
+    return hasChanged ? Duration.ZERO : POLL_INTERVAL;
   }
 
   private void refill() {

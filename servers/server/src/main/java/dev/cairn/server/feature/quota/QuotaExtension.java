@@ -1,6 +1,8 @@
 package dev.cairn.server.feature.quota;
 
+import dev.cairn.base.env.Periodic;
 import dev.cairn.base.error.Invariant;
+import dev.cairn.net.placement.LogTaskClient;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.RunningStore;
@@ -9,9 +11,17 @@ import dev.cairn.server.extension.StoreExtension;
 import dev.cairn.server.grpc.CallerNames;
 import dev.cairn.server.grpc.GrpcServer;
 import dev.cairn.server.handler.RequestLimiter;
+import java.time.Duration;
+import java.util.List;
+import kvproto.cairnpb.QuotaHeartbeatRequest;
+import kvproto.cairnpb.QuotaHeartbeatResponse;
+import org.jspecify.annotations.Nullable;
 
 /// Puts a [TenantLimiter] before the store's handlers, and reports its use to PD.
 public final class QuotaExtension implements StoreExtension {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(3);
+
   private final StoreContext context;
   private final TenantLimiter limiter;
 
@@ -42,6 +52,24 @@ public final class QuotaExtension implements StoreExtension {
     long store = running.store().id();
     var loop = context.env().loops().open("store-" + store + "-quota", context.onFatal());
     context.teardown().push("quota reporter", loop::close);
-    new QuotaReporter(store, limiter, running.pd(), loop).start();
+    Periodic.poll(loop, () -> running.pd().quotaHeartbeat(usage(store)), this::takeShares);
+  }
+
+  private QuotaHeartbeatRequest usage(long store) {
+    return QuotaHeartbeatRequest.newBuilder()
+        .setStoreId(store)
+        .addAllUsage(limiter.takeUsage())
+        .build();
+  }
+
+  /// While PD cannot be reached, the last shares stay in force.
+  private Duration takeShares(
+      @Nullable QuotaHeartbeatResponse response, @Nullable Throwable failure) {
+    if (response != null) {
+      limiter.update(response.getSharesList());
+    } else if (failure != null && LogTaskClient.isUnsupported(failure)) {
+      limiter.update(List.of());
+    }
+    return failure == null ? INTERVAL : RETRY_INTERVAL;
   }
 }

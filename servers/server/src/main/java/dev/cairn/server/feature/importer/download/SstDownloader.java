@@ -2,6 +2,7 @@ package dev.cairn.server.feature.importer.download;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.mvcc.record.RecordException;
@@ -86,13 +87,12 @@ public final class SstDownloader {
     ingests = loops.pool("import-ingest", INGEST_THREADS, QUEUED_CALLS_MAX, context.onFatal());
     context.teardown().push("download ingest threads", ingests::close);
     context.teardown().push("downloads", this::stop);
-    loop.schedule(CLEANUP_INTERVAL, this::cleanUp);
+    Periodic.runLater(loop, CLEANUP_INTERVAL, this::cleanUp);
   }
 
   private void cleanUp() {
     pending.removeExpired();
     files.evict();
-    loop.schedule(CLEANUP_INTERVAL, this::cleanUp);
   }
 
   /// Ends all calls, and those that arrive later, with UNAVAILABLE.
