@@ -1,9 +1,8 @@
 package dev.cairn.http;
 
-import dev.cairn.base.env.Periodic;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.cairn.base.env.Env;
-import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -13,8 +12,7 @@ import dev.cairn.http.wire.HttpConnection;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
-import dev.cairn.net.limit.ConnectionLimit;
-import dev.cairn.net.limit.LimitedPort;
+import dev.cairn.net.http.HttpPort;
 import dev.cairn.net.placement.AccessTokens;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdClientConfig;
@@ -29,9 +27,6 @@ import dev.cairn.net.status.StatusRoutes;
 import dev.cairn.net.status.StatusServer;
 import dev.cairn.net.status.TlsRoute;
 import dev.cairn.net.tls.Tls;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.net.InetSocketAddress;
@@ -220,41 +215,24 @@ public final class HttpApiServer implements AutoCloseable {
 
   private int listen(
       InetSocketAddress address, EventLoops eventLoops, RequestDispatcher dispatcher) {
-    var port = new LimitedPort(ConnectionLimit.ofProcess(), "the HTTP API", CONNECTIONS_MAX);
+    var port =
+        new HttpPort(
+            "the HTTP API",
+            address,
+            eventLoops,
+            CONNECTIONS_MAX,
+            (channel, onRequest) -> {
+              if (config.authenticates()) {
+                config.tls().secureHttpPort(channel);
+              }
+              var connection = new HttpConnection(channel, env.clock(), config.requestTimeout());
+              env.loops().spawn("http", () -> dispatcher.serve(connection, onRequest));
+            },
+            "the HTTP API cannot listen on " + config.listen());
     teardown.push(port::close);
-    teardown.push(port::abortAll);
     teardown.push(() -> dispatcher.stop(config.clusterTimeout()));
-    var initializer =
-        new ChannelInitializer<Channel>() {
-          @Override
-          protected void initChannel(Channel channel) {
-            if (config.authenticates()) {
-              config.tls().secureHttpPort(channel);
-            }
-            var connection = new HttpConnection(channel, env.clock(), config.requestTimeout());
-            env.loops()
-                .spawn("http", () -> dispatcher.serve(connection, () -> port.touch(channel)));
-          }
-        };
-    var bound =
-        new ServerBootstrap()
-            .group(eventLoops.group())
-            .channel(eventLoops.serverChannelType())
-            .handler(port.acceptHandler())
-            .childHandler(initializer)
-            .bind(address)
-            .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      var reason = String.valueOf(bound.cause().getMessage());
-      throw new CairnException(
-          reason.contains("in use") ? ErrorCode.ADDRESS_IN_USE : ErrorCode.CONFIG_INVALID,
-          "the HTTP API cannot listen on " + config.listen() + ": " + reason,
-          bound.cause());
-    }
-    teardown.push(() -> {
-      var _ = bound.channel().close().awaitUninterruptibly();
-    });
-    return ((InetSocketAddress) bound.channel().localAddress()).getPort();
+    teardown.push(port::stopListening);
+    return port.number();
   }
 
   /// Completes with a failure after which the server must stop.

@@ -8,15 +8,11 @@ import dev.cairn.gateway.config.GatewayConfig;
 import dev.cairn.gateway.source.Intake;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
-import dev.cairn.net.limit.ConnectionLimit;
-import dev.cairn.net.limit.LimitedPort;
+import dev.cairn.net.http.HttpPort;
 import dev.cairn.net.tls.Tls;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -33,7 +29,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /// The port for OpenTelemetry metrics, which responds to an export after its write.
 ///
@@ -58,8 +53,7 @@ public final class OtlpSource implements AutoCloseable {
   private final Exports exports;
   private final EventLoops eventLoops;
   private final ChannelGroup channels;
-  private final LimitedPort port =
-      new LimitedPort(ConnectionLimit.ofProcess(), SETTING, CONNECTIONS_MAX);
+  private final HttpPort port;
 
   /// Opens the port. The caller keeps ownership of `tls`.
   public OtlpSource(GatewayConfig.Otlp config, Tls tls, Intake intake, Loops loops) {
@@ -68,52 +62,46 @@ public final class OtlpSource implements AutoCloseable {
     exports = new Exports(config, intake, loops);
     eventLoops = EventLoops.open("otlp-io", 1);
     channels = new DefaultChannelGroup(eventLoops.group().next(), true);
-    var bound =
-        new ServerBootstrap()
-            .group(eventLoops.group())
-            .channel(eventLoops.serverChannelType())
-            .handler(port.acceptHandler())
-            .childHandler(
-                initializer(connection -> {
-                  channels.add(connection);
-                  var pipeline = connection.pipeline();
-                  pipeline.addLast(new ReadTimeoutHandler(IDLE_MINUTES_MAX, TimeUnit.MINUTES));
-                  if (sslContext != null) {
-                    tls.connections().watch(connection);
-                    pipeline.addLast(sslContext.newHandler(connection.alloc()));
-                  }
-                  pipeline.addLast(new VersionDetector(), new FailureHandler());
-                }))
-            .bind(new InetSocketAddress(address.host(), address.port()))
-            .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      close();
-      throw new CairnException(
-          ErrorCode.ADDRESS_IN_USE,
-          "cannot listen on " + SETTING + " " + address + ": " + bound.cause(),
-          bound.cause());
+    var failure = "cannot listen on " + SETTING + " " + address;
+    try {
+      port =
+          new HttpPort(
+              SETTING,
+              new InetSocketAddress(address.host(), address.port()),
+              eventLoops,
+              CONNECTIONS_MAX,
+              (connection, touch) -> {
+                channels.add(connection);
+                var pipeline = connection.pipeline();
+                pipeline.addLast(new ReadTimeoutHandler(IDLE_MINUTES_MAX, TimeUnit.MINUTES));
+                if (sslContext != null) {
+                  tls.connections().watch(connection);
+                  pipeline.addLast(sslContext.newHandler(connection.alloc()));
+                }
+                pipeline.addLast(new VersionDetector(touch), new FailureHandler());
+              },
+              failure);
+    } catch (CairnException e) {
+      exports.close();
+      eventLoops.close();
+      throw new CairnException(ErrorCode.ADDRESS_IN_USE, failure + ": " + e.getCause(), e);
     }
-    channels.add(bound.channel());
-  }
-
-  private static ChannelInitializer<Channel> initializer(Consumer<Channel> setUp) {
-    return new ChannelInitializer<>() {
-      @Override
-      protected void initChannel(Channel channel) {
-        setUp.accept(channel);
-      }
-    };
   }
 
   /// Replaces itself with the handlers for the connection's version of HTTP.
   private final class VersionDetector extends ByteToMessageDecoder {
+    private final Runnable touch;
+
+    VersionDetector(Runnable touch) {
+      this.touch = touch;
+    }
+
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf input, List<Object> output) {
       if (input.readableBytes() < Integer.BYTES) {
         return;
       }
       var pipeline = context.pipeline();
-      Runnable touch = () -> port.touch(context.channel());
       pipeline.remove(FailureHandler.class);
       if (input.getInt(input.readerIndex()) == HTTP2_START) {
         pipeline.addLast(
@@ -124,7 +112,7 @@ public final class OtlpSource implements AutoCloseable {
                 .gracefulShutdownTimeoutMillis(CLOSE_MILLIS_MAX / 2)
                 .build(),
             new Http2MultiplexHandler(
-                initializer(stream ->
+                HttpPort.initializer(stream ->
                     stream
                         .pipeline()
                         .addLast(
@@ -170,9 +158,10 @@ public final class OtlpSource implements AutoCloseable {
   @Override
   public void close() {
     exports.close();
+    port.stopListening();
     // On the event loop, this comes after those responses.
     channels.close().awaitUninterruptibly(CLOSE_MILLIS_MAX);
-    eventLoops.close();
     port.close();
+    eventLoops.close();
   }
 }

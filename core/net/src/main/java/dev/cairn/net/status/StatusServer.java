@@ -5,18 +5,14 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.access.PlaintextWarning;
 import dev.cairn.net.channel.EventLoops;
-import dev.cairn.net.limit.ConnectionLimit;
-import dev.cairn.net.limit.LimitedPort;
+import dev.cairn.net.http.HttpPort;
 import dev.cairn.net.tls.Tls;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// The HTTP/1.1 status server. It has its own address and thread, so it responds even when the
@@ -33,18 +29,12 @@ public final class StatusServer implements AutoCloseable {
   private static final int BODY_BYTES_MAX = 64 << 10;
 
   private final StatusAddress address;
-  private final Channel serverChannel;
+  private final HttpPort port;
   private final EventLoops eventLoops;
-  private final LimitedPort connections;
 
-  private StatusServer(
-      StatusAddress address,
-      Channel serverChannel,
-      EventLoops eventLoops,
-      LimitedPort connections) {
-    this.connections = connections;
-    this.address = address;
-    this.serverChannel = serverChannel;
+  private StatusServer(StatusAddress address, HttpPort port, EventLoops eventLoops) {
+    this.address = address.withPort(port.number());
+    this.port = port;
     this.eventLoops = eventLoops;
   }
 
@@ -75,35 +65,34 @@ public final class StatusServer implements AutoCloseable {
     }
     PlaintextWarning.logIfExposed(address.flag(), socket, tls);
     var eventLoops = EventLoops.open("status", 1);
-    var connections = new LimitedPort(ConnectionLimit.ofProcess(), address.flag(), CONNECTIONS_MAX);
-    var bound =
-        new ServerBootstrap()
-            .group(eventLoops.group())
-            .channel(eventLoops.serverChannelType())
-            .handler(connections.acceptHandler())
-            .childHandler(new ConnectionInitializer(router, loops, tls, connections))
-            .bind(socket)
-            .awaitUninterruptibly();
-    var bindFailure = bound.cause();
-    if (bindFailure != null) {
+    try {
+      var port =
+          new HttpPort(
+              address.flag(),
+              socket,
+              eventLoops,
+              CONNECTIONS_MAX,
+              (connection, onRequest) ->
+                  setUp(connection, tls, new StatusConnection(router, loops, onRequest)),
+              "status port: cannot listen on %s, set by %s".formatted(address, address.flag()));
+      return new StatusServer(address, port, eventLoops);
+    } catch (CairnException e) {
       eventLoops.close();
-      throw bindError(address, bindFailure);
+      throw e;
     }
-    var serverChannel = bound.channel();
-    int port = ((InetSocketAddress) serverChannel.localAddress()).getPort();
-    return new StatusServer(address.withPort(port), serverChannel, eventLoops, connections);
   }
 
-  /// Only the exception's text distinguishes a port in use from a non-local address or a privileged
-  /// port.
-  private static CairnException bindError(StatusAddress address, Throwable bindFailure) {
-    var reason = String.valueOf(bindFailure.getMessage());
-    boolean inUse = reason.toLowerCase(Locale.ROOT).contains("in use");
-    return new CairnException(
-        inUse ? ErrorCode.ADDRESS_IN_USE : ErrorCode.CONFIG_INVALID,
-        "status port: cannot listen on %s, set by %s: %s"
-            .formatted(address, address.flag(), reason),
-        bindFailure);
+  private static void setUp(Channel connection, Tls tls, StatusConnection handler) {
+    if (tls.isOn()) {
+      tls.secureHttpPort(connection);
+    }
+    connection
+        .pipeline()
+        .addLast(
+            new HttpServerCodec(),
+            new HttpServerKeepAliveHandler(),
+            new HttpObjectAggregator(BODY_BYTES_MAX),
+            handler);
   }
 
   /// The listen address, with the port that was actually bound.
@@ -114,37 +103,7 @@ public final class StatusServer implements AutoCloseable {
   /// Stops listening and aborts requests in progress.
   @Override
   public void close() {
-    var _ = serverChannel.close().awaitUninterruptibly();
-    // An event loop that is stopped while it runs tasks leaves its channels open.
-    connections.abortAll();
+    port.close();
     eventLoops.close();
-    connections.close();
-  }
-
-  private static final class ConnectionInitializer extends ChannelInitializer<Channel> {
-    private final StatusRouter router;
-    private final Loops loops;
-    private final Tls tls;
-    private final LimitedPort connections;
-
-    ConnectionInitializer(StatusRouter router, Loops loops, Tls tls, LimitedPort connections) {
-      this.connections = connections;
-      this.router = router;
-      this.loops = loops;
-      this.tls = tls;
-    }
-
-    @Override
-    protected void initChannel(Channel connection) {
-      var pipeline = connection.pipeline();
-      if (tls.isOn()) {
-        tls.secureHttpPort(connection);
-      }
-      pipeline.addLast(
-          new HttpServerCodec(),
-          new HttpServerKeepAliveHandler(),
-          new HttpObjectAggregator(BODY_BYTES_MAX),
-          new StatusConnection(router, loops, () -> connections.touch(connection)));
-    }
   }
 }
