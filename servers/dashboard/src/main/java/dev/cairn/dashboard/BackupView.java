@@ -2,7 +2,6 @@ package dev.cairn.dashboard;
 
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.net.placement.LogTaskState;
-import dev.cairn.pd.extension.LeaderState;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

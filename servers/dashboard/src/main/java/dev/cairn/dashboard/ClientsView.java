@@ -4,7 +4,6 @@ import dev.cairn.base.tso.Timestamps;
 import dev.cairn.net.placement.ClientBlocks;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.extension.LeaderState;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

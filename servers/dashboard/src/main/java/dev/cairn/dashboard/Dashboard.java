@@ -11,9 +11,15 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.dashboard.history.HistoryService;
-import dev.cairn.pd.extension.LeaderState;
+import dev.cairn.pd.api.admission.ShedQueries;
+import dev.cairn.pd.extension.LeaderCore;
 import dev.cairn.pd.extension.MemberContext;
 import dev.cairn.pd.extension.PdExtension;
+import dev.cairn.pd.extension.TermBuilder;
+import dev.cairn.pd.service.backupschedule.BackupSchedules;
+import dev.cairn.pd.service.etcd.BlockingEtcd;
+import dev.cairn.pd.service.fence.FenceStore;
+import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -75,16 +81,27 @@ public final class Dashboard implements PdExtension {
   }
 
   @Override
-  public Term startTerm(LeaderState leader) {
+  public void startTerm(LeaderCore core, TermBuilder term) {
+    var schedules = term.get(BackupSchedules.class);
+    var leader =
+        new LeaderState(
+            core.oracle().clock(),
+            core.driver(),
+            member.health(),
+            core.members()::isAlive,
+            core.gc(),
+            term.get(LogBackupTasks.class),
+            core.probes().peerLogReader(),
+            new BlockingEtcd(core.etcd())::list,
+            term.get(FenceStore.class)::current,
+            () -> schedules.status().toJson(),
+            term.get(ShedQueries.class)::sample);
     var recorder = history.startRecording(leader.driver(), member.membership().self().name());
+    term.onStop(history::stopRecording);
     var nodes = new ReadinessClient(member.tls(), leader.clock());
     var live = LiveViews.of(leader, member.membership(), scheme(), nodes);
-    return new Term(new HistoryReports(recorder, live), leaderRoutes(leader, live));
-  }
-
-  @Override
-  public void stopTerm() {
-    history.stopRecording();
+    term.addHeartbeatListener(new HistoryReports(recorder, live));
+    term.addPages(leaderRoutes(leader, live));
   }
 
   private Consumer<ServerBuilder> leaderRoutes(LeaderState leader, LiveViews live) {

@@ -3,7 +3,6 @@ package dev.cairn.dashboard;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.net.placement.JobLog;
-import dev.cairn.pd.extension.LeaderState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,5 @@
 package dev.cairn.dashboard;
 
-import dev.cairn.pd.extension.LeaderState;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.tolerance.FaultToleranceMonitor;
 import java.time.Duration;

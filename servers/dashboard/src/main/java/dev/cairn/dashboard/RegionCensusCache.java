@@ -1,7 +1,6 @@
 package dev.cairn.dashboard;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.pd.extension.LeaderState;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.driver.SchedulingCoordinator;
 import java.lang.ref.WeakReference;

@@ -1,8 +1,8 @@
 package dev.cairn.dashboard;
 
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.pd.extension.PeerLogReader;
-import dev.cairn.pd.extension.PeerLogReader.Position;
+import dev.cairn.pd.api.grpc.PeerLogReader;
+import dev.cairn.pd.api.grpc.PeerLogReader.Position;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.io.IOException;
 import java.time.Duration;

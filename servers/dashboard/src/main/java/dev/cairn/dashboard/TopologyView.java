@@ -2,7 +2,6 @@ package dev.cairn.dashboard;
 
 import dev.cairn.dashboard.StoreStates.StoreState;
 import dev.cairn.pd.cluster.StoreInfo;
-import dev.cairn.pd.extension.LeaderState;
 import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.metadata.member.Membership;
 import java.util.Comparator;

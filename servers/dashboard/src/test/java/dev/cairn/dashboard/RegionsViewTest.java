@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
-import dev.cairn.pd.extension.PeerLogReader;
+import dev.cairn.pd.api.grpc.PeerLogReader;
 import dev.cairn.pd.schedule.driver.AdminOperatorRequest;
 import dev.cairn.pd.schedule.operator.SplitPolicy;
 import java.time.Duration;

@@ -16,6 +16,7 @@ import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.access.OwnCertificate;
+import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.debug.DebugRoutes;
 import dev.cairn.net.debug.DiagnosticsService;
@@ -39,12 +40,15 @@ import dev.cairn.pd.api.admission.SlowQueryExecutor;
 import dev.cairn.pd.api.grpc.ClientPort;
 import dev.cairn.pd.api.grpc.LocalStatusRoutes;
 import dev.cairn.pd.api.grpc.MemberInfoFetcher;
+import dev.cairn.pd.api.grpc.PdPermissions;
+import dev.cairn.pd.api.grpc.PdService;
 import dev.cairn.pd.api.grpc.PdWarmUp;
 import dev.cairn.pd.api.grpc.PeerConnections;
 import dev.cairn.pd.api.grpc.RpcLatencyMetrics;
 import dev.cairn.pd.api.grpc.StoreHealthProber;
 import dev.cairn.pd.api.http.JoinClient;
 import dev.cairn.pd.api.tls.PdTls;
+import dev.cairn.pd.extension.CurrentTerm;
 import dev.cairn.pd.extension.MemberContext;
 import dev.cairn.pd.extension.PdExtension;
 import dev.cairn.pd.metadata.format.StoredFormatLevels;
@@ -56,39 +60,25 @@ import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.metadata.raft.MemberIdentity;
 import dev.cairn.pd.metadata.raft.MetaReplica;
 import dev.cairn.pd.metadata.raft.RaftTimingConfig;
-import dev.cairn.pd.monitoring.metrics.BackupScheduleMetrics;
 import dev.cairn.pd.monitoring.metrics.FaultToleranceMetrics;
-import dev.cairn.pd.monitoring.metrics.GcMetrics;
-import dev.cairn.pd.monitoring.metrics.LogBackupMetrics;
 import dev.cairn.pd.monitoring.metrics.MemberMetrics;
 import dev.cairn.pd.monitoring.metrics.PdMetrics;
-import dev.cairn.pd.monitoring.metrics.ResourceGroupMetrics;
-import dev.cairn.pd.monitoring.metrics.StandbyMetrics;
 import dev.cairn.pd.monitoring.metrics.TsoMetrics;
 import dev.cairn.pd.monitoring.ready.PdReadinessChecks;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
-import dev.cairn.pd.service.backupschedule.BackupSchedules;
-import dev.cairn.pd.service.logbackup.LogBackupTasks;
-import dev.cairn.pd.service.safepoint.GcState;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import dev.cairn.pd.service.tso.TsoClock;
 import dev.cairn.pd.tolerance.FaultToleranceMonitor;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import kvproto.resource_manager.Consumption;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -196,30 +186,31 @@ public final class PdServer implements AutoCloseable {
     resources.add(slowQueryPool::close);
     var local = openReplica(env, config, timing, tls, directory, onFatal, resources);
     var membership = local.membership();
-    var servicesRef = new AtomicReference<@Nullable PdLeaderServices>();
+    var currentTerm = new CurrentTerm();
     var tlsChecks = certificateChecks(env, config, tls);
     var warmUp = WarmUp.ofProcess(unwatched);
-    var checks = readinessChecks(failure, local, servicesRef::get, threads, tlsChecks, warmUp);
+    var checks = readinessChecks(failure, local, currentTerm, threads, tlsChecks, warmUp);
     var readiness = Readiness.open(unwatched, "pd-ready", checks, onFatal);
     resources.add(readiness::close);
     var listenAddress = new HostPort(listen.socketHost(), listen.port());
     var routeDependencies = routeDependencies(env, config, slowQueryPool, tls);
     MemberMetrics.register(metrics, local.replica().metrics());
-    var extensions = openExtensions(unwatched, config, local, tls, metrics, onFatal, resources);
+    var context = memberContext(unwatched, config, local, tls, metrics, currentTerm, onFatal);
+    var extensions = openExtensions(context, local, resources);
     var routes =
-        statusRoutes(failure, readiness, servicesRef::get, routeDependencies, metrics)
+        statusRoutes(failure, readiness, currentTerm, routeDependencies, metrics)
             .withFastRoute(upstreamReadyRoute(failure, local.replica(), warmUp))
             .withSlowRoutes(extraRoutes)
             .withSlowRoutes(List.of(RevocationRoute.of("/pd/api/v1", local.revocations())))
             .withPages(server -> extensions.forEach(each -> each.addMemberRoutes(server)));
     var times = new RpcLatencyMetrics(metrics, env.clock(), tls.access());
-    var port = ClientPort.open(listenAddress, membership, routes, tls, VERSION, times, env.clock());
+    var port =
+        ClientPort.open(
+            listenAddress, membership, routes, tls, permissions(extensions), times, env.clock());
     resources.add(port::close);
     var boundUrl = advertised.withBoundPort(port.portNumber());
     var self = withUrls(membership.self(), boundUrl, config.peers());
-    var incoming = directory.snapshotDir().resolve("receive");
-    local.links().serve(local.replica().inbound(), self, incoming, onFatal);
-    local.admission().watch();
+    local.servePeers(self, directory, onFatal);
     var probes = new StoreHealthProber(env, tls.tls());
     resources.add(probes::close);
     var leaderServices =
@@ -235,13 +226,12 @@ public final class PdServer implements AutoCloseable {
                 extensions,
                 directory,
                 local.revocations(),
-                commitPool,
-                slowQueryPool,
+                new PdService.Threads(commitPool, slowQueryPool),
+                currentTerm,
                 shed,
                 onFatal));
     resources.add(local.replica()::stepDown);
     local.replica().start(leaderServices);
-    servicesRef.set(leaderServices);
     var _ = failure.whenComplete((_, _) -> port.markNotServing());
     logStarted(config, boundUrl, membership);
     awaitLeadershipIfAlone(membership, leaderServices, failure);
@@ -300,28 +290,47 @@ public final class PdServer implements AutoCloseable {
     return pdTls;
   }
 
-  private static List<PdExtension> openExtensions(
+  private static MemberContext memberContext(
       Env env,
       PdConfig config,
       LocalReplica local,
       PdTls tls,
       PrometheusRegistry metrics,
-      Consumer<Throwable> onFatal,
-      CloseStack resources) {
+      CurrentTerm currentTerm,
+      Consumer<Throwable> onFatal) {
     var membership = local.membership();
     Supplier<@Nullable String> leader = () -> local.links().addressOfOther(membership.leader());
-    var context =
-        new MemberContext(
-            env, membership, leader, tls, metrics, VERSION, config.redactKeys(), onFatal);
+    return new MemberContext(
+        env,
+        membership,
+        leader,
+        tls,
+        metrics,
+        currentTerm,
+        config.health(),
+        VERSION,
+        config.redactKeys(),
+        onFatal);
+  }
+
+  private static List<PdExtension> openExtensions(
+      MemberContext context, LocalReplica local, CloseStack resources) {
     var extensions = new ArrayList<PdExtension>();
-    for (var provider :
-        ServiceLoader.load(PdExtension.Provider.class, PdServer.class.getClassLoader())) {
+    for (var provider : PdExtensions.all()) {
       var extension = provider.open(context);
       resources.add(extension::close);
       local.links().addRoutes(extension.peerRoutes());
       extensions.add(extension);
     }
     return extensions;
+  }
+
+  private static PermissionTable permissions(List<PdExtension> extensions) {
+    var table = PdPermissions.CLIENT_PORT;
+    for (var extension : extensions) {
+      table = extension.addPermissions(table);
+    }
+    return table;
   }
 
   private static void logStarted(PdConfig config, ClientUrl advertised, Membership membership) {
@@ -349,7 +358,7 @@ public final class PdServer implements AutoCloseable {
   private static List<ReadyCheck> readinessChecks(
       CompletableFuture<Void> failure,
       LocalReplica local,
-      Supplier<@Nullable PdLeaderServices> leaderServices,
+      CurrentTerm currentTerm,
       WatchedLoops threads,
       List<ReadyCheck> certificates,
       WarmUp warmUp) {
@@ -358,8 +367,8 @@ public final class PdServer implements AutoCloseable {
             () -> failureCause(failure),
             local.replica()::leader,
             local.replica()::lag,
-            () -> knowsRegions(leaderServices.get()),
-            () -> tsoClock(leaderServices.get()),
+            () -> knowsRegions(currentTerm.find(PlacementDriver.class).get()),
+            currentTerm.find(TsoClock.class),
             threads,
             certificates,
             warmUp));
@@ -371,40 +380,9 @@ public final class PdServer implements AutoCloseable {
         () -> !failure.isDone() && warmUp.isFinished(), replica::leader, replica::lag);
   }
 
-  /// False only before startup, or on a leader that lacks heartbeats from most Regions.
-  private static boolean knowsRegions(@Nullable PdLeaderServices leaderServices) {
-    var driver = driver(leaderServices);
-    return leaderServices != null && (driver == null || driver.isPrepared());
-  }
-
-  private static Map<String, Consumption> groupUsage(@Nullable PdLeaderServices leaderServices) {
-    return leaderServices == null ? Map.of() : leaderServices.groupUsage();
-  }
-
-  private static List<GcState> gcStates(@Nullable PdLeaderServices leaderServices) {
-    return leaderServices == null ? List.of() : leaderServices.gcStates();
-  }
-
-  private static @Nullable LogBackupTasks logBackupTasks(
-      @Nullable PdLeaderServices leaderServices) {
-    return leaderServices == null ? null : leaderServices.logBackupTasks();
-  }
-
-  private static @Nullable BackupSchedules backupSchedules(
-      @Nullable PdLeaderServices leaderServices) {
-    return leaderServices == null ? null : leaderServices.backupSchedules();
-  }
-
-  private static @Nullable TsoClock tsoClock(@Nullable PdLeaderServices leaderServices) {
-    return leaderServices == null ? null : leaderServices.tsoClock();
-  }
-
-  private static @Nullable TsoAllocator tsoAllocator(@Nullable PdLeaderServices leaderServices) {
-    return leaderServices == null ? null : leaderServices.tsoAllocator();
-  }
-
-  private static @Nullable PlacementDriver driver(@Nullable PdLeaderServices leaderServices) {
-    return leaderServices == null ? null : leaderServices.driver();
+  /// False only on a leader that lacks heartbeats from most Regions.
+  private static boolean knowsRegions(@Nullable PlacementDriver driver) {
+    return driver == null || driver.isPrepared();
   }
 
   private static @Nullable Throwable failureCause(CompletableFuture<Void> failure) {
@@ -418,34 +396,21 @@ public final class PdServer implements AutoCloseable {
   private static LocalStatusRoutes statusRoutes(
       CompletableFuture<Void> failure,
       Readiness readiness,
-      Supplier<@Nullable PdLeaderServices> leaderServices,
+      CurrentTerm currentTerm,
       LocalStatusRoutes.Dependencies routeDependencies,
       PrometheusRegistry metrics) {
     RuntimeMetrics.register(metrics);
     ReadyMetrics.register(metrics, readiness);
     CertificateChecks.registerMetric(metrics, routeDependencies.tls());
-    GcMetrics.register(
-        metrics, () -> gcStates(leaderServices.get()), () -> driver(leaderServices.get()));
-    StandbyMetrics.register(
-        metrics, () -> gcStates(leaderServices.get()), () -> tsoClock(leaderServices.get()));
-    TsoMetrics.register(metrics, () -> tsoAllocator(leaderServices.get()));
-    LogBackupMetrics.register(
-        metrics, () -> tsoClock(leaderServices.get()), () -> logBackupTasks(leaderServices.get()));
-    BackupScheduleMetrics.register(metrics, () -> backupSchedules(leaderServices.get()));
-    ResourceGroupMetrics.register(metrics, () -> groupUsage(leaderServices.get()));
-    PdMetrics.register(metrics, () -> driver(leaderServices.get()));
-    FaultToleranceMetrics.register(metrics, () -> faultTolerance(leaderServices.get()));
+    TsoMetrics.register(metrics, currentTerm.find(TsoAllocator.class));
+    PdMetrics.register(metrics, currentTerm.find(PlacementDriver.class));
+    FaultToleranceMetrics.register(metrics, currentTerm.find(FaultToleranceMonitor.class));
     var cheapRoutes = new ArrayList<>(ReadyRoutes.of(readiness));
     cheapRoutes.add(TlsRoute.of("/pd/api/v1", routeDependencies.tls()));
     cheapRoutes.add(StatusRoutes.live(() -> livenessProblems(failureCause(failure))));
     var slowRoutes = new ArrayList<>(DebugRoutes.all());
     slowRoutes.add(StatusRoutes.metrics(metrics));
     return new LocalStatusRoutes(cheapRoutes, slowRoutes, routeDependencies);
-  }
-
-  private static @Nullable FaultToleranceMonitor faultTolerance(
-      @Nullable PdLeaderServices services) {
-    return services == null ? null : services.faultTolerance();
   }
 
   private static Member withUrls(Member stored, ClientUrl client, PdPeers peers) {
@@ -470,6 +435,11 @@ public final class PdServer implements AutoCloseable {
       Revocations revocations) {
     PeerConnections links() {
       return admission.links();
+    }
+
+    void servePeers(Member self, DataDirectory directory, Consumer<Throwable> onFatal) {
+      links().serve(replica.inbound(), self, directory.snapshotDir().resolve("receive"), onFatal);
+      admission.watch();
     }
   }
 
@@ -647,20 +617,5 @@ public final class PdServer implements AutoCloseable {
     port.markNotServing();
     resources.close();
     log.atInfo().log("PD stopped");
-  }
-
-  /// Close actions, run in reverse order of registration.
-  private static final class CloseStack {
-    private final Deque<Runnable> actions = new ArrayDeque<>();
-
-    void add(Runnable action) {
-      actions.push(action);
-    }
-
-    void close() {
-      while (!actions.isEmpty()) {
-        actions.pop().run();
-      }
-    }
   }
 }

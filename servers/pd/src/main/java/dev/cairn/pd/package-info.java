@@ -9,7 +9,8 @@
 /// - `tolerance`: whether the cluster survives the loss of a store, member, host or zone.
 /// - `config`: the settings that can be changed online.
 /// - `monitoring`: metrics and readiness checks.
-/// - `extension`: the interface through which the module `dashboard` runs inside a member.
+/// - `feature`: the services, routes, tasks and metrics of each feature, behind the interface in
+///   `extension`. `PdExtensions` lists them.
 @NullMarked
 package dev.cairn.pd;
 

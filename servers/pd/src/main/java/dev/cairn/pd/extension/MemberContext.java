@@ -2,6 +2,7 @@ package dev.cairn.pd.extension;
 
 import dev.cairn.base.env.Env;
 import dev.cairn.pd.api.tls.PdTls;
+import dev.cairn.pd.health.HealthConfig;
 import dev.cairn.pd.metadata.member.Membership;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.Consumer;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param env its loops are not watched, so a slow extension does not make PD unready
 /// @param leaderPeerAddress the leader's peer port, or null unless another member is known to lead
+/// @param currentTerm the components that the leader and its extensions have published
 /// @param version PD's version, `x.y.z`
 /// @param redactKeys whether responses through this member must hide user keys
 /// @param onFatal receives failures that must stop PD
@@ -21,6 +23,8 @@ public record MemberContext(
     Supplier<@Nullable String> leaderPeerAddress,
     PdTls tls,
     PrometheusRegistry metrics,
+    CurrentTerm currentTerm,
+    HealthConfig health,
     String version,
     boolean redactKeys,
     Consumer<Throwable> onFatal) {}

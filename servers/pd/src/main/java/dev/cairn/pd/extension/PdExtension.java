@@ -2,34 +2,36 @@ package dev.cairn.pd.extension;
 
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
+import dev.cairn.net.access.PermissionTable;
 import java.util.Map;
-import java.util.function.Consumer;
 
-/// Adds HTTP routes to a PD member and observes its heartbeats. PD opens one extension for each
-/// [Provider] on the class path, and closes it at shutdown. Must be thread-safe.
+/// A feature of PD beyond timestamps, placement and the etcd API. A member opens its extensions in
+/// the order of their list, and closes them at shutdown. Must be thread-safe.
 public interface PdExtension extends AutoCloseable {
-  /// Found through [java.util.ServiceLoader].
+  /// Opens an extension, before the member's client port. This is where it registers its metrics.
+  /// Another module names its provider for [java.util.ServiceLoader].
   interface Provider {
     PdExtension open(MemberContext member);
   }
 
-  /// What the extension adds while the member leads.
-  ///
-  /// @param routes registers routes on the client port; followers forward requests for them
-  record Term(HeartbeatListener heartbeats, Consumer<ServerBuilder> routes) {}
+  /// Adds its routes and methods that do not have the default permission: INSPECT for a GET under
+  /// `/pd/api`, and otherwise ADMIN.
+  default PermissionTable addPermissions(PermissionTable table) {
+    return table;
+  }
 
   /// Registers what the client port serves in every role. Called at each change of role.
-  void addMemberRoutes(ServerBuilder server);
+  default void addMemberRoutes(ServerBuilder server) {}
 
   /// The GET routes of the peer port, by path. Each path starts with `/pd/`.
-  Map<String, HttpService> peerRoutes();
+  default Map<String, HttpService> peerRoutes() {
+    return Map.of();
+  }
 
-  /// Called when the leader's services start.
-  Term startTerm(LeaderState leader);
-
-  /// Called when they stop, even if they never started.
-  void stopTerm();
+  /// Called when this member becomes the leader, and again after a recovery. It loads the feature's
+  /// state from the metadata, and adds to `term` whatever uses that state.
+  void startTerm(LeaderCore core, TermBuilder term);
 
   @Override
-  void close();
+  default void close() {}
 }

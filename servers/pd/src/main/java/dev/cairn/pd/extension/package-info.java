@@ -1,5 +1,5 @@
-/// The interface through which another module, such as the dashboard, runs inside a PD member. It
-/// is internal to Cairn. Start with `PdExtension`.
+/// The interface through which a feature runs inside a PD member. It is internal to Cairn. Start
+/// with `PdExtension`.
 @NullMarked
 package dev.cairn.pd.extension;
 

@@ -5,6 +5,8 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.grpc.GrpcService;
 import dev.cairn.base.env.Clock;
+import dev.cairn.base.format.TikvVersion;
+import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.pd.api.admission.MethodLimitRegistry;
 import dev.cairn.pd.api.admission.ShedQueries;
@@ -61,8 +63,7 @@ public final class ClientPort implements AutoCloseable {
       LocalStatusRoutes statusRoutes,
       PdTls tls,
       RequestLimits requestLimits,
-      HandoverDelay handover,
-      String version) {
+      HandoverDelay handover) {
     void addTo(ServerBuilder server) {
       addTo(server, null, handover.forNextServices());
     }
@@ -72,7 +73,8 @@ public final class ClientPort implements AutoCloseable {
         FollowerService.@Nullable TsoStreamFactory timestamps,
         HandoverDelay.Refusals refusals) {
       var service =
-          new FollowerService(new MemberDiscoveryHandler(membership, version), timestamps);
+          new FollowerService(
+              new MemberDiscoveryHandler(membership, TikvVersion.REPORTED), timestamps);
       var forwarder = new LeaderForwarder(membership, tls);
       requestLimits.addGrpc(
           server,
@@ -105,30 +107,22 @@ public final class ClientPort implements AutoCloseable {
   /// @param listen the interface and port; port 0 picks a free one
   /// @param statusRoutes served in every role
   /// @param tls owned by the caller
-  /// @param version PD's version, `x.y.z`
   public static ClientPort open(
       HostPort listen,
       Membership membership,
       LocalStatusRoutes statusRoutes,
       PdTls tls,
-      String version,
+      PermissionTable permissions,
       RpcLatencyMetrics latencyMetrics,
       Clock clock) {
     var health = new HealthStatusManager();
-    var requestLimits = RequestLimits.ofClientPort(Runtime.getRuntime().maxMemory());
+    var requestLimits = RequestLimits.ofClientPort(Runtime.getRuntime().maxMemory(), permissions);
     var handover = new HandoverDelay(membership::isLeader);
     var follower =
-        new FollowerServices(
-            membership, health, statusRoutes, tls, requestLimits, handover, version);
+        new FollowerServices(membership, health, statusRoutes, tls, requestLimits, handover);
     var config =
         new ReconfigurableServer.Config(
-            "--client-urls",
-            listen,
-            "pd",
-            EVENT_LOOPS,
-            tls,
-            PdPermissions.CLIENT_PORT,
-            requestLimits);
+            "--client-urls", listen, "pd", EVENT_LOOPS, tls, permissions, requestLimits);
     var port = ReconfigurableServer.open(config, follower::addTo);
     handover.onServicesInstalled();
     return new ClientPort(port, health, follower, latencyMetrics, clock);
@@ -150,22 +144,19 @@ public final class ClientPort implements AutoCloseable {
 
   /// Starts serving as leader.
   ///
-  /// @param extraServices additional gRPC services, such as etcd's
   /// @param http registers the HTTP routes
   public void serveAsLeader(
-      PdService pd,
       MethodLimitRegistry limits,
       ShedQueries shed,
-      List<BindableService> extraServices,
+      List<BindableService> services,
       Consumer<ServerBuilder> http) {
     replaceServices(server -> {
       follower.requestLimits.addGrpc(
           server,
           GrpcService.builder()
               .intercept(new NamespaceInterceptor(), new EtcdReadInterceptor())
-              .addService(pd)
               .addService(follower.statusRoutes.dependencies().diagnostics())
-              .addServices(extraServices.toArray(BindableService[]::new))
+              .addServices(services.toArray(BindableService[]::new))
               .addService(health.getHealthService()),
           service -> latencyMetrics.decorate(new RateLimitDecorator(service, limits, shed, clock)));
       follower.statusRoutes.addTo(server);

@@ -2,7 +2,6 @@ package dev.cairn.pd.api.grpc;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.net.channel.ChannelPool;
-import dev.cairn.pd.extension.PeerLogReader;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;

@@ -3,7 +3,6 @@ package dev.cairn.pd.api.grpc;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
 import dev.cairn.pd.api.admission.CpuThrottle;
-import dev.cairn.pd.extension.HeartbeatListener;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.driver.RegionHeartbeatResult;
 import dev.cairn.pd.schedule.operator.ScheduleCommand;

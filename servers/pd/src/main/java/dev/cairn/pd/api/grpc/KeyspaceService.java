@@ -7,7 +7,6 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import kvproto.keyspacepb.GetAllKeyspacesRequest;
 import kvproto.keyspacepb.GetAllKeyspacesResponse;
@@ -31,17 +30,11 @@ public final class KeyspaceService extends KeyspaceGrpc.KeyspaceImplBase {
   private final KeyspaceManager keyspaces;
   private final KeyspaceSplitter splitter;
 
-  /// `jobLoop` runs the boundary splits; `onFatal` receives failures that must stop PD.
+  /// `jobLoop` runs the boundary splits.
   public KeyspaceService(
-      KeyspaceManager keyspaces,
-      PdService pd,
-      PdService.Components components,
-      PdService.Threads threads,
-      Loop jobLoop,
-      Consumer<Throwable> onFatal) {
-    this.dispatcher =
-        new RpcDispatcher(components.membership().clusterId(), () -> true, threads, onFatal);
-    this.keyspaces = keyspaces;
+      RpcDispatcher dispatcher, PdService pd, PdService.Components components, Loop jobLoop) {
+    this.dispatcher = dispatcher;
+    this.keyspaces = components.safePoints().keyspaces();
     this.splitter =
         new KeyspaceSplitter(
             components.driver(), pd.heartbeats()::send, components.clock(), jobLoop);

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// What each route of PD requires. Unlisted routes require ADMIN.
-final class PdPermissions {
+public final class PdPermissions {
   private static final String PD = "pdpb.PD/";
   private static final String GET_API = "GET /pd/api/v1/";
 
@@ -32,8 +32,8 @@ final class PdPermissions {
           .map(request -> EtcdStore.rangeOf(request.getKey(), request.getRangeEnd()))
           .toList();
 
-  /// The routes of the client port.
-  static final PermissionTable CLIENT_PORT =
+  /// The routes of the client port, to which the extensions add theirs.
+  public static final PermissionTable CLIENT_PORT =
       PermissionTable.EMPTY
           .with(Permission.PUBLIC, "GET /", "livez", "ready")
           .with(Permission.CLIENT, "GET /", "ready/*", "metrics", "pd/ping", "pd/api/v2/ready")
@@ -91,7 +91,6 @@ final class PdPermissions {
           .with(Permission.MEMBER, "POST ", RecoveryApi.POLL)
           .with(Permission.INSPECT, PD, "GetAllGCSafePointV2", "GetAllKeyspacesGCStates")
           .with(Permission.INSPECT, "keyspacepb.Keyspace/", "GetAllKeyspaces")
-          .with(Permission.INSPECT, "cairnpb.LogBackupTask/", "GetLogTaskStatus")
           .with(
               Permission.INSPECT,
               "etcdserverpb.",
@@ -101,11 +100,6 @@ final class PdPermissions {
               "Lease/LeaseLeases")
           .with(Permission.INSPECT, "meta_storagepb.MetaStorage/", "Watch")
           .with(Permission.INSPECT, PD, "LoadGlobalConfig", "WatchGlobalConfig")
-          .with(
-              Permission.INSPECT,
-              "resource_manager.ResourceManager/",
-              "ListResourceGroups",
-              "GetResourceGroup")
           .with(
               Permission.MEMBER,
               PD,
@@ -123,24 +117,7 @@ final class PdPermissions {
               "ReportBatchSplit",
               "ReportBuckets",
               "ReportMinResolvedTS")
-          .with(Permission.INSPECT, "cairnpb.Definitions/", "GetDefinitions")
-          .with(Permission.INSPECT, "diagnosticspb.Diagnostics/", "server_info")
-          .with(Permission.MEMBER, "cairnpb.Quota/", "QuotaHeartbeat")
-          .with(Permission.INSPECT, "cairnpb.FunctionCatalog/", "ListFunctions")
-          .with(Permission.MEMBER, "cairnpb.FunctionCatalog/", "FunctionHeartbeat")
-          .with(Permission.MEMBER, "cairnpb.ClusterTime/", "TimeHeartbeat")
-          .with(Permission.INSPECT, "cairnpb.History/", "ListBreaks")
-          .with(Permission.MEMBER, "cairnpb.History/", "ReportBreak")
-          .with(Permission.INSPECT, "cairnpb.Fences/", "GetFences")
-          .with(Permission.MEMBER, "cairnpb.Fences/", "FenceHeartbeat")
-          .with(Permission.CLIENT, "cairnpb.ClusterTime/", "GetClusterTime")
-          .with(Permission.INSPECT, "cairnpb.BackupSchedules/", "GetBackupSchedule")
-          .with(Permission.MEMBER, "cairnpb.BackupSchedules/", "BackupScheduleHeartbeat")
-          .with(
-              Permission.MEMBER,
-              "cairnpb.LogBackupTask/",
-              "LogTaskHeartbeat",
-              "ClaimBackupStorage");
+          .with(Permission.INSPECT, "diagnosticspb.Diagnostics/", "server_info");
 
   /// The routes of the peer port.
   static final PermissionTable PEER_PORT = PermissionTable.EMPTY.with(Permission.MEMBER, "", "*");

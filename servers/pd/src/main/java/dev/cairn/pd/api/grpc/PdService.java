@@ -4,7 +4,6 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.pd.api.grpc.etcd.GlobalConfigHandler;
-import dev.cairn.pd.extension.HeartbeatListener;
 import dev.cairn.pd.metadata.format.FormatCoordinator;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.member.Membership;

@@ -65,7 +65,8 @@ public record PdWarmUp(WarmUp warmUp, Clock clock, PdTls tls, List<String> hosts
             .addService(new ScratchPdService(meta, clock, threads, warmUp::fail));
     var metrics = new RpcLatencyMetrics(new PrometheusRegistry(), clock, null);
     var methodLimits = new MethodLimitRegistry(meta, clock, Set.of());
-    var limits = RequestLimits.ofClientPort(Runtime.getRuntime().maxMemory());
+    var limits =
+        RequestLimits.ofClientPort(Runtime.getRuntime().maxMemory(), PdPermissions.CLIENT_PORT);
     var config =
         new ReconfigurableServer.Config(
             "the warm-up",

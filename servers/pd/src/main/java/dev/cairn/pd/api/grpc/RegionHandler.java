@@ -6,7 +6,6 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.extension.HeartbeatListener;
 import dev.cairn.pd.schedule.driver.AskSplitResult;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.operator.OperatorStatus;

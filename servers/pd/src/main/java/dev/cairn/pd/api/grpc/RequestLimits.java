@@ -15,6 +15,7 @@ import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 import com.linecorp.armeria.server.grpc.GrpcService;
 import com.linecorp.armeria.server.grpc.GrpcServiceBuilder;
 import dev.cairn.net.access.Permission;
+import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.recovery.RecoveryApi;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -31,10 +32,10 @@ final class RequestLimits {
   }
 
   /// Stores and the recovery have a quota of their own, which clients cannot use up.
-  static RequestLimits ofClientPort(long heapBytes) {
+  static RequestLimits ofClientPort(long heapBytes, PermissionTable permissions) {
     var clients = RequestQuota.forClients(heapBytes);
     var reports = RequestQuota.forReports(heapBytes);
-    return new RequestLimits(context -> isReport(context) ? reports : clients);
+    return new RequestLimits(context -> isReport(context, permissions) ? reports : clients);
   }
 
   static RequestLimits ofPeerPort(long heapBytes) {
@@ -42,9 +43,9 @@ final class RequestLimits {
     return new RequestLimits(_ -> peers);
   }
 
-  private static boolean isReport(ServiceRequestContext context) {
+  private static boolean isReport(ServiceRequestContext context, PermissionTable permissions) {
     return context.path().startsWith(RecoveryApi.RECOVERY)
-        || PdPermissions.CLIENT_PORT.required(AccessDecorator.route(context)) == Permission.MEMBER;
+        || permissions.required(AccessDecorator.route(context)) == Permission.MEMBER;
   }
 
   /// Adds gRPC services under these limits. `decorator` sees each call first.

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs PD's RPC handlers: checks the request header, picks the thread, and converts results and
 /// exceptions to responses and gRPC statuses. Thread-safe.
-final class RpcDispatcher {
+public final class RpcDispatcher {
   private final long clusterId;
   private final BooleanSupplier bootstrapped;
   private final PdService.Threads threads;
   private final Consumer<Throwable> onFatal;
 
   /// `onFatal` receives failures that must stop PD.
-  RpcDispatcher(
+  public RpcDispatcher(
       long clusterId,
       BooleanSupplier bootstrapped,
       PdService.Threads threads,
@@ -38,19 +38,20 @@ final class RpcDispatcher {
   }
 
   /// Runs `work` on the calling thread; it must not block.
-  <T> void respond(RequestHeader header, StreamObserver<T> out, Supplier<T> work) {
+  public <T> void respond(RequestHeader header, StreamObserver<T> out, Supplier<T> work) {
     if (checkClusterId(header, out)) {
       run(out, work);
     }
   }
 
   /// Runs `work`, which may wait for a metadata commit, on the commit pool.
-  <T> void respondOnCommitPool(RequestHeader header, StreamObserver<T> out, Supplier<T> work) {
+  public <T> void respondOnCommitPool(
+      RequestHeader header, StreamObserver<T> out, Supplier<T> work) {
     submitToCommitPool(header, out, () -> run(out, work));
   }
 
   /// Runs `work` on the commit pool, and responds when its result is complete.
-  <T> void respondWhenComplete(
+  public <T> void respondWhenComplete(
       RequestHeader header, StreamObserver<T> out, Supplier<CompletableFuture<T>> work) {
     submitToCommitPool(
         header,
@@ -123,11 +124,11 @@ final class RpcDispatcher {
   }
 
   /// A success header.
-  ResponseHeader okHeader() {
+  public ResponseHeader okHeader() {
     return ResponseHeader.newBuilder().setClusterId(clusterId).build();
   }
 
-  ResponseHeader errorHeader(ErrorType type, String message) {
+  public ResponseHeader errorHeader(ErrorType type, String message) {
     return ResponseHeader.newBuilder()
         .setClusterId(clusterId)
         .setError(Error.newBuilder().setType(type).setMessage(message))

@@ -10,7 +10,6 @@ import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreSettings;
-import dev.cairn.pd.extension.HeartbeatListener;
 import dev.cairn.pd.metadata.format.FormatCoordinator;
 import dev.cairn.pd.metadata.format.FormatRefusedException;
 import dev.cairn.pd.metadata.kv.IdAllocator;

@@ -7,7 +7,6 @@ import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.extension.PeerLogReader;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.gc.LockResolverClient;
 import dev.cairn.pd.service.logbackup.StoreVerifier;

@@ -22,10 +22,7 @@ import dev.cairn.pd.metadata.format.FormatCoordinator;
 import dev.cairn.pd.metadata.membership.MembershipService;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.operator.ScheduleCommand;
-import dev.cairn.pd.service.backupschedule.BackupSchedules;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
-import dev.cairn.pd.service.resourcegroup.ResourceControl;
-import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import java.time.Duration;
 import java.util.Arrays;
@@ -91,10 +88,8 @@ public final class HttpApi {
       ServerBuilder server,
       MethodLimitRegistry limits,
       KeyspaceManager keyspaces,
-      GcStateManager gc,
       TsoAllocator oracle,
-      ResourceControl control,
-      BackupSchedules backupSchedules) {
+      List<Consumer<JsonRouter>> extensions) {
     var router = new JsonRouter(this, server, API);
     new MemberRoutes(membershipService, apiJson, formats).register(router);
     new FormatRoutes(formats).register(router);
@@ -114,10 +109,7 @@ public final class HttpApi {
     new ConfigRoutes(driver, apiJson.clusterVersion()).register(router);
     new PlacementRuleRoutes(driver).register(router);
     new RegionLabelRoutes(driver).register(router);
-    new GcRoutes(gc, driver).register(router);
-    new GcBarrierRoutes(gc, oracle.clock()).register(router);
-    router.get("/backup-schedule", _ -> ok(backupSchedules.status().toJson()));
-    new QuotaRoutes(control, keyspaces, driver).register(router);
+    extensions.forEach(routes -> routes.accept(router));
     new RateLimitRoutes(limits).register(router);
     new UnsafeRecoveryRoutes(driver, apiJson).register(router);
     new KeyspaceRoutes(keyspaces).register(new JsonRouter(this, server, API_V2));
@@ -260,11 +252,11 @@ public final class HttpApi {
     return text == null ? null : Duration.ofSeconds(Long.parseLong(text));
   }
 
-  static JsonResponse ok(JsonNode body) {
+  public static JsonResponse ok(JsonNode body) {
     return new JsonResponse(HttpStatus.OK, body);
   }
 
-  static JsonResponse error(HttpStatus status, String message) {
+  public static JsonResponse error(HttpStatus status, String message) {
     return new JsonResponse(status, TextNode.valueOf(message));
   }
 
@@ -291,5 +283,5 @@ public final class HttpApi {
   }
 
   /// A response status and its optional JSON body.
-  record JsonResponse(HttpStatus status, @Nullable JsonNode body) {}
+  public record JsonResponse(HttpStatus status, @Nullable JsonNode body) {}
 }

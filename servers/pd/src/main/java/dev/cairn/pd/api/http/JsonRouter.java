@@ -12,8 +12,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /// Registers JSON routes under a root path such as `/pd/api/v1`.
-record JsonRouter(HttpApi api, ServerBuilder server, String root) {
-  void get(String path, Function<ServiceRequestContext, JsonResponse> handler) {
+public record JsonRouter(HttpApi api, ServerBuilder server, String root) {
+  public void get(String path, Function<ServiceRequestContext, JsonResponse> handler) {
     api.addReadRoute(server, root + path, handler);
   }
 
@@ -23,22 +23,23 @@ record JsonRouter(HttpApi api, ServerBuilder server, String root) {
   }
 
   /// An empty body is passed to `handler` as JSON null.
-  void post(String path, BiFunction<ServiceRequestContext, JsonNode, JsonResponse> handler) {
+  public void post(String path, BiFunction<ServiceRequestContext, JsonNode, JsonResponse> handler) {
     api.addWriteRoute(
         server, HttpMethod.POST, root + path, (ctx, body) -> handler.apply(ctx, parse(body)));
   }
 
-  void put(String path, BiFunction<ServiceRequestContext, JsonNode, JsonResponse> handler) {
+  public void put(String path, BiFunction<ServiceRequestContext, JsonNode, JsonResponse> handler) {
     api.addWriteRoute(
         server, HttpMethod.PUT, root + path, (ctx, body) -> handler.apply(ctx, parse(body)));
   }
 
-  void patch(String path, BiFunction<ServiceRequestContext, JsonNode, JsonResponse> handler) {
+  public void patch(
+      String path, BiFunction<ServiceRequestContext, JsonNode, JsonResponse> handler) {
     api.addWriteRoute(
         server, HttpMethod.PATCH, root + path, (ctx, body) -> handler.apply(ctx, parse(body)));
   }
 
-  void delete(String path, Function<ServiceRequestContext, JsonResponse> handler) {
+  public void delete(String path, Function<ServiceRequestContext, JsonResponse> handler) {
     api.addWriteRoute(server, HttpMethod.DELETE, root + path, (ctx, _) -> handler.apply(ctx));
   }
 

@@ -112,7 +112,7 @@ final class RequestLimitsTest {
   }
 
   private ReconfigurableServer openServer() {
-    var limits = RequestLimits.ofClientPort(256L * MIB);
+    var limits = RequestLimits.ofClientPort(256L * MIB, PdPermissions.CLIENT_PORT);
     var config =
         new ReconfigurableServer.Config(
             "--client-urls",

@@ -4,14 +4,13 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.metadata.membership.MembershipService;
 import dev.cairn.pd.service.etcd.EtcdStore;
-import dev.cairn.pd.service.resourcegroup.ResourceControl;
 import io.grpc.BindableService;
 import java.util.List;
 import java.util.function.Supplier;
 import kvproto.etcdserverpb.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/// The etcd gRPC services that PD implements, and the services that keep their data in etcd.
+/// The etcd gRPC services that PD implements.
 public record EtcdServices(List<BindableService> all) {
   /// `currentStore` is read on every call and returns null unless this member is the leader; calls
   /// that need the store then fail with "no leader". Membership changes run on `commitPool`.
@@ -19,15 +18,12 @@ public record EtcdServices(List<BindableService> all) {
       Supplier<@Nullable EtcdStore> currentStore,
       Membership membership,
       MembershipService membershipService,
-      Loops.Pool commitPool,
-      ResourceControl control) {
+      Loops.Pool commitPool) {
     var guard = new LeaderGuard(currentStore);
     return new EtcdServices(
         List.of(
             new EtcdKvService(guard),
             new MetaStorageService(guard),
-            new ResourceManagerService(guard, control.tokens()),
-            new QuotaService(guard, control.quotas()),
             new EtcdWatchService(guard),
             new EtcdLeaseService(guard),
             new EtcdClusterService(membership, membershipService, commitPool),

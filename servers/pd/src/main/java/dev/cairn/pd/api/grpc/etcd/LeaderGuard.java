@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
 
 /// Gives RPCs access to the etcd store, checking on every call that this member is the leader.
 /// Thread-safe.
-final class LeaderGuard {
+public final class LeaderGuard {
   private final Supplier<@Nullable EtcdStore> currentStore;
 
   /// `currentStore` returns null unless this member is the leader.
-  LeaderGuard(Supplier<@Nullable EtcdStore> currentStore) {
+  public LeaderGuard(Supplier<@Nullable EtcdStore> currentStore) {
     this.currentStore = currentStore;
   }
 
-  @Nullable EtcdStore store() {
+  public @Nullable EtcdStore store() {
     return currentStore.get();
   }
 
   /// Runs a unary RPC against the store.
-  <T> void callUnary(StreamObserver<T> out, BiConsumer<EtcdStore, EtcdCallback<T>> call) {
+  public <T> void callUnary(StreamObserver<T> out, BiConsumer<EtcdStore, EtcdCallback<T>> call) {
     var store = currentStore.get();
     if (store == null) {
       out.onError(status(EtcdError.NO_LEADER));
@@ -34,7 +34,7 @@ final class LeaderGuard {
     }
   }
 
-  static StatusRuntimeException status(EtcdError error) {
+  public static StatusRuntimeException status(EtcdError error) {
     var status =
         switch (error) {
           case NO_KEY,

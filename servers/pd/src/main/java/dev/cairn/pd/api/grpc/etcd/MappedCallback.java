@@ -5,7 +5,7 @@ import dev.cairn.pd.service.etcd.EtcdError;
 import java.util.function.Function;
 
 /// Converts the etcd store's response for a service that keeps its data there.
-record MappedCallback<T, R>(EtcdCallback<R> callback, Function<T, R> convert)
+public record MappedCallback<T, R>(EtcdCallback<R> callback, Function<T, R> convert)
     implements EtcdCallback<T> {
   @Override
   public void onResponse(T response) {

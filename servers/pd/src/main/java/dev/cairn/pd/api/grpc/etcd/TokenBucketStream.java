@@ -10,14 +10,14 @@ import kvproto.resource_manager.TokenBucketsRequest;
 import kvproto.resource_manager.TokenBucketsResponse;
 
 /// One `AcquireTokenBuckets` stream. It fails once this member is no longer the leader.
-final class TokenBucketStream
+public final class TokenBucketStream
     implements StreamObserver<TokenBucketsRequest>, EtcdCallback<TokenBucketsResponse> {
   private final LeaderGuard guard;
   private final TokenServer tokens;
   private final FlowControlledStream<TokenBucketsResponse> stream;
   private final AtomicBoolean waitingForClient = new AtomicBoolean();
 
-  TokenBucketStream(
+  public TokenBucketStream(
       LeaderGuard guard, TokenServer tokens, StreamObserver<TokenBucketsResponse> out) {
     this.guard = guard;
     this.tokens = tokens;

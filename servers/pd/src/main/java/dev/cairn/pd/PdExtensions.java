@@ -1,0 +1,36 @@
+package dev.cairn.pd;
+
+import dev.cairn.pd.extension.PdExtension;
+import dev.cairn.pd.feature.backup.BackupExtension;
+import dev.cairn.pd.feature.definitions.DefinitionsExtension;
+import dev.cairn.pd.feature.fence.FenceExtension;
+import dev.cairn.pd.feature.function.FunctionExtension;
+import dev.cairn.pd.feature.gc.GcExtension;
+import dev.cairn.pd.feature.history.HistoryExtension;
+import dev.cairn.pd.feature.quota.QuotaExtension;
+import dev.cairn.pd.feature.time.TimeExtension;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ServiceLoader;
+
+/// The one list of PD's extensions.
+final class PdExtensions {
+  private PdExtensions() {}
+
+  /// History reads the log backup's task, so it follows backup. Those of other modules, such as the
+  /// dashboard, are last.
+  static List<PdExtension.Provider> all() {
+    var providers = new ArrayList<PdExtension.Provider>();
+    providers.add(GcExtension::new);
+    providers.add(BackupExtension::new);
+    providers.add(_ -> new HistoryExtension());
+    providers.add(_ -> new FenceExtension());
+    providers.add(QuotaExtension::new);
+    providers.add(_ -> new DefinitionsExtension());
+    providers.add(_ -> new FunctionExtension());
+    providers.add(_ -> new TimeExtension());
+    ServiceLoader.load(PdExtension.Provider.class, PdExtensions.class.getClassLoader())
+        .forEach(providers::add);
+    return providers;
+  }
+}

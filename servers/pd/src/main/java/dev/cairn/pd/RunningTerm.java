@@ -1,0 +1,106 @@
+package dev.cairn.pd;
+
+import com.google.common.collect.ClassToInstanceMap;
+import com.google.common.collect.ImmutableClassToInstanceMap;
+import com.google.common.collect.MutableClassToInstanceMap;
+import com.linecorp.armeria.server.ServerBuilder;
+import dev.cairn.base.env.Loop;
+import dev.cairn.base.error.Invariant;
+import dev.cairn.pd.api.admission.MethodLimitRegistry;
+import dev.cairn.pd.api.grpc.HeartbeatListener;
+import dev.cairn.pd.api.http.JsonRouter;
+import dev.cairn.pd.extension.TermBuilder;
+import io.grpc.BindableService;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/// What the leader runs during one term: the services, routes and tasks of PD itself and of its
+/// extensions. Not thread-safe.
+final class RunningTerm implements TermBuilder {
+  private final List<BindableService> services = new ArrayList<>();
+  private final List<Consumer<JsonRouter>> routes = new ArrayList<>();
+  private final List<Consumer<ServerBuilder>> pages = new ArrayList<>();
+  private final List<HeartbeatListener> listeners = new ArrayList<>();
+  private final List<Task> tasks = new ArrayList<>();
+  private final ClassToInstanceMap<Object> components = MutableClassToInstanceMap.create();
+  private final CloseStack resources = new CloseStack();
+
+  private record Task(Duration interval, Runnable work) {
+    void repeatOn(Loop timer) {
+      timer.execute(() -> {
+        work.run();
+        timer.schedule(interval, () -> repeatOn(timer));
+      });
+    }
+  }
+
+  @Override
+  public void addService(BindableService service) {
+    services.add(service);
+  }
+
+  @Override
+  public void addRoutes(Consumer<JsonRouter> more) {
+    routes.add(more);
+  }
+
+  @Override
+  public void addPages(Consumer<ServerBuilder> more) {
+    pages.add(more);
+  }
+
+  @Override
+  public void addHeartbeatListener(HeartbeatListener listener) {
+    listeners.add(listener);
+  }
+
+  @Override
+  public void every(Duration interval, Runnable task) {
+    tasks.add(new Task(interval, task));
+  }
+
+  @Override
+  public void onStop(Runnable action) {
+    resources.add(action);
+  }
+
+  @Override
+  public <T> T publish(Class<T> type, T component) {
+    Invariant.check(components.putInstance(type, component) == null, "a term has one " + type);
+    return component;
+  }
+
+  @Override
+  public <T> T get(Class<T> type) {
+    return Objects.requireNonNull(
+        components.getInstance(type), () -> type + " is not published yet");
+  }
+
+  List<Consumer<JsonRouter>> routes() {
+    return List.copyOf(routes);
+  }
+
+  List<HeartbeatListener> listeners() {
+    return List.copyOf(listeners);
+  }
+
+  /// Publishes the components, serves the services and pages, and then starts the tasks.
+  void start(PdLeaderServices.Dependencies member, Loop timer) {
+    member.currentTerm().set(ImmutableClassToInstanceMap.copyOf(components));
+    member
+        .port()
+        .serveAsLeader(
+            get(MethodLimitRegistry.class),
+            member.shed(),
+            services,
+            server -> pages.forEach(each -> each.accept(server)));
+    tasks.forEach(task -> task.repeatOn(timer));
+  }
+
+  void stop() {
+    resources.close();
+  }
+}

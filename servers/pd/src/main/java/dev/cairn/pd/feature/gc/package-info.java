@@ -1,0 +1,5 @@
+/// GC in PD.
+@NullMarked
+package dev.cairn.pd.feature.gc;
+
+import org.jspecify.annotations.NullMarked;
