@@ -437,7 +437,8 @@ public final class PdServer implements AutoCloseable {
       return admission.links();
     }
 
-    void servePeers(Member self, DataDirectory directory, Consumer<Throwable> onFatal) {
+    void servePeers(Member self, DataDirectory directory, Consumer<Throwable> onFatal)
+        throws IOException {
       links().serve(replica.inbound(), self, directory.snapshotDir().resolve("receive"), onFatal);
       admission.watch();
     }
