@@ -3,6 +3,7 @@ package dev.cairn.sim.node;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.log.FlushResult;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.ForwardingStorage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

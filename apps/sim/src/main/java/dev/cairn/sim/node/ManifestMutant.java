@@ -5,6 +5,7 @@ import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.ForwardingStorage;
 import dev.cairn.backup.storage.MemoryStorage;
 import java.util.List;
 import java.util.Objects;

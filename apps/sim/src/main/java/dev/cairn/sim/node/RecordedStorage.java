@@ -1,6 +1,7 @@
 package dev.cairn.sim.node;
 
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.ForwardingStorage;
 import dev.cairn.backup.storage.MemoryStorage;
 import java.util.ArrayList;
 import java.util.List;

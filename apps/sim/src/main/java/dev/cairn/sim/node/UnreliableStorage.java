@@ -1,6 +1,7 @@
 package dev.cairn.sim.node;
 
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.ForwardingStorage;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.SimProcess;

@@ -1,6 +1,7 @@
 package dev.cairn.backup.log;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.replicated.ForwardingKv;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// two flushes, because it leaves nothing that a later initial scan could find. The first saves the
 /// versions and the second the deletion. Its break in history says whether that has succeeded.
 /// Thread-safe.
-public final class RangeDeletionGuard implements ReplicatedKv {
+public final class RangeDeletionGuard implements ForwardingKv {
   private static final long BACKOFF_MILLIS = 1000;
   private static final RegionError NOT_LOGGED =
       new RegionError.Undetermined(
@@ -31,6 +32,11 @@ public final class RangeDeletionGuard implements ReplicatedKv {
 
   public RangeDeletionGuard(BreakRecordingKv kv) {
     this.kv = kv;
+  }
+
+  @Override
+  public ReplicatedKv kv() {
+    return kv;
   }
 
   public void attach(LogBackupWorker started) {
@@ -208,27 +214,7 @@ public final class RangeDeletionGuard implements ReplicatedKv {
   }
 
   @Override
-  public long entryBytesMax() {
-    return kv.entryBytesMax();
-  }
-
-  @Override
-  public boolean ingestsFiles() {
-    return kv.ingestsFiles();
-  }
-
-  @Override
   public void ingest(RegionContext context, List<Mutation.Put> pairs, WriteListener listener) {
     kv.ingest(context, pairs, listener);
-  }
-
-  @Override
-  public void read(RegionContext context, Consumer<ReadOutcome> callback) {
-    kv.read(context, callback);
-  }
-
-  @Override
-  public @Nullable RegionError redirect(long region) {
-    return kv.redirect(region);
   }
 }

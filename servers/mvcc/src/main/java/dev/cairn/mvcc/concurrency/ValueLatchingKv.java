@@ -1,21 +1,19 @@
 package dev.cairn.mvcc.concurrency;
 
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.replicated.ForwardingKv;
 import dev.cairn.engine.replicated.Mutation;
-import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
-import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Holds the [TxnValueLatch] around each write that stores a long value of a transaction.
 /// Thread-safe.
-public record ValueLatchingKv(ReplicatedKv kv, TxnValueLatch latch) implements ReplicatedKv {
+public record ValueLatchingKv(ReplicatedKv kv, TxnValueLatch latch) implements ForwardingKv {
   @Override
   public void write(RegionContext context, WriteCommand command, WriteListener listener) {
     if (command instanceof WriteCommand.Mutate(var mutations, _) && storesTxnValue(mutations)) {
@@ -62,25 +60,5 @@ public record ValueLatchingKv(ReplicatedKv kv, TxnValueLatch latch) implements R
           }
         };
     latch.acquire(region, TxnValueLatch.Side.TRANSACTION, () -> write.accept(releasing));
-  }
-
-  @Override
-  public long entryBytesMax() {
-    return kv.entryBytesMax();
-  }
-
-  @Override
-  public boolean ingestsFiles() {
-    return kv.ingestsFiles();
-  }
-
-  @Override
-  public void read(RegionContext context, Consumer<ReadOutcome> callback) {
-    kv.read(context, callback);
-  }
-
-  @Override
-  public @Nullable RegionError redirect(long region) {
-    return kv.redirect(region);
   }
 }

@@ -4,8 +4,8 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.history.HistoryBreak.Cause;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.replicated.ForwardingKv;
 import dev.cairn.engine.replicated.Mutation;
-import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.ReplicatedKv;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Unless PD fails, a write is acknowledged after its break has ended, so that its client can then
 /// start a watch.
 public record BreakRecordingKv(ReplicatedKv kv, BreakRecorder recorder, PairClassifier classifier)
-    implements ReplicatedKv {
+    implements ForwardingKv {
 
   /// The versions that a write changes.
   ///
@@ -137,25 +137,5 @@ public record BreakRecordingKv(ReplicatedKv kv, BreakRecorder recorder, PairClas
     return key != null && key.length > Long.BYTES && classifier.hasTxnShape(ColumnFamily.WRITE, key)
         ? key
         : null;
-  }
-
-  @Override
-  public long entryBytesMax() {
-    return kv.entryBytesMax();
-  }
-
-  @Override
-  public boolean ingestsFiles() {
-    return kv.ingestsFiles();
-  }
-
-  @Override
-  public void read(RegionContext context, Consumer<ReadOutcome> callback) {
-    kv.read(context, callback);
-  }
-
-  @Override
-  public @Nullable RegionError redirect(long region) {
-    return kv.redirect(region);
   }
 }

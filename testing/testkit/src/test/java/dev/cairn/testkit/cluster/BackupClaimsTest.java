@@ -10,6 +10,7 @@ import dev.cairn.backup.history.MachineId;
 import dev.cairn.backup.history.OtherHistoryException;
 import dev.cairn.backup.history.StoreClaims;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.ForwardingStorage;
 import dev.cairn.backup.storage.MemoryStorage;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.bytes.KeyRange;
@@ -265,10 +266,14 @@ final class BackupClaimsTest {
   }
 
   /// Without the right to list a bucket, S3 also denies the read of a missing object.
-  private record Unlistable(ExternalStorage storage) implements ExternalStorage {
+  private static final class Unlistable extends ForwardingStorage {
+    Unlistable() {
+      super(new MemoryStorage());
+    }
+
     @Override
     public byte[] read(String name) {
-      return Optional.ofNullable(storage.read(name))
+      return Optional.ofNullable(super.read(name))
           .orElseThrow(() -> new StorageException("access denied"));
     }
 
@@ -276,29 +281,11 @@ final class BackupClaimsTest {
     public List<String> list(String directory) {
       throw new StorageException("access denied");
     }
-
-    @Override
-    public void write(String name, byte[] data) {
-      storage.write(name, data);
-    }
-
-    @Override
-    public void delete(String name) {
-      storage.delete(name);
-    }
-
-    @Override
-    public String location() {
-      return storage.location();
-    }
-
-    @Override
-    public void close() {}
   }
 
   @Test
   void storesNeedNoRightToListTheLog() throws IOException {
-    var bucket = new Unlistable(new MemoryStorage());
+    var bucket = new Unlistable();
     var copy = original.copy();
 
     original.flush(1, bucket);

@@ -1,7 +1,7 @@
 package dev.cairn.server.feature.backup;
 
+import dev.cairn.engine.replicated.ForwardingKv;
 import dev.cairn.engine.replicated.Mutation;
-import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.ReplicatedKv;
@@ -13,14 +13,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Keeps other writes away from raw keys while a restore checks and writes them. Raw writes take no
 /// latches of their own, and an ingest cannot be conditional.
 ///
 /// Each side first registers and then looks for the other, so at least one of them backs off.
 /// Thread-safe; never blocks.
-final class RestoreLatches implements ReplicatedKv {
+final class RestoreLatches implements ForwardingKv {
   static final RegionError BUSY =
       new RegionError.ServerBusy("a restore and a client are writing the same key", 50);
 
@@ -33,6 +32,11 @@ final class RestoreLatches implements ReplicatedKv {
 
   RestoreLatches(ReplicatedKv kv) {
     this.kv = kv;
+  }
+
+  @Override
+  public ReplicatedKv kv() {
+    return kv;
   }
 
   /// For the restore's own writes.
@@ -73,26 +77,6 @@ final class RestoreLatches implements ReplicatedKv {
   @Override
   public void ingest(RegionContext context, List<Mutation.Put> pairs, WriteListener listener) {
     new RunningWrite(pairs, listener).start(done -> kv.ingest(context, pairs, done));
-  }
-
-  @Override
-  public void read(RegionContext context, Consumer<ReadOutcome> callback) {
-    kv.read(context, callback);
-  }
-
-  @Override
-  public boolean ingestsFiles() {
-    return kv.ingestsFiles();
-  }
-
-  @Override
-  public long entryBytesMax() {
-    return kv.entryBytesMax();
-  }
-
-  @Override
-  public @Nullable RegionError redirect(long region) {
-    return kv.redirect(region);
   }
 
   private final class RunningWrite implements WriteListener {

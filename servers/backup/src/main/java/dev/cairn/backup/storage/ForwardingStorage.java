@@ -1,18 +1,18 @@
-package dev.cairn.sim.node;
+package dev.cairn.backup.storage;
 
-import dev.cairn.backup.storage.ExternalStorage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Passes every call to another storage, which it does not close.
-abstract class ForwardingStorage implements ExternalStorage {
+/// Passes the basic calls to another storage, which it neither prunes nor closes. Checked writes
+/// and [#forEachName] go through [#write] and [#list].
+public abstract class ForwardingStorage implements ExternalStorage {
   private final ExternalStorage target;
 
-  ForwardingStorage(ExternalStorage target) {
+  protected ForwardingStorage(ExternalStorage target) {
     this.target = target;
   }
 
-  final ExternalStorage target() {
+  protected final ExternalStorage target() {
     return target;
   }
 
