@@ -101,9 +101,6 @@ public interface Engine extends AutoCloseable, Reads {
   /// rejected (FILE_CORRUPT) and changes nothing.
   void ingest(ColumnFamily family, List<Path> files);
 
-  /// Flushes, then copies the engine to a new directory, sharing files where the disk allows.
-  void checkpoint(Path directory);
-
   /// Sizes in bytes and counts, by name, for diagnostics and metrics. The names are stable.
   SortedMap<String, Long> statistics();
 

@@ -117,11 +117,6 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
-  public void checkpoint(Path directory) {
-    delegate.checkpoint(directory);
-  }
-
-  @Override
   public SortedMap<String, Long> statistics() {
     return delegate.statistics();
   }

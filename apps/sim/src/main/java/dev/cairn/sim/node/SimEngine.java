@@ -165,12 +165,6 @@ final class SimEngine implements Engine {
   }
 
   @Override
-  public void checkpoint(Path directory) {
-    process.yieldPoint();
-    memory.checkpoint(directory);
-  }
-
-  @Override
   public SortedMap<String, Long> statistics() {
     process.checkAlive();
     return memory.statistics();

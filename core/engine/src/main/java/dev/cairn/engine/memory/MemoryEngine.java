@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// data, as a restart would. Deterministic: it has no threads, and flush listeners run on the
 /// thread that writes or flushes.
 ///
-/// SST files and checkpoints are written to the given disk.
+/// SST files are written to the given disk.
 public final class MemoryEngine implements Engine {
   private final Disk disk;
   private final MemoryOptions options;
@@ -56,18 +56,6 @@ public final class MemoryEngine implements Engine {
     this.options = options;
     this.current = state;
     this.durable = state;
-  }
-
-  /// Opens the [#checkpoint] in `directory`.
-  public static MemoryEngine openCheckpoint(Disk disk, Path directory, MemoryOptions options) {
-    EngineState state = EngineState.EMPTY;
-    for (ColumnFamily family : ColumnFamily.values()) {
-      Path file = fileOf(directory, family);
-      if (disk.exists(file)) {
-        state = state.with(family, merged(state.of(family), read(disk, file)));
-      }
-    }
-    return new MemoryEngine(disk, options, state);
   }
 
   /// Simulates a crash and restart: closes this engine, even with open cursors, and returns a new
@@ -253,28 +241,6 @@ public final class MemoryEngine implements Engine {
   }
 
   @Override
-  public void checkpoint(Path directory) {
-    EngineState now;
-    boolean flushed;
-    synchronized (writeLock) {
-      checkOpen();
-      flushed = makeDurable();
-      now = current;
-    }
-    notifyIfFlushed(flushed);
-    Invariant.check(!disk.exists(directory), () -> directory + " already exists");
-    try {
-      disk.createDirectories(directory);
-      for (ColumnFamily family : ColumnFamily.values()) {
-        writeFile(now.of(family), fileOf(directory, family));
-      }
-      disk.syncDirectory(directory);
-    } catch (IOException e) {
-      throw DiskFailures.of("write a checkpoint to " + directory, e);
-    }
-  }
-
-  @Override
   public SortedMap<String, Long> statistics() {
     checkOpen();
     EngineState now = current;
@@ -317,25 +283,8 @@ public final class MemoryEngine implements Engine {
     }
   }
 
-  private void writeFile(Tree tree, Path file) {
-    if (tree.count() == 0) {
-      return;
-    }
-    try (var writer = new MemorySstWriter(disk, file);
-        var cursor = new MemoryCursor(tree, KeyRange.ALL, () -> {})) {
-      for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
-        writer.put(cursor.key(), cursor.value());
-      }
-      writer.finish();
-    }
-  }
-
   private void checkOpen() {
     Invariant.check(!closed, "the engine is closed");
-  }
-
-  private static Path fileOf(Path directory, ColumnFamily family) {
-    return directory.resolve(family.familyName() + ".sorted");
   }
 
   private static List<Tree.Pair> read(Disk disk, Path file) {

@@ -3,7 +3,7 @@ package dev.cairn.engine.rocks;
 import org.rocksdb.LRUCache;
 import org.rocksdb.RocksDB;
 
-/// A RocksDB block cache, which several engines may share. Close it after them. Thread-safe.
+/// The block cache of one engine. Close it after the database. Thread-safe.
 public final class BlockCache implements AutoCloseable {
   static {
     RocksDB.loadLibrary();

@@ -27,7 +27,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IngestExternalFileOptions;
@@ -62,7 +61,6 @@ public final class RocksEngine implements Engine {
   private final RocksErrorMapper errors;
   private final RocksEventListener flushListener;
   private final BlockCache cache;
-  private final boolean ownsCache;
 
   private final WriteOptions writeOptions;
   private final ReadOptions durableOptions;
@@ -78,8 +76,7 @@ public final class RocksEngine implements Engine {
   private volatile RocksOptions options;
   private volatile boolean closed;
 
-  private RocksEngine(
-      OpenedDatabase opened, RocksOptions options, BlockCache cache, boolean ownsCache) {
+  private RocksEngine(OpenedDatabase opened, RocksOptions options, BlockCache cache) {
     this.directory = opened.directory;
     this.options = options;
     this.fileAccess = opened.fileAccess;
@@ -94,7 +91,6 @@ public final class RocksEngine implements Engine {
     this.blobPolicy = new BlobPolicy(db, values, blobs, slowScans, errors);
     this.properties = new RocksStatistics(db, families, cache, errors);
     this.cache = cache;
-    this.ownsCache = ownsCache;
     this.writeOptions =
         new WriteOptions().setDisableWAL(!options.hasWal()).setSync(options.hasWal());
     this.durableOptions = new ReadOptions();
@@ -118,13 +114,12 @@ public final class RocksEngine implements Engine {
   /// The same, but if `disk` encrypts `directory`, the engine encrypts its files and those that it
   /// ingests.
   public static RocksEngine open(Disk disk, Path directory, RocksOptions options) {
-    var cache = new BlockCache(options.blockCacheBytes());
-    return open(RocksFiles.of(disk, directory), directory, options, cache, true);
-  }
-
-  /// The same with a shared block cache, which the caller must close.
-  public static RocksEngine open(Path directory, RocksOptions options, BlockCache shared) {
-    return open(RocksFiles.PLAINTEXT, directory, options, shared, false);
+    return open(
+        RocksFiles.of(disk, directory),
+        directory,
+        options,
+        new RocksErrorMapper(directory),
+        _ -> {});
   }
 
   /// For [RepairableEngine]: compactions are paused, and corrupt files are tracked.
@@ -136,8 +131,6 @@ public final class RocksEngine implements Engine {
         RocksFiles.of(disk, directory),
         directory,
         options,
-        new BlockCache(options.blockCacheBytes()),
-        true,
         new RocksErrorMapper(directory, true),
         settings -> {
           settings.prepareForRepair(relaxChecks);
@@ -154,20 +147,9 @@ public final class RocksEngine implements Engine {
       RocksFiles fileAccess,
       Path directory,
       RocksOptions options,
-      BlockCache cache,
-      boolean ownsCache) {
-    return open(
-        fileAccess, directory, options, cache, ownsCache, new RocksErrorMapper(directory), _ -> {});
-  }
-
-  private static RocksEngine open(
-      RocksFiles fileAccess,
-      Path directory,
-      RocksOptions options,
-      BlockCache cache,
-      boolean ownsCache,
       RocksErrorMapper errors,
       Consumer<NativeOptions> adjust) {
+    var cache = new BlockCache(options.blockCacheBytes());
     var flushListener = new RocksEventListener();
     var settings = new NativeOptions(options, cache, flushListener);
     settings.database().setEnv(fileAccess.env());
@@ -186,14 +168,11 @@ public final class RocksEngine implements Engine {
               errors,
               flushListener),
           options,
-          cache,
-          ownsCache);
+          cache);
     } catch (RocksDBException e) {
       settings.close();
       flushListener.close();
-      if (ownsCache) {
-        cache.close();
-      }
+      cache.close();
       throw errors.of("open the engine", e);
     }
   }
@@ -497,16 +476,6 @@ public final class RocksEngine implements Engine {
   }
 
   @Override
-  public void checkpoint(Path to) {
-    checkOpen();
-    try (Checkpoint checkpoint = Checkpoint.create(db)) {
-      checkpoint.createCheckpoint(to.toString());
-    } catch (RocksDBException e) {
-      throw errors.of("write a checkpoint to " + to, e);
-    }
-  }
-
-  @Override
   public SortedMap<String, Long> statistics() {
     var statistics = basicStatistics();
     statistics.putAll(properties.expensive());
@@ -545,9 +514,7 @@ public final class RocksEngine implements Engine {
     db.close();
     settings.close();
     flushListener.close();
-    if (ownsCache) {
-      cache.close();
-    }
+    cache.close();
   }
 
   @Override
@@ -597,7 +564,7 @@ public final class RocksEngine implements Engine {
     if (wanted.memtableBytes() != options.memtableBytes()) {
       NativeLimits.setBufferSize(settings.memtables(), wanted.memtableBytes());
     }
-    if (ownsCache && wanted.blockCacheBytes() != options.blockCacheBytes()) {
+    if (wanted.blockCacheBytes() != options.blockCacheBytes()) {
       NativeLimits.setCapacity(cache.cache(), wanted.blockCacheBytes());
     }
     options = wanted;

@@ -6,7 +6,7 @@ import dev.cairn.engine.ColumnFamily;
 ///
 /// @param hasWal whether to use a write-ahead log, synced on every write, for users without a Raft
 ///   log; otherwise writes are durable only once flushed
-/// @param blockCacheBytes the block cache size; ignored when a [BlockCache] is shared
+/// @param blockCacheBytes the block cache size
 /// @param memtableBytes the total memtable size that triggers a flush, charged to the block cache;
 ///   usage may double during a flush
 /// @param openFilesMax the maximum number of open files; -1 for no limit

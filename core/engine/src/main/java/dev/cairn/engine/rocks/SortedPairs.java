@@ -36,12 +36,8 @@ public final class SortedPairs implements SstReader {
     }
   }
 
-  /// Opens `file`. Throws [dev.cairn.base.error.CorruptionException] if it is not a valid SST file.
-  public static SortedPairs open(Path file) {
-    return open(RocksFiles.PLAINTEXT, file);
-  }
-
-  /// The same for a file that `disk` may encrypt.
+  /// Opens `file`, which `disk` may encrypt. Throws [dev.cairn.base.error.CorruptionException] if
+  /// it is not a valid SST file.
   public static SortedPairs open(Disk disk, Path file) {
     return open(RocksFiles.of(disk, file), file);
   }

@@ -22,11 +22,10 @@ final class IndexMemoryTest {
               engine.compaction(ColumnFamily.WRITE, KeyRange.ALL, Compaction.Options.DEFAULT).run())
           .isTrue();
     }
-    try (var cache = new BlockCache(64 << 20);
-        var engine = RocksEngine.open(directory, RocksOptions.withoutWal(), cache)) {
-      long before = cache.usedBytes();
+    try (var engine = RocksEngine.open(directory, RocksOptions.withoutWal())) {
+      long before = engine.basicStatistics().get("block_cache_bytes");
       assertThat(engine.get(ColumnFamily.WRITE, key(77))).isNotNull();
-      assertThat(cache.usedBytes() - before).isLessThan(32 << 10);
+      assertThat(engine.basicStatistics().get("block_cache_bytes") - before).isLessThan(32 << 10);
     }
   }
 

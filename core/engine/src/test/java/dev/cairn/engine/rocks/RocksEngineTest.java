@@ -264,28 +264,6 @@ final class RocksEngineTest {
     }
   }
 
-  @Test
-  void enginesShareABlockCache() {
-    try (var cache = new BlockCache(16 << 20)) {
-      for (String name : new String[] {"one", "two"}) {
-        try (var engine =
-            RocksEngine.open(directory.resolve(name), RocksOptions.withoutWal(), cache)) {
-          long before = cache.usedBytes();
-          fill(engine);
-          engine.flush();
-          readAll(engine);
-          assertThat(cache.usedBytes()).isGreaterThan(before);
-          // A flush releases its memtable's block cache charge asynchronously.
-          await()
-              .atMost(Duration.ofMinutes(1))
-              .untilAsserted(() ->
-                  assertThat(engine.statistics())
-                      .containsEntry("block_cache_bytes", cache.usedBytes()));
-        }
-      }
-    }
-  }
-
   private static void fill(Engine engine) {
     for (int i = 0; i < 1_000; i++) {
       put(engine, "key " + i, "value " + "x".repeat(i % 100) + i);

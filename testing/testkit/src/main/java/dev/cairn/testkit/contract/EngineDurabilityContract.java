@@ -242,22 +242,6 @@ abstract class EngineDurabilityContract extends EngineFixture {
   }
 
   @Test
-  void aCheckpointIsAPointInTimeCopy() {
-    putAll(DEFAULT, "a", "b");
-    put(LOCK, "", "");
-    Path checkpoint = directory.resolve("checkpoint");
-    engine.checkpoint(checkpoint);
-    putAll(DEFAULT, "c");
-    try (Engine copy = openCheckpoint(checkpoint)) {
-      assertThat(keys(copy, DEFAULT, KeyRange.ALL)).containsExactly("a", "b");
-      assertThat(keys(copy, LOCK, KeyRange.ALL)).containsExactly("");
-      write(copy, batch -> batch.put(DEFAULT, bytes("d"), NO_BYTES));
-      assertThat(keys(copy, DEFAULT, KeyRange.ALL)).containsExactly("a", "b", "d");
-    }
-    assertThat(keys(engine, DEFAULT, KeyRange.ALL)).containsExactly("a", "b", "c");
-  }
-
-  @Test
   void sizesGrowWithWhatIsWritten() {
     assertThat(engine.approximateSize(DEFAULT, KeyRange.ALL)).isZero();
     fill();

@@ -44,9 +44,6 @@ abstract class EngineFixture {
   /// Simulates a crash of `running`, which becomes unusable, and opens what survives.
   protected abstract Engine crash(Engine running);
 
-  /// Opens the result of [Engine#checkpoint], without a WAL.
-  protected abstract Engine openCheckpoint(Path checkpoint);
-
   @BeforeEach
   final void openEngine() {
     engine = open(directory.resolve("engine"), false);

@@ -27,9 +27,4 @@ final class MemoryEngineContractTest extends EngineContract {
   protected Engine crash(Engine running) {
     return ((MemoryEngine) running).crash();
   }
-
-  @Override
-  protected Engine openCheckpoint(Path checkpoint) {
-    return MemoryEngine.openCheckpoint(disk, checkpoint, MemoryOptions.WITHOUT_WAL);
-  }
 }

@@ -82,9 +82,4 @@ class RocksEngineContractTest extends EngineContract {
     }
     return sizes;
   }
-
-  @Override
-  protected Engine openCheckpoint(Path checkpoint) {
-    return RocksEngine.open(engineDisk(), checkpoint, options);
-  }
 }

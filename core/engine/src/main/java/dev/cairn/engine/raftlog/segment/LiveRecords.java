@@ -64,13 +64,4 @@ final class LiveRecords {
   boolean isEmpty() {
     return count == 0 && stateBytes == 0;
   }
-
-  /// The total size of the live records.
-  long bytes() {
-    long sum = stateBytes;
-    for (int i = 0; i < count; i++) {
-      sum += SegmentFormat.ENTRY_HEADER + (long) lengths[i];
-    }
-    return sum;
-  }
 }
