@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -90,7 +91,7 @@ final class FullBackupTest {
     var options =
         new FullBackup.Options(
             new StorageConfig(location.toString(), ""), bytesPerSecond, 1, Duration.ofMinutes(1));
-    FullBackup.run(cluster.connection(), env, options, progress);
+    FullBackup.run(cluster.connection(), env, options, progress, Map.of());
   }
 
   private void interruptedBackup() {

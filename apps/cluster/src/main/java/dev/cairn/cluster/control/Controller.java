@@ -163,11 +163,6 @@ public final class Controller implements AutoCloseable {
     return reader.regionsNeeding(stores);
   }
 
-  /// Like [#execute(Step, Observation, Goal)], for [Goal#TOPOLOGY].
-  public void execute(Step step, Observation seen) {
-    execute(step, seen, Goal.TOPOLOGY);
-  }
-
   /// Executes the step that `goal` chose for `seen`. Throws [CairnException]; trying again can help
   /// unless its code is CONFIG_INVALID.
   public void execute(Step step, Observation seen, Goal goal) {

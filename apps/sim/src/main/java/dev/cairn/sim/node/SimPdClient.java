@@ -272,7 +272,7 @@ final class SimPdClient implements PdGateway {
         });
   }
 
-  @Override
+  /// Registers this store with PD.
   public void putStore(long store) {
     for (int attempt = 0; attempt < PUT_STORE_ATTEMPTS_MAX; attempt++) {
       switch (call(services -> services.driver().putStore(storeMeta(store)))) {

@@ -44,10 +44,6 @@ public record Replication(
         primary, source(keyspace), new Standby(standby.client(keyspace)).gcHoldId(), reports);
   }
 
-  void warn(String text) {
-    reports.accept("cairn: " + text);
-  }
-
   /// Repeats `work` for as long as either cluster is unavailable.
   <T> T retry(Supplier<T> work) {
     while (true) {

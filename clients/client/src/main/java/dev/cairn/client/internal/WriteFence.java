@@ -26,11 +26,6 @@ public record WriteFence(int keyspace, Reason reason, long token, ByteString not
     return new WriteFence(keyspace, reason, token, note, 0);
   }
 
-  /// What to put in place of this fence.
-  public WriteFence replacedBy(Reason newReason, long newToken, ByteString newNote) {
-    return new WriteFence(keyspace, newReason, newToken, newNote, version);
-  }
-
   static WriteFence decode(FenceInfo info) {
     return new WriteFence(
         info.hasKeyspaceId() ? info.getKeyspaceId() : WHOLE_CLUSTER,

@@ -151,11 +151,6 @@ public final class AdmissionQueue {
     return nanos - Math.min(nanos / 2, reserve);
   }
 
-  /// The cost that may be in flight now.
-  public int limit() {
-    return callLocked(limit::get);
-  }
-
   /// Whether the work in flight has reached the limit. Takes no lock.
   public boolean isFull() {
     return isFull;

@@ -15,8 +15,6 @@ import java.util.Set;
 /// exclude=NAME        ignore this check; may be repeated
 /// ```
 record ReadyQuery(Grade grade, boolean verbose, boolean live, Set<String> excluded) {
-  static final ReadyQuery PLAIN = new ReadyQuery(Grade.BASIC, false, false, Set.of());
-
   ReadyQuery {
     excluded = Set.copyOf(excluded);
   }

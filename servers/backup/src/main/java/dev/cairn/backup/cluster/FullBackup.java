@@ -108,12 +108,8 @@ public final class FullBackup {
 
   /// Blocks until the backup is finished. Throws [CairnException] if it fails; it can then be
   /// resumed, unless nothing was backed up.
-  public static Result run(
-      ClusterConnection cluster, Env env, Options options, ProgressListener progress) {
-    return run(cluster, env, options, progress, Map.of());
-  }
-
-  /// The same, with progress weighted by `regionMebibytes`, the estimated sizes by Region id.
+  ///
+  /// @param regionMebibytes the estimated sizes by Region id, which weight the progress
   public static Result run(
       ClusterConnection cluster,
       Env env,

@@ -51,17 +51,11 @@ public final class LogTruncation {
   /// log continues only full backups from `untilTs` on. Throws [StorageException], with nothing
   /// changed, if `untilTs` is after the log's checkpoint.
   public static Result truncate(ExternalStorage log, long untilTs, boolean dryRun) {
-    return truncate(log, LogBackupIndex.read(log), untilTs, dryRun);
+    return truncate(log, LogBackupIndex.read(log), untilTs, dryRun, List::forEach);
   }
 
-  /// The same, for a caller that has just read the `index` of `log`.
-  public static Result truncate(
-      ExternalStorage log, LogBackupIndex index, long untilTs, boolean dryRun) {
-    return truncate(log, index, untilTs, dryRun, List::forEach);
-  }
-
-  /// The same, with `forEach` to delete the files. It may run its action on several threads, and
-  /// returns once all names are done.
+  /// The same for a caller that has just read the `index` of `log`. `forEach` deletes the files. It
+  /// may run its action on several threads, and returns once all names are done.
   public static Result truncate(
       ExternalStorage log,
       LogBackupIndex index,

@@ -40,7 +40,7 @@ final class LogTruncationTest {
     var summary = LogBackupIndex.readSummary(backup.log, List::forEach);
 
     assertThat(summary.checkpoint()).isEqualTo(120);
-    assertThat(LogTruncation.truncate(backup.log, summary, 110, true))
+    assertThat(LogTruncation.truncate(backup.log, summary, 110, true, List::forEach))
         .isEqualTo(LogTruncation.truncate(backup.log, 110, true));
     assertThat(LogInspection.lastLoss(backup.log, summary)).isZero();
     backup.log.delete(incomplete.files().getFirst().name());

@@ -85,12 +85,7 @@ public final class GrpcServer implements AutoCloseable {
   /// @param tls owned by the caller
   /// @param authorizer null without roles
   public record ListenConfig(
-      HostPort address, String flag, Tls tls, @Nullable RequestAuthorizer authorizer) {
-    /// A port without roles.
-    public ListenConfig(HostPort address, String flag, Tls tls) {
-      this(address, flag, tls, null);
-    }
-  }
+      HostPort address, String flag, Tls tls, @Nullable RequestAuthorizer authorizer) {}
 
   /// Limits on incoming traffic.
   ///

@@ -97,11 +97,6 @@ public final class ScratchPlacement implements PdGateway {
     throw noPd();
   }
 
-  @Override
-  public void putStore(long store) {
-    throw noPd();
-  }
-
   private static CairnException noPd() {
     return new CairnException(ErrorCode.PD_UNREACHABLE, "a scratch store has no PD");
   }

@@ -444,7 +444,7 @@ public final class StorePdClient implements PdGateway {
     return self.toBuilder().setId(store).build();
   }
 
-  @Override
+  /// Registers this store with PD.
   public void putStore(long store) {
     var levels = format.report();
     var described =

@@ -57,7 +57,7 @@ final class GrpcServerTest {
     assertThatThrownBy(() ->
             GrpcServer.start(
                     store.eventLoops,
-                    new GrpcServer.ListenConfig(store.front.address(), "--addr", Tls.NONE),
+                    new GrpcServer.ListenConfig(store.front.address(), "--addr", Tls.NONE, null),
                     store.limits,
                     store.grpcMetrics.failures(),
                     List.of())

@@ -215,7 +215,7 @@ public final class GrpcTestServer implements AutoCloseable {
     front =
         GrpcServer.start(
             eventLoops,
-            new GrpcServer.ListenConfig(new HostPort("127.0.0.1", 0), "--addr", Tls.NONE),
+            new GrpcServer.ListenConfig(new HostPort("127.0.0.1", 0), "--addr", Tls.NONE, null),
             limits,
             grpcMetrics.failures(),
             extensions.services(service, new DeadlockService(detector, transactions::lockWaits)));

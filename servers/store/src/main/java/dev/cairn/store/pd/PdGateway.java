@@ -54,9 +54,6 @@ public interface PdGateway {
   /// another store bootstrapped first.
   boolean bootstrap(long store, Region first);
 
-  /// Registers this store with PD.
-  void putStore(long store);
-
   /// The format level that this store may use, as far as PD has said. Does not block.
   FormatLevel formatLevel();
 

@@ -149,7 +149,4 @@ final class InMemoryPdGateway implements PdGateway {
     regions.put(first.id(), first);
     return true;
   }
-
-  @Override
-  public void putStore(long store) {}
 }

@@ -77,10 +77,6 @@ final class StoreBreaker {
     return source.withZone(ZoneOffset.UTC);
   }
 
-  boolean isEnabled() {
-    return breaker != null;
-  }
-
   /// Returns a permit or [#REFUSED]. Pass a permit to exactly one of [#onSuccess], [#onFailure] and
   /// [#release].
   long tryAcquire() {

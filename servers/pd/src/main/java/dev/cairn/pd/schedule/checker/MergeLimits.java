@@ -13,10 +13,6 @@ import java.time.Duration;
 /// @param interval how long a Region is exempt after it splits or PD starts
 /// @param concurrent the maximum number of merges in progress
 public record MergeLimits(long maxBytes, long maxKeys, Duration interval, int concurrent) {
-  /// The upstream defaults.
-  public static final MergeLimits DEFAULT =
-      new MergeLimits(54L << 20, 540_000, Duration.ofHours(1), 8);
-
   /// Disables merging.
   public static final MergeLimits NEVER = new MergeLimits(0, 0, Duration.ofHours(1), 0);
 
